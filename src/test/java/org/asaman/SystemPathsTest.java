@@ -33,7 +33,7 @@ class SystemPathsTest {
           Map.ofEntries(
               Map.entry("frontend.BuildActions", "what stands for /proc where there is none"),
               Map.entry("frontend.BuildVariables", "where a build sees its files: in the box"),
-              Map.entry("sync.EnvironmentInstaller", "uv's PATH on Linux and macOS"),
+              Map.entry("install.EnvironmentInstaller", "uv's PATH on Linux and macOS"),
               Map.entry("system.RootFacts", "files of a root"),
               Map.entry("platform.SystemPackages", "tells distributions apart, if it is there"),
               Map.entry("crates.CrateFetch", "where Cargo sees its files: in the box"),

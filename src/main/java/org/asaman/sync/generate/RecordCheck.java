@@ -30,38 +30,37 @@ import org.asaman.proof.evidence.Witnesses;
 import org.asaman.proof.model.Votes;
 import org.asaman.sync.verified.VerifiedFile;
 
-/// Refuses the wheels of a generated file whose build records contradict the user's lock, or that
-/// too few builders signed.
+/// Rejects a wheel if its build record contradicts the user's lock, or if too few trusted builders
+/// have signed it.
 public final class RecordCheck {
-  private final RequirementsFile asked;
+  private final RequirementsFile input;
   private final Lazy<Optional<LockTargets>> lock;
   private final Lazy<InstallerConfig> installer;
   private final Listener listener;
 
-  /// Reads the lock and the settings of a requirements file only if a wheel has a record
+  /// Loads the lock and the installer settings lazily, because only some wheels need them.
   public RecordCheck(
-      RequirementsFile asked,
+      RequirementsFile input,
       Map<String, String> environment,
       Supplier<Map<String, String>> markers,
       Listener listener) {
-    this.asked = asked;
-    this.lock = new Lazy<>(() -> LockFile.read(asked.path()));
+    this.input = input;
+    this.lock = new Lazy<>(() -> LockFile.read(input.path()));
     this.installer =
         new Lazy<>(() ->
             new InstallerReader(
-                    asked.path(), asked.applying(markers.get()), environment, markers.get())
-                .read(Owners.settings(asked.path()), asked.optionLines(), Set.of()));
+                    input.path(), input.applying(markers.get()), environment, markers.get())
+                .read(Owners.settings(input.path()), input.optionLines(), Set.of()));
     this.listener = listener;
   }
 
-  /// Throws with every refused wheel. `--quorum` gives the `builders`.
+  /// Throws one error that lists every rejected wheel. `builders` is present with `--quorum`.
   public void require(VerifiedFile file, Optional<Witnesses> builders) {
     List<Problem> problems = new ArrayList<>();
     for (VerifiedFile.Line line : file.lines()) {
       for (WheelFolder.Checked wheel : line.wheels()) {
-        if (WheelFolder.hasRecord(wheel.file())
-            || (builders.isPresent() && !isTakenAsPublished(line))) {
-          problem(wheel.file(), builders).ifPresent(problems::add);
+        if (WheelFolder.hasRecord(wheel.file()) || (builders.isPresent() && !isOnlyBinary(line))) {
+          checkWheel(wheel.file(), builders).ifPresent(problems::add);
         }
       }
     }
@@ -69,23 +68,23 @@ public final class RecordCheck {
     AsamanException.throwIfAny(problems.stream().distinct().toList());
   }
 
-  /// Nobody else built a wheel that the project takes as it is published.
-  private boolean isTakenAsPublished(VerifiedFile.Line line) {
+  /// Whether `only-binary` selects the published wheel, which needs no builder's signature.
+  private boolean isOnlyBinary(VerifiedFile.Line line) {
     ProjectName name = line.release().name();
     return line.published()
         && (installer.get().config().onlyBinary().contains(name)
             || lock.get().stream()
                 .flatMap(targets -> targets.all().stream())
-                .flatMap(all -> all.published().stream())
+                .flatMap(target -> target.published().stream())
                 .anyMatch(wheel -> wheel.version(name).isPresent()));
   }
 
-  private Optional<Problem> problem(Path wheel, Optional<Witnesses> builders) {
+  private Optional<Problem> checkWheel(Path wheel, Optional<Witnesses> builders) {
     BuildRecord record = BuildRecord.read(Path.of(wheel + BuildRecord.SUFFIX));
     String name = String.valueOf(wheel.getFileName());
-    // Lines for this Python come first.
+    // Put the requirements that apply to this Python first, so that they take precedence.
     List<RequirementLine> lines =
-        Stream.concat(installer.get().lines().stream(), asked.lines().stream()).toList();
+        Stream.concat(installer.get().lines().stream(), input.lines().stream()).toList();
     List<Optional<BuildLock>> targets =
         lock.get()
             .map(found -> found.all().stream().map(Optional::of).toList())
@@ -94,7 +93,7 @@ public final class RecordCheck {
         targets.stream()
             .map(target ->
                 ExpectedInputs.of(
-                    WheelName.parse(name), asked.path(), lines, target, installer.get()))
+                    WheelName.parse(name), input.path(), lines, target, installer.get()))
             .min(ExpectedInputs.bestFor(Optional.of(record)))
             .orElseThrow();
     if (lock.get().isPresent() && expected.line().isEmpty()) {
@@ -103,7 +102,7 @@ public final class RecordCheck {
               wheel.toString(),
               "",
               "is not the version in "
-                  + LockFile.of(asked.path())
+                  + LockFile.of(input.path())
                   + "; delete it, and run asaman build"));
     }
     return expected
@@ -111,17 +110,17 @@ public final class RecordCheck {
         .map(Problem.class::cast)
         .or(() ->
             builders.flatMap(trusted ->
-                unconfirmed(name, trusted.ask(Witnesses.Question.of(record, expected)))));
+                checkQuorum(name, trusted.ask(Witnesses.Question.of(record, expected)))));
   }
 
-  private Optional<Problem> unconfirmed(String wheel, Votes votes) {
+  private Optional<Problem> checkQuorum(String wheel, Votes votes) {
     if (!votes.suffice()) {
       return Optional.of(new Problem.BadWheel(wheel, "", votes.toString()));
     }
     votes
         .objections()
-        .forEach((what, who) ->
-            listener.on(new Event.Warning(wheel + ": outvoted: " + who + " (" + what + ")")));
+        .forEach((reason, voters) ->
+            listener.on(new Event.Warning(wheel + ": outvoted: " + voters + " (" + reason + ")")));
     return Optional.empty();
   }
 }

@@ -18,70 +18,69 @@ import org.asaman.proof.check.installed.EnvironmentDrift;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.proof.model.Finding;
 
-/// Removes what a stopped installation left in an environment.
+/// Removes the files that an interrupted install left in an environment.
 record EnvironmentCleanup(VirtualEnvironment environment, InstallManifest manifest) {
-  private static final Pattern TEMPORARY_OF_UV =
-      Pattern.compile("(.*/)?\\.tmp[A-Za-z0-9]{6}(/.*)?");
+  private static final Pattern UV_TEMP_FILE = Pattern.compile("(.*/)?\\.tmp[A-Za-z0-9]{6}(/.*)?");
 
-  /// Removes the `.dist-info` folders that no installer can read. Their files then belong to no
-  /// package.
+  /// Deletes incomplete `.dist-info` folders, which no installer can read, and returns whether it
+  /// found any. Their files become stray files, which [#removeStrays] handles.
   ///
-  /// @param planned whether this run installs a package
-  /// @return whether there was one
-  boolean removeBroken(Predicate<ProjectName> planned) {
+  /// @param planned tests whether this run installs a package
+  boolean removeBrokenMetadata(Predicate<ProjectName> planned) {
     List<Path> broken = new ArrayList<>();
     for (Release release : environment.releases()) {
       Path info = environment.info(release);
-      boolean whole =
+      boolean complete =
           Files.exists(info.resolve("METADATA")) && !environment.recorded(release).isEmpty();
-      if (!whole
+      if (!complete
           && (planned.test(release.name())
               || manifest.files().contains(info.getFileName() + "/METADATA"))) {
-        manifest.expect(List.of(), environment.recorded(release));
+        manifest.begin(List.of(), environment.recorded(release));
         broken.add(info);
       }
     }
     broken.forEach(EnvironmentCleanup::delete);
     try (var infos = Files.newDirectoryStream(environment.sitePackages(), "*.dist-info")) {
-      infos.forEach(info -> removeEmpty(info.resolve("RECORD")));
+      infos.forEach(info -> removeEmptyParents(info.resolve("RECORD")));
     } catch (IOException e) {
       throw AsamanException.unreadable(environment.root(), e);
     }
     return !broken.isEmpty();
   }
 
-  /// Removes outdated bytecode, and the files of no package that asaman or uv wrote.
+  /// Deletes stale bytecode, and the stray files (owned by no package) that asaman or uv wrote.
   ///
-  /// @return the files of no package that stay
+  /// @return the stray files that remain
   List<Finding> removeStrays(EnvironmentDrift drift) {
-    List<Finding> others = new ArrayList<>();
-    List<Path> going = new ArrayList<>(drift.bytecode());
+    List<Finding> remaining = new ArrayList<>();
+    List<Path> obsolete = new ArrayList<>(drift.bytecode());
     for (Finding stray : drift.stray()) {
       Path file = environment.sitePackages().resolve(stray.member()).normalize();
       if (manifest.files().contains(stray.member())
-          || TEMPORARY_OF_UV.matcher(stray.member()).matches()) {
-        going.add(file);
+          || UV_TEMP_FILE.matcher(stray.member()).matches()) {
+        obsolete.add(file);
       } else {
-        others.add(stray);
+        remaining.add(stray);
       }
     }
-    going.forEach(EnvironmentCleanup::delete);
-    going.forEach(this::removeEmpty);
-    return others;
+    obsolete.forEach(EnvironmentCleanup::delete);
+    obsolete.forEach(this::removeEmptyParents);
+    return remaining;
   }
 
-  /// Python imports an empty folder as a package.
+  /// Deletes empty package folders, which Python would import as namespace packages.
   void removeEmptyFolders() {
     manifest.files().stream()
         .map(member -> member.substring(0, member.lastIndexOf('/') + 1))
         .distinct()
         .flatMap(folder -> PortablePath.parse(folder).stream())
         .forEach(folder ->
-            removeEmpty(environment.sitePackages().resolve(folder).resolve("__pycache__/x")));
+            removeEmptyParents(
+                environment.sitePackages().resolve(folder).resolve("__pycache__/x")));
   }
 
-  /// Removes the empty folders above a file.
-  private void removeEmpty(Path file) {
+  /// Deletes the empty parent folders of a file, up to `site-packages`.
+  private void removeEmptyParents(Path file) {
     Path site = environment.sitePackages();
     for (Path folder = file.normalize().resolveSibling("");
         folder.startsWith(site) && !folder.equals(site);

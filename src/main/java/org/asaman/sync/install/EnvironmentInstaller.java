@@ -14,7 +14,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.ToolSettings;
 import org.asaman.engine.index.UvFiles;
@@ -33,38 +32,34 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.WheelFile;
 
-/// Changes the project's environment, with asaman's own uv.
+/// Creates the virtual environment, and installs and removes its packages with asaman's own uv.
 record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Interpreter python) {
-  private static final Duration LIMIT = Duration.ofHours(1);
-  private static final int MOST_LINES = 20;
-  private static final List<String> UV_PLACES =
+  private static final Duration TIMEOUT = Duration.ofHours(1);
+  private static final int MAX_ERROR_LINES = 20;
+  private static final List<String> UV_INDEX_VARIABLES =
       List.of(
           "UV_FIND_LINKS", "UV_INDEX", "UV_DEFAULT_INDEX", "UV_INDEX_URL", "UV_EXTRA_INDEX_URL");
-  private static final Pattern OF_PYTHON =
+  private static final Pattern INTERPRETER_FILE =
       Pattern.compile(
           "(?i)[^/]*\\.data/(.*/)?((scripts|bin)/+(python|pypy)[\\d.t]*(\\.exe)?|pyvenv\\.cfg)");
 
   void create() {
-    offline(
+    String binary = python.binary().toString();
+    String folder = environment.folder().toAbsolutePath().toString();
+    runUvOffline(
         "cannot be made",
-        List.of(
-            "venv",
-            "--allow-existing",
-            "--no-project",
-            "--python",
-            python.binary().toString(),
-            environment.folder().toAbsolutePath().toString()),
+        List.of("venv", "--allow-existing", "--no-project", "--python", binary, folder),
         "");
   }
 
-  /// Installs by name and hash: a tool that finds a path as the origin would install the published
-  /// wheel again.
+  /// Installs wheels by name and hash instead of by path. An install by path records that path as
+  /// the origin, and the user's package manager would then reinstall the published wheel.
   void install(List<WheelFile> wheels) {
-    Path offered = host.store().temporaryFolder("install");
+    Path findLinks = host.store().temporaryFolder("install");
     StringBuilder lines = new StringBuilder();
     for (WheelFile wheel : wheels) {
       ZipArchive.names(wheel.file()).orElse(List.of()).stream()
-          .filter(OF_PYTHON.asMatchPredicate())
+          .filter(INTERPRETER_FILE.asMatchPredicate())
           .findFirst()
           .ifPresent(member -> {
             throw new AsamanException(
@@ -74,20 +69,20 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
                     "would replace the environment's Python; find out who added it"));
           });
       try {
-        Files.copy(wheel.file(), offered.resolve(wheel.fileName()));
+        Files.copy(wheel.file(), findLinks.resolve(wheel.fileName()));
       } catch (IOException e) {
         throw AsamanException.badFile(wheel.file(), "cannot be copied into the cache", e, "");
       }
       lines.append(wheel.release() + " --hash=" + wheel.hash() + "\n");
     }
-    offline(
+    runUvOffline(
         "installing the wheels failed",
-        pip(
+        pipCommand(
             "install",
             Stream.of(
                 "--no-index",
                 "--find-links",
-                offered.toUri().toString(),
+                findLinks.toUri().toString(),
                 "--require-hashes",
                 "--no-deps",
                 "--reinstall",
@@ -100,14 +95,14 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
     if (releases.isEmpty()) {
       return;
     }
-    offline(
+    runUvOffline(
         "uninstalling failed",
-        pip("uninstall", releases.stream().map(one -> one.name().value())),
+        pipCommand("uninstall", releases.stream().map(release -> release.name().value())),
         "");
   }
 
-  /// uv would start the environment's Python for this, and so run its `.pth` files. Like uv, it
-  /// passes over a file that does not compile.
+  /// Compiles bytecode without uv, which would start the environment's Python and run its `.pth`
+  /// files. Like uv, this skips files that do not compile.
   void compile(Path sitePackages) {
     ChildProcess.Ended _ =
         run(
@@ -119,21 +114,22 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
             "");
   }
 
-  /// Builds the user's own projects as their installer does: with their settings, and without a
-  /// sandbox.
-  void installOwn(List<LocalFolder> folders, Indexes indexes) {
+  /// Builds and installs the user's own projects like their installer: with the user's settings,
+  /// and without a sandbox.
+  void installLocal(List<LocalFolder> folders, Indexes indexes) {
     SyncRequest request = environment.request();
-    boolean unsafe = searchesWheels(request);
-    boolean ofUv =
-        !unsafe
+    boolean searchesOutput = searchesOutputFolder(request);
+    boolean usesUvIndexes =
+        !searchesOutput
             && request.installer() == Installer.UV
             && request.build().index().index().isEmpty()
             && request.build().index().findLinks().isEmpty();
     Map<String, String> variables =
-        new HashMap<>(ofUv ? indexes.uv().networkVariables() : indexes.uv().indexVariables());
+        new HashMap<>(
+            usesUvIndexes ? indexes.uv().networkVariables() : indexes.uv().indexVariables());
     variables.putAll(host.environment());
-    if (unsafe) {
-      UV_PLACES.forEach(variables::remove);
+    if (searchesOutput) {
+      UV_INDEX_VARIABLES.forEach(variables::remove);
       variables.putAll(indexes.uv().indexVariables());
       variables.put("UV_NO_CONFIG", "1");
     }
@@ -144,11 +140,11 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
         (request.installer() == Installer.POETRY && environment.tool().isEmpty())
             ? "install Poetry, which may know your project better, or add --no-install-project"
             : "correct that, and run asaman sync again";
-    List<LocalFolder> left = new ArrayList<>(folders);
-    Optional<Path> poetry = poetry(folders);
+    List<LocalFolder> remaining = new ArrayList<>(folders);
+    Optional<Path> poetry = poetryFor(folders);
     if (poetry.isPresent()
-        && left.removeIf(folder -> folder.path().equals(RealPath.of(request.root())))) {
-      require(
+        && remaining.removeIf(folder -> folder.path().equals(RealPath.of(request.root())))) {
+      requireSuccess(
           run(
               poetry.get(),
               List.of("install", "--only-root", "--no-interaction"),
@@ -159,38 +155,36 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
           "installing your project failed",
           hint);
     }
-    // Each copy needs a build folder of its own. The editable ones are installed together.
-    for (List<LocalFolder> together :
-        left.stream()
-            .collect(
-                Collectors.groupingBy(
-                    folder -> folder.editable() ? "" : folder.path().toString(),
-                    TreeMap::new,
-                    Collectors.toList()))
-            .values()) {
-      List<String> words =
+    // Install editable projects together. Each other project needs its own build folder.
+    Map<String, List<LocalFolder>> batches = new TreeMap<>();
+    for (LocalFolder folder : remaining) {
+      String key = folder.editable() ? "" : folder.path().toString();
+      batches.computeIfAbsent(key, _ -> new ArrayList<>()).add(folder);
+    }
+    for (List<LocalFolder> batch : batches.values()) {
+      List<String> arguments =
           new ArrayList<>(
               List.of("--no-deps", "--reinstall", "--no-compile-bytecode", "--color=never"));
       if (indexes.configuration().get().noIndex()) {
-        words.add("--no-index");
+        arguments.add("--no-index");
       }
-      together.forEach(
-          folder -> words.add((folder.editable() ? "--editable=" : "") + folder.path().toUri()));
-      Map<String, String> own = new HashMap<>(variables);
-      if (!together.getFirst().editable()) {
-        own.putIfAbsent("DIST_EXTRA_CONFIG", withoutBuildFolder().toString());
+      batch.forEach(folder ->
+          arguments.add((folder.editable() ? "--editable=" : "") + folder.path().toUri()));
+      Map<String, String> batchEnv = new HashMap<>(variables);
+      if (!batch.getFirst().editable()) {
+        batchEnv.putIfAbsent("DIST_EXTRA_CONFIG", writeSetuptoolsConfig().toString());
       }
-      require(
-          run(host.uv(), pip("install", words.stream()), own, request.root(), ""),
+      requireSuccess(
+          run(host.uv(), pipCommand("install", arguments.stream()), batchEnv, request.root(), ""),
           environment.folder(),
           "installing your project failed",
           hint);
     }
   }
 
-  /// Settings for setuptools, which would install a deleted module again from the project's `build`
-  /// folder.
-  private Path withoutBuildFolder() {
+  /// Writes a setuptools config that selects an empty build folder. Otherwise, setuptools would
+  /// reinstall deleted modules from the project's stale `build` folder.
+  private Path writeSetuptoolsConfig() {
     Path folder = host.store().temporaryFolder("setuptools").toAbsolutePath();
     Path file = folder.resolve("extra.cfg");
     try {
@@ -201,9 +195,9 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
     }
   }
 
-  /// Poetry installs its project itself, as that may have no build backend. It starts the
-  /// environment's Python for that.
-  Optional<Path> poetry(List<LocalFolder> folders) {
+  /// Returns the Poetry executable if Poetry must install the root project, which may have no build
+  /// backend. Poetry starts the environment's Python to install it.
+  Optional<Path> poetryFor(List<LocalFolder> folders) {
     SyncRequest request = environment.request();
     return request.installer() == Installer.POETRY
             && folders.stream()
@@ -212,57 +206,43 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
         : Optional.empty();
   }
 
-  /// uv would take the build tools of the user's project from there too, and run them.
-  private boolean searchesWheels(SyncRequest request) {
+  /// Whether uv's settings list the output folder, so that uv would run build tools from there.
+  private boolean searchesOutputFolder(SyncRequest request) {
     UvFiles files =
         new UvFiles(ToolSettings.beside(request.input(), host.environment(), python.markers()));
-    List<String> places = new ArrayList<>();
+    List<String> locations = new ArrayList<>();
     files.files(files.own()).stream()
         .flatMap(uv -> Stream.of(uv, uv.tableOrEmpty("pip")))
         .forEach(uv -> {
           Stream.of("find-links", "index-url", "extra-index-url")
               .map(uv::textOrTexts)
-              .forEach(places::addAll);
-          uv.tables("index").forEach(index -> places.addAll(index.textOrTexts("url")));
+              .forEach(locations::addAll);
+          uv.tables("index").forEach(index -> locations.addAll(index.textOrTexts("url")));
         });
-    UV_PLACES.forEach(
-        name -> places.addAll(List.of(host.environment().getOrDefault(name, "").split("[, =]"))));
+    UV_INDEX_VARIABLES.forEach(name ->
+        locations.addAll(List.of(host.environment().getOrDefault(name, "").split("[, =]"))));
     OutputInputs folder = new OutputInputs(request.output(), List.of());
-    return places.stream().anyMatch(place -> folder.holds(place, request.root()));
+    return locations.stream().anyMatch(location -> folder.holds(location, request.root()));
   }
 
-  private List<String> pip(String command, Stream<String> words) {
-    return Stream.concat(
-            Stream.of(
-                "pip",
-                command,
-                "--python",
-                InertPython.in(host.store().temporaryFolder("python"), environment, python)
-                    .toString()),
-            words)
+  private List<String> pipCommand(String command, Stream<String> arguments) {
+    Path shim = PythonShim.write(host.store().temporaryFolder("python"), environment, python);
+    return Stream.concat(Stream.of("pip", command, "--python", shim.toString()), arguments)
         .toList();
   }
 
-  /// The user's settings for uv have no say: `no-binary` would refuse these wheels.
-  private void offline(String failure, List<String> arguments, String input) {
+  /// Runs uv offline and ignores the user's uv settings, as `no-binary` would reject the wheels.
+  private void runUvOffline(String failure, List<String> arguments, String input) {
     Path home = host.store().temporaryFolder("uv").toAbsolutePath();
-    SortedMap<String, String> variables =
-        new TreeMap<>(
-            Map.of(
-                "PATH",
-                "/usr/bin:/bin",
-                "UV_NO_CONFIG",
-                "1",
-                "UV_OFFLINE",
-                "1",
-                "UV_CACHE_DIR",
-                home.resolve("cache").toString(),
-                "TMPDIR",
-                home.toString(),
-                "NO_COLOR",
-                "1"));
+    SortedMap<String, String> variables = new TreeMap<>();
+    variables.put("PATH", "/usr/bin:/bin");
+    variables.put("UV_NO_CONFIG", "1");
+    variables.put("UV_OFFLINE", "1");
+    variables.put("UV_CACHE_DIR", home.resolve("cache").toString());
+    variables.put("TMPDIR", home.toString());
+    variables.put("NO_COLOR", "1");
     try {
-      require(
+      requireSuccess(
           run(host.uv(), arguments, python.libraryPath().addTo(variables), home, input),
           environment.folder(),
           failure,
@@ -272,14 +252,14 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
     }
   }
 
-  static void require(ChildProcess.Ended ended, Path subject, String failure, String hint) {
-    if (ended.exitCode() != 0) {
-      List<String> lines = ended.errors().lines().filter(line -> !line.isBlank()).toList();
+  static void requireSuccess(ChildProcess.Ended result, Path subject, String failure, String hint) {
+    if (result.exitCode() != 0) {
+      List<String> lines = result.errors().lines().filter(line -> !line.isBlank()).toList();
       throw new AsamanException(
           new Problem.BuildFailed(
               subject.toString(),
               failure,
-              lines.subList(Math.max(0, lines.size() - MOST_LINES), lines.size()),
+              lines.subList(Math.max(0, lines.size() - MAX_ERROR_LINES), lines.size()),
               "",
               hint));
     }
@@ -297,7 +277,7 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
               variables,
               folder,
               input,
-              LIMIT)
+              TIMEOUT)
           .run();
     } catch (IOException | TimeoutException e) {
       throw new AsamanException(

@@ -4,18 +4,18 @@ import java.nio.file.Path;
 import java.util.List;
 import org.asaman.formats.problem.Wording;
 
-/// What the check of an environment left out.
+/// Lists the packages and files in an environment that asaman could not verify.
 ///
-/// @param packages those of others, and own projects in a form that asaman does not know
-/// @param atStart those of their files that run when Python starts
-/// @param data the data files that belong to no package
+/// @param packages the packages that asaman did not install, or whose layout it does not know
+/// @param startup the files of these packages that run when Python starts
+/// @param dataFiles the data files that belong to no package
 public record EnvironmentReport(
-    Path folder, List<String> packages, List<String> atStart, List<String> data) {
+    Path folder, List<String> packages, List<String> startup, List<String> dataFiles) {
   public String summary() {
     return "; installed and verified in "
         + folder
         + (packages.isEmpty() ? "" : "; unchecked: " + Wording.some(packages, 4))
-        + (atStart.isEmpty() ? "" : " (Python starts with " + Wording.some(atStart, 10) + ")")
-        + (data.isEmpty() ? "" : "; data of no package: " + Wording.some(data, 3));
+        + (startup.isEmpty() ? "" : " (Python starts with " + Wording.some(startup, 10) + ")")
+        + (dataFiles.isEmpty() ? "" : "; data of no package: " + Wording.some(dataFiles, 3));
   }
 }

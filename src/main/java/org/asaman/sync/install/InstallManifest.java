@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,98 +26,98 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// What asaman installed in an environment. It lies there, and so outlives the cache. It proves
-/// nothing: it only lets asaman remove things.
+/// Records what asaman installed, in a file inside the environment so that it outlives the cache.
+/// asaman uses the manifest only to decide what it may remove, and never for verification.
 final class InstallManifest {
   private final Path file;
   private final String input;
   private String saved;
 
-  /// For each input file, its installations by their [#identity]. A bare release was about to be
-  /// installed.
+  /// Maps each input file to the [#identity] of its installed packages. An entry without a hash
+  /// marks an install that has begun but not finished.
   private final Map<String, Set<String>> packages = new TreeMap<>();
 
-  /// Their files, and those that a stopped run was about to write or remove.
+  /// The installed files, and the files that an interrupted run was about to write or remove.
   private final Set<String> files = new TreeSet<>();
 
-  /// The packages that the advice about uv has named.
-  private final Set<String> advised = new TreeSet<>();
+  /// The packages that [UvReinstallHint] has already named, so that the hint is shown only once.
+  private final Set<String> hinted = new TreeSet<>();
 
-  /// A file that is missing or damaged lists nothing.
+  /// Reads the manifest. A missing or corrupt file counts as empty.
   InstallManifest(Path environment, Path input) {
     this.file = environment.resolve(VirtualEnvironment.MANIFEST);
     this.input = PortablePath.between(RealPath.of(environment), RealPath.ofEntry(input));
     this.saved = ProjectFiles.start(file, (int) Table.LOCK_LIMIT);
     try {
       JsonNode root = JsonMapper.shared().readTree(saved);
-      root.path("packages").forEachEntry((name, all) -> packages.put(name, texts(all)));
-      files.addAll(texts(root.path("files")));
-      advised.addAll(texts(root.path("advised")));
+      root.path("packages").forEachEntry((name, entries) -> packages.put(name, strings(entries)));
+      files.addAll(strings(root.path("files")));
+      hinted.addAll(strings(root.path("advised")));
     } catch (JacksonException _) {
       packages.clear();
     }
   }
 
-  private static Set<String> texts(JsonNode array) {
+  private static Set<String> strings(JsonNode array) {
     return array
         .valueStream()
         .map(node -> node.asString(""))
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// Another installer's copy of the same release has another `RECORD`.
+  /// Identifies an install by its release and `RECORD` hash, which differs between installers.
   private static String identity(VirtualEnvironment environment, Release release) {
     String record =
         ProjectFiles.start(environment.info(release).resolve("RECORD"), (int) Table.LOCK_LIMIT);
     return release + " " + Digest.ofUtf8(record).hash();
   }
 
-  /// Whether asaman installed it for this input file.
+  /// Whether asaman installed the release for the current input file.
   boolean isOurs(VirtualEnvironment environment, Release release) {
     Set<String> ours = packages.getOrDefault(input, Set.of());
     return ours.contains(release.toString()) || ours.contains(identity(environment, release));
   }
 
-  /// Whether asaman keeps it for another input file.
-  boolean isOfOtherInput(VirtualEnvironment environment, Release release) {
-    Map<String, Set<String>> others = new HashMap<>(packages);
-    others.remove(input);
-    others
-        .keySet()
-        .removeIf(name ->
-            PortablePath.parse(name)
-                .map(RealPath.of(file)::resolveSibling)
-                .filter(Files::exists)
-                .isEmpty());
-    return others.values().stream().anyMatch(all -> all.contains(identity(environment, release)));
+  /// Whether asaman installed the release for another input file that still exists.
+  boolean belongsToOtherInput(VirtualEnvironment environment, Release release) {
+    return packages.entrySet().stream()
+        .filter(entry -> !entry.getKey().equals(input) && inputExists(entry.getKey()))
+        .anyMatch(entry -> entry.getValue().contains(identity(environment, release)));
   }
 
-  /// As `RECORD` names them.
+  private boolean inputExists(String path) {
+    return PortablePath.parse(path)
+        .map(RealPath.of(file)::resolveSibling)
+        .filter(Files::exists)
+        .isPresent();
+  }
+
+  /// Returns the paths of the tracked files, in the form that `RECORD` uses.
   Set<String> files() {
     return files;
   }
 
-  /// Call it before these releases are installed, and these files are written or removed.
-  void expect(List<Release> releases, List<String> members) {
+  /// Records the releases and files that are about to change, so an interrupted run can resume.
+  void begin(List<Release> releases, List<String> members) {
     releases.forEach(
-        one -> packages.computeIfAbsent(input, _ -> new TreeSet<>()).add(one.toString()));
+        release -> packages.computeIfAbsent(input, _ -> new TreeSet<>()).add(release.toString()));
     files.addAll(members);
     save();
   }
 
-  /// Adds the `taken` packages to this input's, and forgets all that is no longer installed.
-  void finish(VirtualEnvironment environment, Predicate<Release> taken) {
+  /// Records the finished installs, and drops the packages that are no longer installed.
+  void finish(VirtualEnvironment environment, Predicate<Release> isClaimed) {
     Map<String, Release> installed =
         environment.releases().stream()
             .collect(
                 Collectors.toMap(release -> identity(environment, release), release -> release));
     Set<String> ours = packages.computeIfAbsent(input, _ -> new TreeSet<>());
     installed.forEach((identity, release) -> {
-      if (ours.contains(release.toString()) || taken.test(release)) {
+      if (ours.contains(release.toString()) || isClaimed.test(release)) {
         ours.add(identity);
       }
     });
-    packages.values().forEach(all -> all.retainAll(installed.keySet()));
+    packages.values().forEach(entries -> entries.retainAll(installed.keySet()));
     files.clear();
     packages.values().stream()
         .flatMap(Set::stream)
@@ -127,18 +126,18 @@ final class InstallManifest {
     save();
   }
 
-  /// Returns whether one of the names is new.
-  boolean advise(Collection<String> names) {
-    boolean any = advised.addAll(names);
+  /// Records that the uv hint has named these packages. Returns whether any of them is new.
+  boolean markHintShown(Collection<String> names) {
+    boolean changed = hinted.addAll(names);
     save();
-    return any;
+    return changed;
   }
 
   private void save() {
     String text =
         JsonMapper.shared()
             .writeValueAsString(
-                new TreeMap<>(Map.of("packages", packages, "files", files, "advised", advised)));
+                new TreeMap<>(Map.of("packages", packages, "files", files, "advised", hinted)));
     if (text.equals(saved)) {
       return;
     }

@@ -36,11 +36,11 @@ import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.WheelFile;
 
-/// Compares an environment with the plan, and changes it until both agree.
+/// Installs and removes packages until the virtual environment matches the sync plan.
 public final class InstallStep {
-  /// An update can make a package needless, and its removal can take away a file that another
-  /// shares.
-  private static final int ROUNDS = 4;
+  /// Limits the rounds of changes. One round may not be enough: an update can leave a package
+  /// unused, and uninstalling that package can delete a file that another one shares.
+  private static final int MAX_ROUNDS = 4;
 
   private final Planner planner;
   private final SyncProject project;
@@ -51,18 +51,18 @@ public final class InstallStep {
   private final RequirementsInput input;
   private final List<WheelFile> planned;
   private final WantedWheels wanted;
-  private final ProjectEnvironment place;
+  private final ProjectEnvironment venv;
   private final EnvironmentInstaller installer;
   private final InstallManifest manifest;
   private VirtualEnvironment environment;
 
-  /// What others put into a shared environment. It stays theirs, even if this run replaces it.
+  /// The packages that other tools installed in a shared environment. asaman never claims them.
   private final Set<ProjectName> foreign;
 
-  /// The releases that this run installed, also where they were there before.
+  /// The releases that this run has installed or reinstalled.
   private final Set<Release> added = new TreeSet<>();
 
-  /// Makes a missing environment, if the wheels fit it.
+  /// Selects the wheels for the environment's Python, and then creates the environment if needed.
   public InstallStep(Planner planner, SyncPlan plan, InstallTarget target, SyncLog log) {
     log.on(new Event.Stage("installing"));
     this.planner = planner;
@@ -82,64 +82,62 @@ public final class InstallStep {
             planned,
             python,
             request.installer());
-    this.place = target.open(planner);
-    this.installer = new EnvironmentInstaller(planner.host(), place, python);
-    this.manifest = new InstallManifest(place.folder(), request.input());
-    this.environment = read();
+    this.venv = target.createIfMissing(planner);
+    this.installer = new EnvironmentInstaller(planner.host(), venv, python);
+    this.manifest = new InstallManifest(venv.folder(), request.input());
+    this.environment = readEnvironment();
     this.foreign =
         environment.releases().stream()
-            .filter(one ->
-                place.isShared()
-                    && !manifest.isOurs(environment, one)
-                    && !manifest.isOfOtherInput(environment, one))
+            .filter(release ->
+                venv.isShared()
+                    && !manifest.isOurs(environment, release)
+                    && !manifest.belongsToOtherInput(environment, release))
             .map(Release::name)
             .collect(Collectors.toSet());
   }
 
   public EnvironmentReport run() throws InterruptedException {
-    // Older releases left no list of what they installed, so the old lock stands in for it.
-    Set<ProjectName> former =
+    // Older asaman versions wrote no manifest, so the old lock shows what they installed.
+    Set<ProjectName> oldLock =
         project.committedLock().stream()
             .flatMap(lock -> lock.all().stream())
             .flatMap(lock -> lock.releases().stream())
             .map(Release::name)
             .collect(Collectors.toSet());
-    target.own().allSettings().forEach(log.memory()::watch);
+    target.local().watchedPaths().forEach(log.memory()::watch);
 
     InputReader.Parsed parsed = project.input();
     List<Release> before = environment.releases();
     try {
       EnvironmentReport report =
-          converge(new OtherPackages(request, target.part(), parsed, former, python.markers()));
+          converge(new OtherPackages(request, target.part(), parsed, oldLock, python.markers()));
       UvSettings uv = UvSettings.of(request, planner.host().environment());
       if (uv.compilesBytecode()) {
         installer.compile(environment.sitePackages());
       }
       if (!log.isQuiet()) {
-        new UvAdvice(uv, planned, wanted)
-            .once(parsed, python.markers(), manifest)
+        new UvReinstallHint(uv, planned, wanted)
+            .showOnce(parsed, python.markers(), manifest)
             .ifPresent(log::on);
       }
-      log.memory().wrote(place.folder());
-      log.memory().wrote(place.folder().resolve(VirtualEnvironment.CONFIG));
-      place.tool().stream()
-          .flatMap(tool -> tool.files(place.folder()))
-          .forEach(log.memory()::wrote);
+      log.memory().wrote(venv.folder());
+      log.memory().wrote(venv.folder().resolve(VirtualEnvironment.CONFIG));
+      venv.tool().stream().flatMap(tool -> tool.files(venv.folder())).forEach(log.memory()::wrote);
       return report;
     } catch (AsamanException e) {
-      environment = read();
+      environment = readEnvironment();
       throw e;
     } finally {
       reportChanges(before, Set.copyOf(environment.releases()));
     }
   }
 
-  private EnvironmentReport converge(OtherPackages rest) throws InterruptedException {
-    OwnFolders own =
-        target.own().keeping(DevelopInstalls.in(environment.sitePackages()).projects());
+  private EnvironmentReport converge(OtherPackages unplanned) throws InterruptedException {
+    LocalPackages local =
+        target.local().withLegacy(LegacyEditables.find(environment.sitePackages()).projects());
     if (new EnvironmentCleanup(environment, manifest)
-        .removeBroken(name -> wanted.has(name) || own.names(name))) {
-      environment = read();
+        .removeBrokenMetadata(name -> wanted.has(name) || local.hasName(name))) {
+      environment = readEnvironment();
     }
     for (int round = 0; ; round++) {
       EnvironmentDrift drift =
@@ -148,34 +146,35 @@ public final class InstallStep {
       List<Finding> strays = cleanup.removeStrays(drift);
       List<Release> others =
           environment.releases().stream()
-              .filter(one -> !wanted.has(one.name()) && !own.has(environment, one))
+              .filter(release -> !wanted.has(release.name()) && !local.has(environment, release))
               .toList();
       List<WheelFile> wheels = wanted.toInstall(environment, drift);
-      List<LocalFolder> folders = round == 0 ? own.toInstall(environment, drift) : List.of();
-      List<Release> going = rest.toRemove(environment, others, manifest, place.isOwn());
-      if (round < ROUNDS && !(going.isEmpty() && wheels.isEmpty() && folders.isEmpty())) {
-        // uv would follow a link, and delete the files behind it.
+      List<LocalFolder> folders = round == 0 ? local.toInstall(environment, drift) : List.of();
+      List<Release> obsolete =
+          unplanned.toRemove(environment, others, manifest, venv.isProjectLocal());
+      if (round < MAX_ROUNDS && !(obsolete.isEmpty() && wheels.isEmpty() && folders.isEmpty())) {
+        // Stop at a stray symlink: uv would follow it and delete the files that it points to.
         failIfAny(
             strays.stream()
-                .filter(one -> one.rule() == Rule.INSTALLED_LINK)
-                .map(InstallStep::text)
+                .filter(stray -> stray.rule() == Rule.INSTALLED_LINK)
+                .map(InstallStep::describe)
                 .toList());
-        apply(going, wheels, folders);
+        apply(obsolete, wheels, folders);
         continue;
       }
       cleanup.removeEmptyFolders();
-      DevelopInstalls.in(environment.sitePackages())
-          .remove(own.all().stream().map(LocalFolder::path).toList());
-      DevelopInstalls linked = DevelopInstalls.in(environment.sitePackages());
-      strays.removeIf(one ->
-          linked.have(one)
+      LegacyEditables.find(environment.sitePackages())
+          .remove(local.folders().stream().map(LocalFolder::path).toList());
+      LegacyEditables legacy = LegacyEditables.find(environment.sitePackages());
+      strays.removeIf(stray ->
+          legacy.ownsFile(stray)
               || Files.notExists(
-                  environment.sitePackages().resolve(one.member()), LinkOption.NOFOLLOW_LINKS));
+                  environment.sitePackages().resolve(stray.member()), LinkOption.NOFOLLOW_LINKS));
       requireClean(
-          drift, wheels, strays.stream().filter(one -> !drift.data().contains(one)).toList());
+          drift, wheels, strays.stream().filter(stray -> !drift.data().contains(stray)).toList());
       manifest.finish(environment, this::isOurs);
-      rest.warnings(environment, others).forEach(planner.listener()::on);
-      return report(drift, linked.links(), strays);
+      unplanned.warnings(environment, others).forEach(planner.listener()::on);
+      return report(drift, legacy.links(), strays);
     }
   }
 
@@ -183,77 +182,82 @@ public final class InstallStep {
     return !foreign.contains(release.name())
         && (added.contains(release)
             || (wanted.has(release.name())
-                && (place.isOwn() || manifest.isOfOtherInput(environment, release))));
+                && (venv.isProjectLocal() || manifest.belongsToOtherInput(environment, release))));
   }
 
-  /// Names all that was not compared with a wheel or with the user's own project.
+  /// Reports the packages and files that were not compared with a wheel or a local project.
   private EnvironmentReport report(
-      EnvironmentDrift drift, List<DevelopInstalls.Link> links, List<Finding> data) {
+      EnvironmentDrift drift, List<LegacyEditables.EggLink> links, List<Finding> data) {
     Stream<String> packages =
         environment.releases().stream()
-            .filter(one ->
-                drift.changed().containsKey(one)
-                    || !(wanted.has(one.name()) || environment.ownReleases().contains(one)))
-            .map(one -> one.name().value());
+            .filter(release ->
+                drift.changed().containsKey(release)
+                    || !(wanted.has(release.name()) || environment.ownReleases().contains(release)))
+            .map(release -> release.name().value());
     return new EnvironmentReport(
-        place.folder(),
-        Stream.concat(packages, links.stream().map(DevelopInstalls.Link::name)).distinct().toList(),
+        venv.folder(),
+        Stream.concat(packages, links.stream().map(link -> link.name())).distinct().toList(),
         drift.uncheckedAtStart(),
-        data.stream().map(one -> Printable.of(one.member())).toList());
+        data.stream().map(stray -> Printable.of(stray.member())).toList());
   }
 
-  private void apply(List<Release> going, List<WheelFile> wheels, List<LocalFolder> folders) {
-    // Poetry starts the environment's Python, so no wheel may be there until the next round. But a
-    // Poetry that lives there may need them.
+  private void apply(List<Release> obsolete, List<WheelFile> wheels, List<LocalFolder> folders) {
+    // Poetry starts the environment's Python, which would run the wheels' `.pth` files. So keep the
+    // wheels out until the next round, unless Poetry is installed there and may need them.
     boolean withPoetry =
         installer
-            .poetry(folders)
-            .filter(program -> !RealPath.of(program).startsWith(RealPath.of(place.folder())))
+            .poetryFor(folders)
+            .filter(program -> !RealPath.of(program).startsWith(RealPath.of(venv.folder())))
             .isPresent();
-    List<Release> coming = wheels.stream().map(wheel -> wheel.release()).toList();
-    Set<ProjectName> replaced = coming.stream().map(Release::name).collect(Collectors.toSet());
+    List<Release> incoming = wheels.stream().map(WheelFile::release).toList();
+    Set<ProjectName> replaced = incoming.stream().map(Release::name).collect(Collectors.toSet());
 
     List<Release> removed =
         environment.releases().stream()
-            .filter(one -> going.contains(one) || (withPoetry && wanted.has(one.name())))
+            .filter(
+                release -> obsolete.contains(release) || (withPoetry && wanted.has(release.name())))
             .toList();
-    List<Release> ownBefore = OwnFolders.installed(environment, folders);
+    List<Release> rebuilt = LocalPackages.installed(environment, folders);
     List<String> files = new ArrayList<>();
     environment.releases().stream()
-        .filter(one ->
-            removed.contains(one) || replaced.contains(one.name()) || ownBefore.contains(one))
-        .forEach(one -> files.addAll(environment.recorded(one)));
+        .filter(release ->
+            removed.contains(release)
+                || replaced.contains(release.name())
+                || rebuilt.contains(release))
+        .forEach(release -> files.addAll(environment.recorded(release)));
     wheels.forEach(
         wheel -> files.addAll(InstalledWheel.members(environment, wheel.release(), wheel.file())));
-    manifest.expect(coming.stream().filter(one -> !foreign.contains(one.name())).toList(), files);
+    manifest.begin(
+        incoming.stream().filter(release -> !foreign.contains(release.name())).toList(), files);
     installer.uninstall(removed);
     if (!withPoetry && !wheels.isEmpty()) {
       installer.install(wheels);
-      added.addAll(coming);
-      wanted.noteOrigins(wheels, new Lazy<>(this::read));
+      added.addAll(incoming);
+      wanted.writeDirectUrls(wheels, new Lazy<>(this::readEnvironment));
     }
     if (!folders.isEmpty()) {
-      installer.installOwn(folders, planner.indexes(request.build(), List.of(input)));
+      installer.installLocal(folders, planner.indexes(request.build(), List.of(input)));
     }
-    environment = read();
-    added.addAll(OwnFolders.installed(environment, folders));
+    environment = readEnvironment();
+    added.addAll(LocalPackages.installed(environment, folders));
   }
 
-  private VirtualEnvironment read() {
-    return VirtualEnvironment.of(place.folder());
+  private VirtualEnvironment readEnvironment() {
+    return VirtualEnvironment.of(venv.folder());
   }
 
-  /// A backend may install a project in a way that asaman does not know, so that only warns.
+  /// Throws if the environment differs from the wheels. A difference in the user's own project is
+  /// only a warning, because its build backend may use a layout that asaman does not know.
   private void requireClean(
       EnvironmentDrift drift, List<WheelFile> differing, List<Finding> strays) {
-    List<String> faults = new ArrayList<>();
+    List<String> errors = new ArrayList<>();
     drift
         .obstacle()
-        .map(why -> place.folder().resolve(VirtualEnvironment.CONFIG) + " " + why)
+        .map(reason -> venv.folder().resolve(VirtualEnvironment.CONFIG) + " " + reason)
         .ifPresent(
             drift.knownPython()
                 ? line -> planner.listener().on(new Event.Warning(line))
-                : faults::add);
+                : errors::add);
     drift
         .changed()
         .forEach((release, findings) -> {
@@ -261,39 +265,40 @@ public final class InstallStep {
           if (environment.ownReleases().contains(release)) {
             planner.listener().on(new Event.Warning(line));
           } else {
-            faults.add(line);
+            errors.add(line);
           }
         });
     differing.stream()
-        .map(wheel -> wheel.release())
-        .filter(one -> !drift.changed().containsKey(one))
-        .forEach(one -> faults.add(one.subject() + ": is not installed as its wheel has it"));
-    strays.stream().limit(10).map(InstallStep::text).forEach(faults::add);
-    failIfAny(faults);
+        .map(WheelFile::release)
+        .filter(release -> !drift.changed().containsKey(release))
+        .forEach(
+            release -> errors.add(release.subject() + ": is not installed as its wheel has it"));
+    strays.stream().limit(10).map(InstallStep::describe).forEach(errors::add);
+    failIfAny(errors);
   }
 
-  private static String text(Finding stray) {
+  private static String describe(Finding stray) {
     return ResultText.worst(List.of(stray));
   }
 
-  private void failIfAny(List<String> faults) {
-    if (!faults.isEmpty()) {
+  private void failIfAny(List<String> errors) {
+    if (!errors.isEmpty()) {
       throw new AsamanException(
           new Problem.Outdated(
-              place.folder().toString(),
+              venv.folder().toString(),
               "has files that your wheels do not explain",
-              faults,
+              errors,
               "find out who wrote them, delete them or the environment, and run asaman sync again"));
     }
   }
 
-  private void reportChanges(List<Release> before, Set<Release> now) {
+  private void reportChanges(List<Release> before, Set<Release> after) {
     Set<Release> removed =
         before.stream()
-            .filter(one -> !now.contains(one) || added.contains(one))
+            .filter(release -> !after.contains(release) || added.contains(release))
             .collect(Collectors.toSet());
     if (!removed.isEmpty() || !added.isEmpty()) {
-      log.report(new SyncChange.Installed(place.folder(), removed, added));
+      log.report(new SyncChange.Installed(venv.folder(), removed, added));
     }
   }
 }

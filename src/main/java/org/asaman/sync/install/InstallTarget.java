@@ -29,17 +29,17 @@ import org.asaman.sync.read.PythonFinder;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.SyncTarget;
 
-/// Where a run installs, and which part of the plan. It is known before anything is built.
+/// The environment to install into and the packages to install, resolved before any build starts.
 ///
-/// @param lines those of that part
+/// @param lines the requirements left after `--no-dev` and `--package` are applied
 public record InstallTarget(
     ProjectEnvironment environment,
     Interpreter python,
     InstallPart part,
     List<RequirementLine> lines,
-    OwnFolders own) {
+    LocalPackages local) {
 
-  /// Empty with `--no-install`.
+  /// Resolves the install target for a plan. Returns empty with `--no-install`.
   public static Optional<InstallTarget> of(SyncPlan plan, BuildService engine, Listener listener) {
     return plan.request()
         .install()
@@ -50,12 +50,12 @@ public record InstallTarget(
     SyncRequest request = plan.request();
     ProjectEnvironment environment = ProjectEnvironment.find(request, planner.host());
     InputReader.Parsed input = plan.project().input();
-    Path here = RealPath.of(Path.of(""));
+    Path cwd = RealPath.of(Path.of(""));
     InstallPart part =
         request
             .install()
             .orElseThrow()
-            .in(input, here.startsWith(RealPath.of(request.root())) ? here : request.root());
+            .in(input, cwd.startsWith(RealPath.of(request.root())) ? cwd : request.root());
     Interpreter python =
         python(
             new PythonFinder(request, planner),
@@ -71,12 +71,12 @@ public record InstallTarget(
             + platforms.getFirst());
     List<RequirementLine> lines =
         part.lines(input, request.build().packages().selection(), python.markers());
-    OwnFolders own = OwnFolders.of(request, part, lines);
-    own.requireTool(environment);
-    return new InstallTarget(environment, python, part, lines, own);
+    LocalPackages local = LocalPackages.of(request, part, lines);
+    local.requirePoetryIfNeeded(environment);
+    return new InstallTarget(environment, python, part, lines, local);
   }
 
-  /// The Python that the environment has, or will be created with.
+  /// Returns the environment's Python, or the Python to create a missing environment with.
   private static Interpreter python(
       PythonFinder finder, ProjectEnvironment environment, List<LockedInterpreter> locked) {
     SyncRequest request = finder.request();
@@ -84,13 +84,13 @@ public record InstallTarget(
     Function<Path, Interpreter> probe =
         program ->
             Interpreter.probe(program.toString(), host.environment(), Site.HOST, host.files());
-    List<String> named = finder.planner().kindToLock(request.build(), request.upgrade()).minors();
+    List<String> chosen = finder.planner().kindToLock(request.build(), request.upgrade()).minors();
     List<LockedInterpreter> pythons =
         locked.stream()
-            .filter(python -> !request.kind().hermetic() || named.contains(python.minor()))
+            .filter(python -> !request.kind().hermetic() || chosen.contains(python.minor()))
             .toList();
     if (!environment.exists()) {
-      environment.requireFree();
+      environment.requireCreatable();
       return request.build().pythons().stream()
           .map(Path::of)
           .filter(path -> path.getNameCount() > 1)
@@ -105,7 +105,7 @@ public record InstallTarget(
     Interpreter python = probe.apply(RealPath.of(environment.python()));
     List<String> minors = pythons.stream().map(LockedInterpreter::minor).distinct().toList();
     if (!minors.contains(python.minorVersion())) {
-      boolean wanted =
+      boolean isRequested =
           request.build().pythons().isEmpty()
               && finder
                   .requested()
@@ -118,9 +118,10 @@ public record InstallTarget(
               + python.minorVersion()
               + ", and the wheels are for "
               + String.join(" and ", minors),
-          (wanted
+          (isRequested
                   ? "to keep both, "
-                  : (environment.isOwn() ? "delete" : "deactivate") + " it and run this again, or ")
+                  : (environment.isProjectLocal() ? "delete" : "deactivate")
+                      + " it and run this again, or ")
               + "run asaman sync --python "
               + String.join(" --python ", minors)
               + " --python "
@@ -129,7 +130,7 @@ public record InstallTarget(
     return python;
   }
 
-  /// The same part of the lines that are built.
+  /// Filters the built requirements down to the ones that this run installs.
   List<RequirementLine> select(List<RequirementLine> built) {
     Set<List<?>> chosen = lines.stream().map(InstallTarget::key).collect(Collectors.toSet());
     return built.stream().filter(line -> !part.isNarrow() || chosen.contains(key(line))).toList();
@@ -139,36 +140,36 @@ public record InstallTarget(
     return List.of(line.origin(), line.project());
   }
 
-  /// The environment, which is made if it is missing.
-  ProjectEnvironment open(Planner planner) {
+  /// Returns the environment, after creating it if it does not exist.
+  ProjectEnvironment createIfMissing(Planner planner) {
     if (environment.exists()) {
       return environment;
     }
     SyncRequest request = environment.request();
     Optional<ProjectTool> tool = environment.tool();
-    ProjectEnvironment made = environment;
+    ProjectEnvironment venv = environment;
     if (tool.isPresent()) {
-      EnvironmentInstaller.require(
+      EnvironmentInstaller.requireSuccess(
           tool.get().create(python.binary()),
           request.input(),
           request.installer().program() + " cannot make its environment",
           "correct that, and run asaman sync again");
-      made = ProjectEnvironment.find(request, planner.host());
+      venv = ProjectEnvironment.find(request, planner.host());
     }
-    // A tool that is set to make none still uses a .venv that it finds.
-    if (!made.exists()) {
-      new ProjectEnvironment(request, Optional.of(made.folder()), tool).requireFree();
-      new EnvironmentInstaller(planner.host(), made, python).create();
-      made = ProjectEnvironment.find(request, planner.host());
+    // The package manager may be configured not to create environments, but it still uses `.venv`.
+    if (!venv.exists()) {
+      new ProjectEnvironment(request, Optional.of(venv.folder()), tool).requireCreatable();
+      new EnvironmentInstaller(planner.host(), venv, python).create();
+      venv = ProjectEnvironment.find(request, planner.host());
     }
-    if (!made.exists()) {
+    if (!venv.exists()) {
       throw AsamanException.badFile(
           request.input(),
           request.installer().program()
               + " uses no virtual environment here, and asaman installs nowhere else",
           "activate one");
     }
-    planner.listener().on(new Event.Note("set up " + made.folder() + " with " + python.binary()));
-    return made;
+    planner.listener().on(new Event.Note("set up " + venv.folder() + " with " + python.binary()));
+    return venv;
   }
 }

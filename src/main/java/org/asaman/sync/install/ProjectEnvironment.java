@@ -19,78 +19,78 @@ import org.asaman.formats.requirements.PortablePath;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.sync.read.SyncRequest;
 
-/// The virtual environment that the project's tool would use. It may not exist yet.
+/// The virtual environment that the project's package manager would use. It may not exist yet.
 ///
-/// @param place empty until the tool has made it
-/// @param tool present if it was asked
+/// @param place the environment's folder; empty until the package manager has created it
+/// @param tool the package manager, if asaman ran it to find the environment
 public record ProjectEnvironment(
     SyncRequest request, Optional<Path> place, Optional<ProjectTool> tool) {
   public static ProjectEnvironment find(SyncRequest request, BuildHost host) {
     Optional<ProjectTool> tool = request.install().flatMap(_ -> ProjectTool.of(request, host));
     Path project = request.root();
-    Path usual = project.resolve(".venv");
-    // PDM would replace a .venv with another Python, and asaman reports that instead.
+    Path dotVenv = project.resolve(".venv");
+    // PDM would replace a `.venv` that has the wrong Python. Use it, so that asaman reports it.
     Optional<Path> place =
         tool.isEmpty()
-            ? Optional.of(withoutTool(request, host.environment()))
+            ? Optional.of(guessLocation(request, host.environment()))
             : tool.get()
                 .environment()
                 .or(() ->
-                    Optional.of(usual)
+                    Optional.of(dotVenv)
                         .filter(folder ->
                             request.installer() == Installer.PDM && Files.exists(folder)));
     return new ProjectEnvironment(
         request,
-        place.map(folder -> RealPath.of(folder).equals(RealPath.of(usual)) ? usual : folder),
+        place.map(folder -> RealPath.of(folder).equals(RealPath.of(dotVenv)) ? dotVenv : folder),
         tool);
   }
 
-  private static Path withoutTool(SyncRequest request, Map<String, String> variables) {
+  private static Path guessLocation(SyncRequest request, Map<String, String> variables) {
     Path project = request.root();
-    Path usual = project.resolve(".venv");
+    Path dotVenv = project.resolve(".venv");
     if (request.installer() == Installer.UV) {
       return PortablePath.parse(variables.getOrDefault("UV_PROJECT_ENVIRONMENT", ""))
           .map(project::resolve)
-          .orElse(usual);
+          .orElse(dotVenv);
     }
-    Optional<Path> other =
+    Optional<Path> fallback =
         switch (request.installer()) {
           case PDM ->
-              ProjectTool.aroundPython(ProjectFiles.start(project.resolve(".pdm-python"), 4096));
+              ProjectTool.environmentOf(ProjectFiles.start(project.resolve(".pdm-python"), 4096));
           case PIP -> Optional.of(project.resolve("venv"));
           case UV, POETRY, PIPENV -> Optional.empty();
         };
     return PortablePath.parse(variables.getOrDefault("VIRTUAL_ENV", ""))
         .or(() ->
-            other.filter(
-                folder -> Files.notExists(usual) && VirtualEnvironment.isEnvironment(folder)))
-        .orElse(usual);
+            fallback.filter(
+                folder -> Files.notExists(dotVenv) && VirtualEnvironment.isEnvironment(folder)))
+        .orElse(dotVenv);
   }
 
-  /// Its folder or, until the tool has chosen one, the usual folder.
+  /// Returns the environment's folder, or `.venv` if the package manager has not chosen one yet.
   public Path folder() {
     return place.orElse(request.root().resolve(".venv"));
   }
 
-  /// False if it may serve others too: outside the project, also behind a link, or for a script.
-  boolean isOwn() {
+  /// Whether the environment's real path is inside the project. Always false for a uv script.
+  boolean isProjectLocal() {
     return RealPath.of(folder()).startsWith(RealPath.of(request.root()))
         && (request.installer() != Installer.UV || request.input().endsWith("uv.lock"));
   }
 
-  /// Whether other projects may use it. One that Poetry or Pipenv made for this project serves no
-  /// other.
+  /// Whether other projects may use the environment. An environment that Poetry or Pipenv created
+  /// for this project is not shared, even if it is outside the project.
   boolean isShared() {
     boolean dedicated =
-        tool.filter(one ->
-                (one.kind() == Installer.POETRY || one.kind() == Installer.PIPENV)
-                    && !one.host().environment().containsKey("VIRTUAL_ENV"))
+        tool.filter(manager ->
+                (manager.kind() == Installer.POETRY || manager.kind() == Installer.PIPENV)
+                    && !manager.host().environment().containsKey("VIRTUAL_ENV"))
                 .isPresent()
             && !folder().endsWith(".venv");
-    return !isOwn() && !dedicated;
+    return !isProjectLocal() && !dedicated;
   }
 
-  /// One that was left half made does not count.
+  /// Whether the environment exists. A partly created environment does not count.
   boolean exists() {
     return place
         .flatMap(PythonRequest::ofEnvironment)
@@ -102,9 +102,9 @@ public record ProjectEnvironment(
         .isPresent();
   }
 
-  /// A new environment may go where no file is, or where a tool began to make one.
-  void requireFree() {
-    if (place.filter(Files::exists).filter(folder -> !isBegun(folder)).isPresent()) {
+  /// Throws unless the environment's path is unused, or holds a partly created environment.
+  void requireCreatable() {
+    if (place.filter(Files::exists).filter(folder -> !isPartlyCreated(folder)).isPresent()) {
       throw AsamanException.badFile(
           folder(),
           "is no virtual environment of CPython, and asaman installs nowhere else",
@@ -114,8 +114,8 @@ public record ProjectEnvironment(
     }
   }
 
-  /// uv starts with a tag. Other tools start with empty folders and links to Python.
-  private boolean isBegun(Path folder) {
+  /// uv creates `CACHEDIR.TAG` first. Other tools first create empty folders and links to Python.
+  private boolean isPartlyCreated(Path folder) {
     try (Stream<Path> files = Files.walk(RealPath.of(folder))) {
       return Files.isDirectory(folder)
           && ((Files.exists(folder.resolve("CACHEDIR.TAG"))

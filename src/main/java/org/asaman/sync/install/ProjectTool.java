@@ -24,49 +24,45 @@ import org.asaman.sync.read.SyncRequest;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The program that manages a project's environment. It says where that is, and makes a missing
-/// one.
+/// Runs the project's package manager, such as Poetry, to find or create its environment.
 public record ProjectTool(Installer kind, Path program, Path project, BuildHost host) {
   private static final Pattern VARIABLES =
       Pattern.compile(
           "PATH|HOME|VIRTUAL_ENV|WORKON_HOME|CONDA_(PREFIX|DEFAULT_ENV)|XDG_\\w+_HOME|(UV|POETRY|PDM|PIPENV|PYENV|ASDF|MISE)_.*");
 
-  /// Empty if it is not installed, or has no choice. uv has one only with a preview feature.
+  /// Returns empty if the package manager is not installed, or if asaman can find the environment
+  /// without running it. That is the case for pip, and for uv without preview features.
   static Optional<ProjectTool> of(SyncRequest request, BuildHost host) {
     Installer kind = request.installer();
-    Optional<Path> found = SearchPath.of(host.environment()).find(kind.program());
+    Optional<Path> executable = SearchPath.of(host.environment()).find(kind.program());
     return (switch (kind) {
-          case POETRY, PDM, PIPENV -> found;
+          case POETRY, PDM, PIPENV -> executable;
           case UV ->
               UvSettings.of(request, host.environment()).hasPreview()
-                  ? Optional.of(found.orElse(host.uv()))
+                  ? Optional.of(executable.orElse(host.uv()))
                   : Optional.<Path>empty();
           case PIP -> Optional.<Path>empty();
         })
         .map(program -> new ProjectTool(kind, program, request.root(), host));
   }
 
-  /// What decides a tool's answer, beside its [#files].
+  /// Returns the cache key for the environment's location. [#files] lists the files to watch too.
   public static List<?> state(Path project, Map<String, String> environment) {
     Map<String, String> variables = new TreeMap<>(environment);
     variables.keySet().removeIf(VARIABLES.asMatchPredicate().negate());
-    Path usual = project.resolve(".venv");
+    Path dotVenv = project.resolve(".venv");
     return List.of(
         variables,
         SearchPath.of(environment).find("python").map(RealPath::of),
-        RealPath.of(usual),
-        ProjectFiles.start(usual, 4096));
+        RealPath.of(dotVenv),
+        ProjectFiles.start(dotVenv, 4096));
   }
 
-  /// The files that decide its answer. Poetry keeps its choice beside the environment.
-  Stream<Path> files(Path answer) {
+  /// Lists the files that affect which environment the package manager selects.
+  Stream<Path> files(Path venv) {
     ToolSettings settings = new ToolSettings(project, host.environment(), Map.of());
-    List<Path> files =
-        new ArrayList<>(
-            List.of(
-                program,
-                answer.resolve(VirtualEnvironment.CONFIG),
-                answer.resolveSibling("envs.toml")));
+    List<Path> files = new ArrayList<>(List.of(program, venv.resolve(VirtualEnvironment.CONFIG)));
+    files.add(venv.resolveSibling("envs.toml")); // Poetry records its active environment here.
     Stream.of(
             "poetry.toml",
             "pdm.toml",
@@ -93,10 +89,10 @@ public record ProjectTool(Installer kind, Path program, Path project, BuildHost 
     return files.stream();
   }
 
-  /// The folder that its `run` would use; empty if it would make one.
+  /// Returns the environment that `poetry run` or its equivalent would use; empty if none exists.
   ///
-  /// The answer is remembered, as the tool starts the environment's Python for it. That is slow,
-  /// and runs the `.pth` files there.
+  /// The result is cached, because the package manager starts the environment's Python to find it.
+  /// That is slow, and it runs the installed `.pth` files.
   Optional<Path> environment() {
     RunMemory memory =
         new RunMemory(
@@ -111,25 +107,25 @@ public record ProjectTool(Installer kind, Path program, Path project, BuildHost 
                     : ""),
             _ -> {});
     return memory
-        .find(ProjectTool::path)
+        .find(ProjectTool::parsePath)
         .or(() -> {
-          Optional<Path> answer = ask();
-          answer.ifPresent(folder -> {
+          Optional<Path> venv = queryEnvironment();
+          venv.ifPresent(folder -> {
             files(folder).forEach(memory::watch);
             memory.keep(folder.toString());
           });
-          return answer;
+          return venv;
         });
   }
 
-  private Optional<Path> ask() {
+  private Optional<Path> queryEnvironment() {
     return switch (kind) {
-      case POETRY -> output(Map.of(), "env", "info", "--path").flatMap(ProjectTool::path);
-      case PIPENV -> output(Map.of(), "--venv").flatMap(ProjectTool::path);
-      // With an unknown backend, PDM fails where it would make an environment with any Python.
+      case POETRY -> output(Map.of(), "env", "info", "--path").flatMap(ProjectTool::parsePath);
+      case PIPENV -> output(Map.of(), "--venv").flatMap(ProjectTool::parsePath);
+      // An unknown backend stops PDM from creating an environment with an arbitrary Python.
       case PDM ->
           output(Map.of("PDM_VENV_BACKEND", "none"), "info", "--python")
-              .flatMap(ProjectTool::aroundPython);
+              .flatMap(ProjectTool::environmentOf);
       case UV ->
           output(
                   Map.of(),
@@ -140,7 +136,7 @@ public record ProjectTool(Installer kind, Path program, Path project, BuildHost 
                   "--only-dev",
                   "--output-format",
                   "json")
-              .flatMap(ProjectTool::inReport);
+              .flatMap(ProjectTool::parseUvReport);
       case PIP -> Optional.empty();
     };
   }
@@ -155,34 +151,35 @@ public record ProjectTool(Installer kind, Path program, Path project, BuildHost 
     };
   }
 
-  private Optional<String> output(Map<String, String> more, String... arguments) {
-    return Optional.of(run(more, arguments))
-        .filter(ended -> ended.exitCode() == 0)
+  private Optional<String> output(Map<String, String> extra, String... arguments) {
+    return Optional.of(run(extra, arguments))
+        .filter(result -> result.exitCode() == 0)
         .map(ChildProcess.Ended::output);
   }
 
-  private ChildProcess.Ended run(Map<String, String> more, String... arguments) {
+  private ChildProcess.Ended run(Map<String, String> extra, String... arguments) {
     Map<String, String> variables = new HashMap<>(host.environment());
-    variables.putAll(more);
+    variables.putAll(extra);
     variables.remove("FORCE_COLOR");
     variables.put("NO_COLOR", "1");
     return EnvironmentInstaller.run(program, List.of(arguments), variables, project, "");
   }
 
-  private static Optional<Path> inReport(String json) {
+  private static Optional<Path> parseUvReport(String json) {
     try {
-      return path(JsonMapper.shared().readTree(json).at("/sync/environment/path").asString(""));
+      return parsePath(
+          JsonMapper.shared().readTree(json).at("/sync/environment/path").asString(""));
     } catch (JacksonException _) {
       return Optional.empty();
     }
   }
 
-  static Optional<Path> aroundPython(String program) {
-    return path(program).map(Path::getParent).map(Path::getParent);
+  static Optional<Path> environmentOf(String program) {
+    return parsePath(program).map(Path::getParent).map(Path::getParent);
   }
 
-  /// The last line of a text, as a path.
-  private static Optional<Path> path(String text) {
+  /// Parses the last line of a program's output as a path.
+  private static Optional<Path> parsePath(String text) {
     return text.strip().lines().reduce((_, last) -> last).flatMap(PortablePath::parse);
   }
 }

@@ -9,18 +9,18 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.Table;
 import org.asaman.sync.read.SyncRequest;
 
-/// The settings of uv that concern an environment.
+/// The uv settings that affect installs. Environment variables override the settings files.
 ///
-/// @param files none unless the project has a `uv.lock`
-record UvSettings(Map<String, String> variables, List<Table> files, boolean ofProject) {
+/// @param files the parsed settings files; empty unless the input is a `uv.lock`
+record UvSettings(Map<String, String> variables, List<Table> files, boolean isUvProject) {
   static UvSettings of(SyncRequest request, Map<String, String> variables) {
     UvFiles uv = new UvFiles(ToolSettings.beside(request.input(), variables, Map.of()));
-    boolean ofProject = request.input().endsWith("uv.lock");
-    return new UvSettings(variables, ofProject ? uv.files(uv.own()) : List.of(), ofProject);
+    boolean isUvProject = request.input().endsWith("uv.lock");
+    return new UvSettings(variables, isUvProject ? uv.files(uv.own()) : List.of(), isUvProject);
   }
 
   boolean hasPreview() {
-    return ofProject
+    return isUvProject
         && (isOn("UV_PREVIEW", "preview")
             || variables.containsKey("UV_PREVIEW_FEATURES")
             || files.stream().anyMatch(file -> file.has("preview-features")));
@@ -30,9 +30,9 @@ record UvSettings(Map<String, String> variables, List<Table> files, boolean ofPr
     return isOn("UV_COMPILE_BYTECODE", "compile-bytecode");
   }
 
-  /// Whether `uv run` brings the environment up to date first.
+  /// Whether `uv run` syncs the environment before it runs a command.
   boolean runSyncs() {
-    return ofProject && !UvFiles.isOn(variables.getOrDefault("UV_NO_SYNC", ""));
+    return isUvProject && !UvFiles.isOn(variables.getOrDefault("UV_NO_SYNC", ""));
   }
 
   boolean reinstalls(ProjectName name) {

@@ -34,9 +34,9 @@ import org.asaman.proof.check.installed.EnvironmentDrift;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.sync.read.WheelFile;
 
-/// The wheel of each line that applies to the environment's Python.
-public record WantedWheels(Map<ProjectName, Wanted> all) {
-  record Wanted(RequirementLine line, WheelFile wheel, Release release) {}
+/// The wheels to install: one for each requirement that applies to the environment's Python.
+public record WantedWheels(Map<ProjectName, Entry> byName) {
+  record Entry(RequirementLine line, WheelFile wheel, Release release) {}
 
   static WantedWheels of(
       List<RequirementLine> lines,
@@ -47,27 +47,27 @@ public record WantedWheels(Map<ProjectName, Wanted> all) {
     Map<Release, List<WheelFile>> byRelease =
         wheels.stream().collect(Collectors.groupingBy(wheel -> wheel.release().withoutLocal()));
     WheelChoice choice = new WheelChoice(python::tags);
-    List<LockedPackage> entries = lock.requested();
-    Map<ProjectName, Wanted> all = new TreeMap<>();
+    List<LockedPackage> locked = lock.requested();
+    Map<ProjectName, Entry> byName = new TreeMap<>();
     List<RequirementLine> missing = new ArrayList<>();
     for (RequirementLine line : lines) {
-      Optional<WheelFile> found =
+      Optional<WheelFile> match =
           lock.published(line)
               .map(file -> WheelName.parse(file.filename()).release())
               .or(() ->
-                  entries.stream()
-                      .filter(entry -> entry.meets(line))
+                  locked.stream()
+                      .filter(pin -> pin.meets(line))
                       .findFirst()
                       .map(LockedPackage::release))
               .flatMap(release ->
                   choice.best(
                       byRelease.getOrDefault(release.withoutLocal(), List.of()), WheelFile::name));
-      if (found.isEmpty()) {
+      if (match.isEmpty()) {
         refuseIf(
             lock.interpreter().fits(LockedInterpreter.of(python))
                 && line.project()
-                    .filter(
-                        name -> lock.releases().stream().noneMatch(one -> one.name().equals(name)))
+                    .filter(name ->
+                        lock.releases().stream().noneMatch(release -> release.name().equals(name)))
                     .isPresent(),
             "the environment's Python %s needs %s, and the locked Python %s does not"
                 .formatted(python.version(), line.target(), lock.interpreter().version()),
@@ -75,10 +75,10 @@ public record WantedWheels(Map<ProjectName, Wanted> all) {
         missing.add(line);
         continue;
       }
-      Release release = found.get().release();
-      Wanted other = all.put(release.name(), new Wanted(line, found.get(), release));
+      Release release = match.get().release();
+      Entry previous = byName.put(release.name(), new Entry(line, match.get(), release));
       refuseIf(
-          other != null && !other.release().equals(release),
+          previous != null && !previous.release().equals(release),
           "these groups and extras need two versions of " + release.name(),
           "choose fewer, or add --no-dev, --package NAME or --no-install");
     }
@@ -91,13 +91,14 @@ public record WantedWheels(Map<ProjectName, Wanted> all) {
                 LockedInterpreter.of(python),
                 python.libc().isEmpty() ? "" : " with " + python.libc()),
         python.platform().equals(lock.interpreter().platform())
-            ? onThisPlatform(missing, lock, python)
-            : onOtherPlatform(lock, python, tool));
-    return new WantedWheels(all);
+            ? samePlatformHint(missing, lock, python)
+            : otherPlatformHint(lock, python, tool));
+    return new WantedWheels(byName);
   }
 
-  /// An sdist may hold a compiled program that needs a newer system than all that asaman compiles.
-  private static String onThisPlatform(
+  /// Returns the hint for wheels that match the platform, but still cannot be installed. An sdist
+  /// may ship a prebuilt program that needs a newer glibc than the code that asaman compiles.
+  private static String samePlatformHint(
       List<RequirementLine> missing, BuildLock lock, Interpreter python) {
     return lock.interpreter().fits(LockedInterpreter.of(python))
             && python.tags().stream().anyMatch(tag -> tag.toString().contains("-manylinux_2_28_"))
@@ -112,58 +113,58 @@ public record WantedWheels(Map<ProjectName, Wanted> all) {
         : "make it with a newer Python, on a system with glibc 2.28 or later";
   }
 
-  private static String onOtherPlatform(BuildLock lock, Interpreter python, Installer tool) {
+  private static String otherPlatformHint(BuildLock lock, Interpreter python, Installer tool) {
     return Platform.find(python.platform())
         .filter(_ -> lock.hermetic().isPresent())
-        .map(here ->
+        .map(platform ->
             "use %s here, or run asaman sync --platform %s --platform %s on x86-64 Linux"
-                .formatted(tool.installCommand(), lock.target().platform(), here))
+                .formatted(tool.installCommand(), lock.target().platform(), platform))
         .orElseGet(() -> elsewhere(tool));
   }
 
-  /// The advice for a system that the team has no wheels for.
+  /// Returns the hint for a platform that the project has no wheels for.
   public static String elsewhere(Installer tool) {
     return "use " + tool.installCommand() + " here, and " + Platform.ELSEWHERE;
   }
 
   boolean has(ProjectName name) {
-    return all.containsKey(name);
+    return byName.containsKey(name);
   }
 
   Map<Release, Path> files() {
-    return all.values().stream()
-        .collect(Collectors.toMap(Wanted::release, one -> one.wheel().file()));
+    return byName.values().stream()
+        .collect(Collectors.toMap(Entry::release, entry -> entry.wheel().file()));
   }
 
   List<WheelFile> toInstall(VirtualEnvironment environment, EnvironmentDrift drift) {
     Map<ProjectName, List<Release>> installed =
         environment.releases().stream().collect(Collectors.groupingBy(Release::name));
-    return all.values().stream()
-        .filter(one ->
-            !List.of(one.release()).equals(installed.get(one.release().name()))
-                || drift.changed().containsKey(one.release())
-                || Files.notExists(environment.info(one.release()).resolve("RECORD"))
+    return byName.values().stream()
+        .filter(entry ->
+            !List.of(entry.release()).equals(installed.get(entry.release().name()))
+                || drift.changed().containsKey(entry.release())
+                || Files.notExists(environment.info(entry.release()).resolve("RECORD"))
                 || !ProjectFiles.start(
-                        environment.info(one.release()).resolve(DirectUrl.FILE), 1 << 16)
-                    .equals(DirectUrl.of(one.line()).orElse("")))
-        .map(Wanted::wheel)
+                        environment.info(entry.release()).resolve(DirectUrl.FILE), 1 << 16)
+                    .equals(DirectUrl.of(entry.line()).orElse("")))
+        .map(Entry::wheel)
         .toList();
   }
 
-  /// Writes down which commit or archive a wheel was built from. Without that, `uv run` would
-  /// replace it with a build of its own.
-  void noteOrigins(List<WheelFile> installed, Supplier<VirtualEnvironment> environment) {
+  /// Writes `direct_url.json` for each wheel built from a commit or an archive. Without that file,
+  /// `uv run` would replace the wheel with its own build.
+  void writeDirectUrls(List<WheelFile> installed, Supplier<VirtualEnvironment> environment) {
     for (WheelFile wheel : installed) {
-      Wanted one = Objects.requireNonNull(all.get(wheel.name().name()));
-      DirectUrl.of(one.line())
-          .ifPresent(note -> {
-            Path info = environment.get().info(one.release());
+      Entry entry = Objects.requireNonNull(byName.get(wheel.name().name()));
+      DirectUrl.of(entry.line())
+          .ifPresent(json -> {
+            Path info = environment.get().info(entry.release());
             try {
               Files.writeString(
                   info.resolve("RECORD"),
                   info.getFileName() + "/" + DirectUrl.FILE + ",,\n",
                   StandardOpenOption.APPEND);
-              Files.writeString(info.resolve(DirectUrl.FILE), note);
+              Files.writeString(info.resolve(DirectUrl.FILE), json);
             } catch (IOException e) {
               throw AsamanException.badFile(
                   info, "cannot be written", e, "correct that, and run asaman sync again");

@@ -8,7 +8,7 @@ import org.asaman.engine.lockfile.LockChanges;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlEdit;
 
-/// Something that `asaman sync` changed.
+/// A change that `asaman sync` made to the project's files or environment.
 public sealed interface SyncChange {
   record Chosen(Path settings, List<TomlEdit> edits) implements SyncChange {}
 
@@ -16,7 +16,7 @@ public sealed interface SyncChange {
 
   record Listed(Path verifiedFile, Set<Release> otherHashes) implements SyncChange {}
 
-  /// The files and folders that a first sync has created, and that the user should commit.
+  /// The files and folders that the first sync created, which the user should commit.
   record ToCommit(List<Path> paths, Optional<Ignored> ignored) implements SyncChange {}
 
   /// The new files that git ignores.

@@ -27,35 +27,34 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.Target;
 
-/// Makes of a requirements file one that lists the hashes of the wheels built for it.
+/// Generates a verified file, which pins each requirement to the hashes of its built wheels.
 ///
-/// The result is one flat file: files named by `-r` are part of it, constraints have become pins,
-/// URLs and archives have become `NAME==VERSION`, since the wheels are found by name. Global
-/// options are kept as written, and so are extras and markers. What tells how to build
-/// (`--config-settings`, `--global-option`) is left out: it is built. A line that is not pinned is
-/// pinned to the version that pip would pick from the folder.
+/// The result is flat: `-r` files are inlined, and constraints, URLs and archives become
+/// `NAME==VERSION`. An unpinned requirement gets the version that pip would pick from the folder.
+/// Global options, extras and markers are kept. Build options (`--config-settings`,
+/// `--global-option`) are dropped, because the wheels are already built.
 ///
-/// A wheel that is missing is a problem, unless the line's marker is false for the interpreter
-/// here: then the line is left out, and said so.
+/// A missing wheel is an error, unless the requirement's marker is false for the interpreter. In
+/// that case, the requirement is omitted with a note.
 ///
-/// @param skipped projects that the generated file leaves out
-/// @param markers the marker variables of the interpreter; asked only if a marker must be decided
+/// @param skipped the packages to omit
+/// @param markers supplies the interpreter's marker variables, only if a marker must be evaluated
 public record Generator(
     WheelFolder wheels,
     Set<ProjectName> skipped,
     Supplier<Map<String, String>> markers,
     Listener listener) {
 
-  /// What the file that will lie at `target` must say.
+  /// Returns the content of the verified file that will be written to `target`.
   ///
-  /// @throws AsamanException with every wheel that is missing or refused
+  /// @throws AsamanException listing every wheel that is missing or rejected
   public VerifiedFile generate(RequirementsFile file, Path target) {
     wheels.passedOver().forEach(text -> listener.on(new Event.Warning(text)));
     List<Problem> problems = new ArrayList<>();
     NavigableSet<VerifiedFile.Line> lines = new TreeSet<>(VerifiedFile.ORDER);
     for (RequirementLine line : file.lines()) {
       try {
-        verified(line, file).ifPresent(lines::add);
+        toVerifiedLine(line, file).ifPresent(lines::add);
       } catch (AsamanException e) {
         problems.add(e.problem());
       } catch (IllegalArgumentException e) {
@@ -66,7 +65,7 @@ public record Generator(
     List<String> options = new ArrayList<>();
     for (OptionLine option : file.optionLines()) {
       try {
-        kept(option, folder).ifPresent(options::add);
+        rewriteOption(option, folder).ifPresent(options::add);
       } catch (IllegalArgumentException e) {
         problems.add(option.origin().problem(String.valueOf(e.getMessage()), "split the line"));
       }
@@ -75,59 +74,59 @@ public record Generator(
     return new VerifiedFile(options, lines, Selection.TO_BUILD, Optional.empty(), false);
   }
 
-  /// An option line as it is written, if it is kept. `--no-binary` goes, because pip would pass
-  /// over the wheels for it. A `--find-links` folder beside the file it is named in is named again
-  /// from where the generated file lies.
-  private static Optional<String> kept(OptionLine line, Path folder) {
+  /// Returns an option line for the verified file. `--no-binary` is dropped, since pip would ignore
+  /// the wheels. A local `--find-links` path is made relative to the verified file's folder.
+  private static Optional<String> rewriteOption(OptionLine line, Path folder) {
     for (LineOption.Use use : line.options()) {
-      Optional<String> moved =
+      Optional<String> relocated =
           use.option() == LineOption.FIND_LINKS
-              ? moved(use.value(), line, folder)
+              ? relativize(use.value(), line, folder)
               : Optional.empty();
-      if (moved.isPresent() || use.option() == LineOption.NO_BINARY) {
+      if (relocated.isPresent() || use.option() == LineOption.NO_BINARY) {
         if (line.options().size() > 1) {
           throw new IllegalArgumentException(
               "'" + use.option() + "' cannot be kept as it is and must stand on a line of its own");
         }
-        return moved.map(p -> use.option() + " '" + p.replace("'", "'\"'\"'") + "'");
+        return relocated.map(path -> use.option() + " '" + path.replace("'", "'\"'\"'") + "'");
       }
     }
     return Optional.of(line.text());
   }
 
-  /// How a folder is named from here, if that differs from how it is named there.
-  private static Optional<String> moved(String place, OptionLine line, Path folder) {
+  /// Returns `location` relative to `folder`, or empty if the path needs no rewriting.
+  private static Optional<String> relativize(String location, OptionLine line, Path folder) {
     try {
       Path file = folder.getFileSystem().getPath(line.origin().file()).toAbsolutePath().normalize();
-      Path named = file.resolveSibling(place).normalize();
-      return folder.equals(file.getParent()) || !Files.exists(named)
+      Path resolved = file.resolveSibling(location).normalize();
+      return folder.equals(file.getParent()) || !Files.exists(resolved)
           ? Optional.empty()
-          : Optional.of(PortablePath.between(folder, named));
+          : Optional.of(PortablePath.between(folder, resolved));
     } catch (InvalidPathException _) {
-      return Optional.empty(); // a URL
+      return Optional.empty(); // The location is a URL.
     }
   }
 
-  private Optional<VerifiedFile.Line> verified(RequirementLine written, RequirementsFile file) {
-    if (written.target() instanceof Target.NoArchive other) {
-      if (other instanceof Target.OwnProject
-          || other.name().filter(skipped::contains).isPresent()
-          || (other.marker().isPresent() && !written.appliesTo(markers.get()))) {
+  private Optional<VerifiedFile.Line> toVerifiedLine(
+      RequirementLine original, RequirementsFile file) {
+    if (original.target() instanceof Target.NoArchive source) {
+      if (source instanceof Target.OwnProject
+          || source.name().filter(skipped::contains).isPresent()
+          || (source.marker().isPresent() && !original.appliesTo(markers.get()))) {
         return Optional.empty();
       }
-      throw new AsamanException(other.refusal(written.origin()));
+      throw new AsamanException(source.refusal(original.origin()));
     }
-    RequirementLine line = constrained(written, file);
+    RequirementLine line = applyConstraints(original, file);
     boolean prereleases = line.target().name().map(file.options()::prereleases).orElse(false);
-    ChosenVersion selection = ChosenVersion.of(line, wheels, prereleases);
-    ProjectName name = selection.name();
+    ResolvedRequirement resolved = ResolvedRequirement.of(line, wheels, prereleases);
+    ProjectName name = resolved.name();
     if (skipped.contains(name)) {
       return Optional.empty();
     }
-    if (selection.version().isEmpty()) {
-      return missing(line, selection);
+    if (resolved.version().isEmpty()) {
+      return handleMissing(line, resolved);
     }
-    Release release = new Release(name, selection.version().get());
+    Release release = new Release(name, resolved.version().get());
     List<WheelFolder.Checked> found = wheels.of(release);
     boolean published =
         found.stream().map(wheel -> isPublished(wheel, line)).reduce(false, Boolean::logicalOr);
@@ -136,8 +135,8 @@ public record Generator(
             release, line.target().extras(), line.target().marker(), found, published));
   }
 
-  /// Among wheels that asaman built, one without a record must be a published one that the line
-  /// allows.
+  /// Whether a wheel is a published one. If other wheels in the folder have build records, a wheel
+  /// without one must match a hash of the requirement.
   private static boolean isPublished(WheelFolder.Checked wheel, RequirementLine line) {
     if (!wheel.readable() || line.hashes().isEmpty() || wheel.buildRecord().isPresent()) {
       return wheel.foreign();
@@ -155,25 +154,27 @@ public record Generator(
     return published;
   }
 
-  /// Constraints with a marker count where they hold here.
-  private RequirementLine constrained(RequirementLine line, RequirementsFile file) {
+  /// Applies the constraints to a requirement, except for those whose marker is false.
+  private RequirementLine applyConstraints(RequirementLine line, RequirementsFile file) {
     boolean conditional =
         file.constraints().stream()
-            .filter(c -> c.target().name().equals(line.target().name()))
-            .anyMatch(c -> c.target().marker().isPresent());
+            .filter(constraint -> constraint.target().name().equals(line.target().name()))
+            .anyMatch(constraint -> constraint.target().marker().isPresent());
     return file.constrained(line, conditional ? markers.get() : Map.of());
   }
 
-  private Optional<VerifiedFile.Line> missing(RequirementLine line, ChosenVersion selection) {
+  private Optional<VerifiedFile.Line> handleMissing(
+      RequirementLine line, ResolvedRequirement resolved) {
     if (line.target().marker().isPresent() && !line.appliesTo(markers.get())) {
-      String what = line.origin() + ": '" + selection.wanted() + "'";
+      String subject = line.origin() + ": '" + resolved.label() + "'";
       listener.on(
-          new Event.Note(what + " is left out: there is no wheel, and its marker is false here"));
+          new Event.Note(
+              subject + " is left out: there is no wheel, and its marker is false here"));
       return Optional.empty();
     }
     throw new AsamanException(
         new Problem.NotFound(
-            line.origin() + ": wheel of " + selection.wanted(),
+            line.origin() + ": wheel of " + resolved.label(),
             "in " + wheels.place(),
             wheels.hint()));
   }

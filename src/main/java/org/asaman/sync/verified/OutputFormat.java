@@ -17,63 +17,63 @@ import org.asaman.formats.requirements.HashedPins;
 import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.formats.toml.Table;
 
-/// What `asaman-generate` writes: `--format requirements|pylock`.
+/// The format of a verified file, which `asaman-generate --format` selects.
 public enum OutputFormat {
-  /// A requirements file as pip reads it.
+  /// A pip requirements file with hashes.
   REQUIREMENTS,
 
-  /// A `pylock.toml` (PEP 751), whose wheels are named by their paths.
+  /// A `pylock.toml` (PEP 751) that refers to each wheel by its path.
   PYLOCK;
 
-  /// What PEP 751 allows as the name of such a file.
+  /// Matches the file names that PEP 751 allows: `pylock.toml` and `pylock.NAME.toml`.
   public static final Pattern PYLOCK_NAME = Pattern.compile("pylock(?:\\.([^.]+))?\\.toml");
 
-  private static final String VERIFIED = "verified-";
+  private static final String PREFIX = "verified-";
 
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /// The input that a file was made of, as far as its name tells and the input is there; else the
-  /// file itself.
+  /// Returns the input that a verified file was generated from, judging by the file name. Returns
+  /// `file` itself if no matching input exists.
   public static Path inputOf(Path file) {
     String name = String.valueOf(file.getFileName());
-    if (!name.startsWith(VERIFIED)) {
+    if (!name.startsWith(PREFIX)) {
       return file;
     }
-    String input = name.substring(VERIFIED.length());
+    String input = name.substring(PREFIX.length());
     String stem = input.replaceFirst("\\.txt$", "");
     return Stream.of(input, stem + ".lock", stem + ".toml")
-        .filter(other -> REQUIREMENTS.nameFor(other).equals(name))
+        .filter(candidate -> REQUIREMENTS.nameFor(candidate).equals(name))
         .map(file::resolveSibling)
         .filter(Files::exists)
         .findFirst()
         .orElse(file);
   }
 
-  /// Where the file of an input lies.
+  /// Returns the path of the verified file for an input. Both are in the same folder.
   public Path beside(Path input) {
     return input.resolveSibling(nameFor(String.valueOf(input.getFileName())));
   }
 
-  /// The name of the file that is made of an input of this name.
+  /// Returns the verified file's name for an input name, such as `verified-uv.txt` for `uv.lock`.
   public String nameFor(String input) {
     if (this == REQUIREMENTS) {
-      return VERIFIED + input.replaceFirst("\\.(toml|lock)$", ".txt");
+      return PREFIX + input.replaceFirst("\\.(toml|lock)$", ".txt");
     }
-    Matcher named = PYLOCK_NAME.matcher(input);
+    Matcher matcher = PYLOCK_NAME.matcher(input);
     return "pylock.verified"
-        + (named.matches() && named.group(1) != null ? "-" + named.group(1) : "")
+        + (matcher.matches() && matcher.group(1) != null ? "-" + matcher.group(1) : "")
         + ".toml";
   }
 
-  /// The text of a file that will lie at `target`.
+  /// Renders a verified file that will be written to `target`.
   ///
-  /// @throws AsamanException if an installer would read something else from it
+  /// @throws AsamanException if an installer would parse the text differently than intended
   public String text(VerifiedFile file, Path target) {
     String text = this == REQUIREMENTS ? file.toText() : file.toPylock(target);
-    if (!readsBack(file, target, text)) {
+    if (!roundTrips(file, target, text)) {
       throw AsamanException.badFile(
           target,
           "cannot be written so that pip can read it",
@@ -82,34 +82,36 @@ public enum OutputFormat {
     return text;
   }
 
-  /// Whether two texts tell an installer the same.
-  public boolean means(String text, String wanted) {
+  /// Whether two texts mean the same to an installer, ignoring comments and formatting.
+  public boolean means(String text, String expected) {
     try {
-      return text.equals(wanted)
+      return text.equals(expected)
           || switch (this) {
             case REQUIREMENTS ->
                 HashedPins.of(text)
-                    .filter(pins -> HashedPins.of(wanted).equals(Optional.of(pins)))
+                    .filter(pins -> HashedPins.of(expected).equals(Optional.of(pins)))
                     .isPresent();
             case PYLOCK ->
-                Table.parseLock("", text, "").leaves().equals(Table.parse("", wanted, "").leaves());
+                Table.parseLock("", text, "")
+                    .leaves()
+                    .equals(Table.parse("", expected, "").leaves());
           };
     } catch (AsamanException _) {
       return false;
     }
   }
 
-  /// What the text of a file lists.
+  /// Parses the package entries of a verified file.
   ///
-  /// @throws AsamanException if it cannot be read as such
-  public List<ListedProject> listed(Path file, String text) {
+  /// @throws AsamanException if the text is not valid in this format
+  public List<PackageEntry> listed(Path file, String text) {
     return switch (this) {
       case REQUIREMENTS ->
           new RequirementsReader(Map.of(), Path.of(""), false)
-              .lines(file, text).stream().map(ListedProject::of).toList();
+              .lines(file, text).stream().map(PackageEntry::of).toList();
       case PYLOCK ->
           Table.parseLock(file.toString(), text, "").tables("packages").stream()
-              .map(ListedProject::of)
+              .map(PackageEntry::of)
               .toList();
     };
   }
@@ -126,10 +128,10 @@ public enum OutputFormat {
     }
   }
 
-  /// A marker can hold text that the format has no way to write, such as ` #`.
-  private boolean readsBack(VerifiedFile file, Path target, String text) {
+  /// Whether the text parses back to the same entries. It may not if a marker contains ` #`.
+  private boolean roundTrips(VerifiedFile file, Path target, String text) {
     try {
-      return listed(target, text).equals(ListedProject.of(file));
+      return listed(target, text).equals(PackageEntry.of(file));
     } catch (AsamanException _) {
       return false;
     }

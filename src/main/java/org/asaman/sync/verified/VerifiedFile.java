@@ -23,10 +23,10 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.toml.TomlText;
 
-/// What a generated file says: options first, then the requirements in their order.
+/// The content of a verified file: pip options, then pinned requirements with their wheel hashes.
 ///
-/// @param notes by file name; present if it has the [VerifiedNotes] that `asaman sync` needs
-/// @param bySync whether its first line names `asaman sync`, and not `asaman-generate`
+/// @param notes the wheel notes by file name; empty if the file is written without [VerifiedNotes]
+/// @param bySync whether the header names `asaman sync` instead of `asaman-generate`
 public record VerifiedFile(
     List<String> options,
     SortedSet<Line> lines,
@@ -38,9 +38,9 @@ public record VerifiedFile(
   static final Comparator<Line> ORDER =
       Comparator.comparing(Line::release).thenComparing(Line::toText);
 
-  /// A requirement pinned to one version with its wheels.
+  /// A requirement that is pinned to one version, with the wheels of that version.
   ///
-  /// @param published whether a wheel of it was not built by asaman
+  /// @param published whether any of the wheels is a published one that asaman did not build
   public record Line(
       Release release,
       SortedSet<String> extras,
@@ -53,23 +53,23 @@ public record VerifiedFile(
           .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /// As pip-compile writes it: one hash a line.
+    /// Renders the requirement like pip-compile, with one hash per line.
     String toText() {
       SpecifierSet pin = SpecifierSet.pinnedTo(release.version());
       return new Requirement(release.name(), extras, pin, Optional.empty(), Optional.empty())
-          + marker.map(m -> " ; " + m).orElse("")
-          + hashes().stream().map(h -> " \\\n    --hash=" + h).collect(Collectors.joining())
+          + marker.map(marker -> " ; " + marker).orElse("")
+          + hashes().stream().map(hash -> " \\\n    --hash=" + hash).collect(Collectors.joining())
           + "\n";
     }
   }
 
-  /// One file for several Pythons and platforms. A line that only some of them have gets a marker.
+  /// Merges the files of several Pythons and platforms. A line that some files lack gets a marker.
   ///
-  /// @param markers those of the Python of each file
+  /// @param markers returns the marker variables for the file at an index
   public static VerifiedFile join(
       List<VerifiedFile> files, IntFunction<Map<String, String>> markers, Selection selection) {
     SortedSet<Line> lines = new TreeSet<>(ORDER);
-    List<String> deciding =
+    List<String> varying =
         Stream.of("python_version", "platform_machine")
             .filter(name ->
                 IntStream.range(0, files.size())
@@ -79,26 +79,28 @@ public record VerifiedFile(
                     > 1)
             .toList();
     for (Line line : files.stream().flatMap(file -> file.lines.stream()).toList()) {
-      List<Integer> having =
+      List<Integer> containing =
           IntStream.range(0, files.size())
               .filter(index -> files.get(index).lines.contains(line))
               .boxed()
               .toList();
-      if (having.size() == files.size()) {
+      if (containing.size() == files.size()) {
         lines.add(line);
         continue;
       }
-      String pythons =
-          having.stream()
+      String condition =
+          containing.stream()
               .map(index ->
-                  deciding.stream()
+                  varying.stream()
                       .map(name -> name + " == '" + markers.apply(index).get(name) + "'")
                       .collect(Collectors.joining(" and ")))
               .distinct()
               .collect(Collectors.joining(" or "));
       Marker marker =
           Marker.parse(
-              line.marker().map(own -> "(" + own + ") and (" + pythons + ")").orElse(pythons));
+              line.marker()
+                  .map(existing -> "(" + existing + ") and (" + condition + ")")
+                  .orElse(condition));
       lines.add(
           new Line(
               line.release(), line.extras(), Optional.of(marker), line.wheels(), line.published()));
@@ -106,7 +108,7 @@ public record VerifiedFile(
     return new VerifiedFile(files.getFirst().options, lines, selection, Optional.empty(), false);
   }
 
-  /// Returns a copy with the notes and the first line of the file that it replaces.
+  /// Returns a copy that keeps the notes and the header of the existing file with this text.
   public VerifiedFile replacing(String text) {
     return with(
         VerifiedNotes.wheels(text).stream()
@@ -123,7 +125,7 @@ public record VerifiedFile(
     return lines.stream().filter(Line::published).map(Line::release).distinct().toList();
   }
 
-  static String comment(Release published) {
+  static String publishedComment(Release published) {
     return "# Except "
         + published
         + ": the published wheel, not built from source (only-binary).\n";
@@ -133,7 +135,7 @@ public record VerifiedFile(
     return (bySync ? BY_SYNC : InputReader.GENERATED + "-generate")
         + ": the hashes are those of wheels that were built from source.\n"
         + VerifiedNotes.of(selection)
-        + published().stream().map(VerifiedFile::comment).collect(Collectors.joining());
+        + published().stream().map(VerifiedFile::publishedComment).collect(Collectors.joining());
   }
 
   /// The number of wheels whose hashes are listed.
@@ -141,19 +143,19 @@ public record VerifiedFile(
     return lines.stream().flatMap(line -> line.hashes().stream()).distinct().count();
   }
 
-  /// An empty line after each note lets git merge changes to neighbouring packages.
+  /// Renders the requirements format. Blank lines let git merge changes to adjacent packages.
   public String toText() {
     return header()
-        + options.stream().map(o -> o + "\n").collect(Collectors.joining())
+        + options.stream().map(option -> option + "\n").collect(Collectors.joining())
         + lines.stream()
             .map(line ->
                 line.toText() + notes.map(known -> VerifiedNotes.of(line, known)).orElse(""))
             .collect(Collectors.joining(notes.isPresent() ? "\n" : ""));
   }
 
-  /// As a `pylock.toml` (PEP 751), which names nothing but the wheels that were built.
+  /// Renders a `pylock.toml` (PEP 751) that lists only local wheel files, and no sdists or URLs.
   ///
-  /// @param target where it will lie
+  /// @param target the file's destination, which the wheel paths are relative to
   String toPylock(Path target) {
     Path folder = target.toAbsolutePath().normalize().resolveSibling("");
     StringBuilder text = new StringBuilder(header());
@@ -162,15 +164,15 @@ public record VerifiedFile(
       text.append("\n[[packages]]\n");
       text.append("name = " + TomlText.string(line.release().name()) + "\n");
       text.append("version = " + TomlText.string(line.release().version()) + "\n");
-      line.marker().ifPresent(m -> text.append("marker = " + TomlText.string(m) + "\n"));
+      line.marker().ifPresent(marker -> text.append("marker = " + TomlText.string(marker) + "\n"));
       List<String> wheels =
-          line.wheels().stream().map(wheel -> toml(wheel, folder)).sorted().toList();
+          line.wheels().stream().map(wheel -> toTomlTable(wheel, folder)).sorted().toList();
       text.append("wheels = " + TomlText.lines(wheels) + "\n");
     }
     return text.toString();
   }
 
-  private static String toml(WheelFolder.Checked wheel, Path folder) {
+  private static String toTomlTable(WheelFolder.Checked wheel, Path folder) {
     Path path = wheel.file().toAbsolutePath().normalize();
     Map<String, String> fields = new LinkedHashMap<>();
     fields.put("name", TomlText.string(String.valueOf(path.getFileName())));

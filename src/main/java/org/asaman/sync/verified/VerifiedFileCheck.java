@@ -23,55 +23,53 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.Table;
 
-/// Says whether a generated file is up to date: whether generating it now would change a line.
+/// Checks that a verified file is up to date, by comparing it with freshly generated text.
 ///
-/// @param command what writes the file
+/// @param command the command that regenerates the file, for hints
 public record VerifiedFileCheck(Path file, OutputFormat format, String command) {
-  /// More differences are counted, not told.
-  private static final int MOST = 10;
+  /// The maximum number of differences that an error lists. The others are only counted.
+  private static final int MAX_DIFFERENCES = 10;
 
-  private static final long MOST_BYTES = 64L << 20;
+  private static final long MAX_BYTES = 64L << 20;
 
-  /// @throws AsamanException if there is no such file
+  /// @throws AsamanException if the file is missing, too large or not a regular file
   public VerifiedFileCheck {
     if (Files.notExists(file)) {
       throw new AsamanException(
           new Problem.Outdated(file.toString(), "not found", List.of(), "run " + command));
     }
-    if (!Files.isRegularFile(file) || file.toFile().length() > MOST_BYTES) {
+    if (!Files.isRegularFile(file) || file.toFile().length() > MAX_BYTES) {
       throw AsamanException.badFile(
           file, "was not written by asaman", "remove it, then run " + command);
     }
   }
 
-  /// The wheels that the file itself lists. They let a check without wheels compare all but the
-  /// hashes.
+  /// Returns the wheels that the file lists. A check without the wheel files uses them to compare
+  /// everything except the hashes.
   ///
-  /// @param applies chooses among the lines of a release that has several
+  /// @param applies evaluates the markers of a release that has several lines
   public WheelFolder listedWheels(Predicate<Marker> applies) {
     try {
       WheelFolder wheels = new WheelFolder(file, "build it with asaman, then run " + command);
       String text = text();
       Set<String> lines = text.lines().collect(Collectors.toSet());
-      List<ListedProject> projects = format.listed(file, text);
+      List<PackageEntry> entries = format.listed(file, text);
       Map<Release, Long> counts =
-          projects.stream()
+          entries.stream()
               .collect(
                   Collectors.groupingBy(
-                      project -> project.release().withoutLocal(), Collectors.counting()));
-      for (ListedProject project : projects) {
-        if (counts.getOrDefault(project.release().withoutLocal(), 0L) > 1
-            && project.marker().filter(applies.negate()).isPresent()) {
+                      entry -> entry.release().withoutLocal(), Collectors.counting()));
+      for (PackageEntry entry : entries) {
+        if (counts.getOrDefault(entry.release().withoutLocal(), 0L) > 1
+            && entry.marker().filter(applies.negate()).isPresent()) {
           continue;
         }
-        boolean foreign = lines.contains(VerifiedFile.comment(project.release()).strip());
-        project
-            .hashes()
-            .forEach(hash ->
-                wheels.add(
-                    project.release(),
-                    () ->
-                        new WheelFolder.Checked(file, 0, hash, foreign, Optional.empty(), false)));
+        boolean published = lines.contains(VerifiedFile.publishedComment(entry.release()).strip());
+        for (Hash hash : entry.hashes()) {
+          wheels.add(
+              entry.release(),
+              () -> new WheelFolder.Checked(file, 0, hash, published, Optional.empty(), false));
+        }
       }
       return wheels;
     } catch (AsamanException e) {
@@ -79,10 +77,10 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
     }
   }
 
-  /// Returns the one of two texts that tells an installer the same as the file does.
+  /// Returns `expected` or its older form, whichever means the same to an installer as the file.
   ///
-  /// @param olderForm the same content, as older releases wrote it
-  /// @throws AsamanException with the differences from `expected`, if neither does
+  /// @param olderForm the expected content as older asaman versions wrote it
+  /// @throws AsamanException with the differences from `expected`, if neither form matches
   public String check(String expected, Supplier<String> olderForm) {
     String text = text();
     return format.means(text, expected)
@@ -95,37 +93,40 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
   public String text() {
     String hint = "remove it, then run " + command;
     return format == OutputFormat.PYLOCK
-        ? Table.text(file, MOST_BYTES, hint)
+        ? Table.text(file, MAX_BYTES, hint)
         : HashedPins.text(file, hint);
   }
 
   private AsamanException outdated(List<String> differences) {
-    List<String> told = new ArrayList<>(differences.stream().limit(MOST).toList());
-    if (differences.size() > MOST) {
-      told.add("and " + (differences.size() - MOST) + " more");
+    List<String> details = new ArrayList<>(differences.stream().limit(MAX_DIFFERENCES).toList());
+    if (differences.size() > MAX_DIFFERENCES) {
+      details.add("and " + (differences.size() - MAX_DIFFERENCES) + " more");
     }
     return new AsamanException(
         new Problem.Outdated(
-            file.toString(), "is not up to date", told, "see what changed, then run " + command));
+            file.toString(),
+            "is not up to date",
+            details,
+            "see what changed, then run " + command));
   }
 
   private List<String> differences(String expected, String text) {
-    Map<ProjectName, List<ListedProject>> there;
+    Map<ProjectName, List<PackageEntry>> actual;
     try {
-      there = byName(format.listed(file, text));
+      actual = byName(format.listed(file, text));
     } catch (AsamanException e) {
       return Wording.lines(e.problem());
     }
-    Map<ProjectName, List<ListedProject>> wanted = byName(format.listed(file, expected));
+    Map<ProjectName, List<PackageEntry>> wanted = byName(format.listed(file, expected));
     List<String> differences = new ArrayList<>();
     wanted.forEach((name, lines) -> {
-      if (!there.containsKey(name)) {
+      if (!actual.containsKey(name)) {
         differences.add(pins(lines) + " is missing");
-      } else if (!Set.copyOf(lines).equals(Set.copyOf(there.get(name)))) {
-        differences.add(difference(there.get(name), lines));
+      } else if (!Set.copyOf(lines).equals(Set.copyOf(actual.get(name)))) {
+        differences.add(difference(actual.get(name), lines));
       }
     });
-    there.forEach((name, lines) -> {
+    actual.forEach((name, lines) -> {
       if (!wanted.containsKey(name)) {
         differences.add(pins(lines) + " is no longer listed");
       }
@@ -136,31 +137,29 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
         : differences;
   }
 
-  private static String difference(List<ListedProject> there, List<ListedProject> wanted) {
-    if (!releases(there).equals(releases(wanted))) {
-      return pins(there) + " must be " + pins(wanted);
+  private static String difference(List<PackageEntry> actual, List<PackageEntry> wanted) {
+    if (!releases(actual).equals(releases(wanted))) {
+      return pins(actual) + " must be " + pins(wanted);
     }
-    return pins(there)
-        + (hashes(there).equals(hashes(wanted))
+    return pins(actual)
+        + (hashes(actual).equals(hashes(wanted))
             ? " has a different marker"
             : " has different hashes than its wheels");
   }
 
-  private static Set<Set<Hash>> hashes(List<ListedProject> lines) {
-    return lines.stream().map(ListedProject::hashes).collect(Collectors.toSet());
+  private static Set<Set<Hash>> hashes(List<PackageEntry> lines) {
+    return lines.stream().map(PackageEntry::hashes).collect(Collectors.toSet());
   }
 
-  private static String pins(List<ListedProject> lines) {
+  private static String pins(List<PackageEntry> lines) {
     return releases(lines).stream().map(Release::toString).collect(Collectors.joining(" and "));
   }
 
-  private static Set<Release> releases(List<ListedProject> lines) {
-    return lines.stream()
-        .map(ListedProject::release)
-        .collect(Collectors.toCollection(TreeSet::new));
+  private static Set<Release> releases(List<PackageEntry> lines) {
+    return lines.stream().map(PackageEntry::release).collect(Collectors.toCollection(TreeSet::new));
   }
 
-  private static Map<ProjectName, List<ListedProject>> byName(List<ListedProject> lines) {
+  private static Map<ProjectName, List<PackageEntry>> byName(List<PackageEntry> lines) {
     return lines.stream()
         .collect(
             Collectors.groupingBy(

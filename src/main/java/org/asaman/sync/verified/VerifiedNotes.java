@@ -25,10 +25,10 @@ import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.toml.Table;
 import org.asaman.formats.wheel.WheelName;
 
-/// The comments of a verified file that say how it was made. A file without them is still up to
-/// date.
+/// Reads and writes the comments in which a verified file records its options, build inputs and
+/// wheels. A file without these comments still counts as up to date.
 public final class VerifiedNotes {
-  /// Stands for the digest of build inputs that nothing has recorded.
+  /// The placeholder for a digest of build inputs that were never recorded.
   public static final String UNKNOWN = "unknown";
 
   private static final String OPTIONS = "# Options: ";
@@ -37,17 +37,16 @@ public final class VerifiedNotes {
   private static final String PUBLISHED = "published";
   private static final Pattern NOTE =
       Pattern.compile(WHEEL.strip() + " ([\\w.+!-]{1,255}) ([0-9]{1,15}) ([0-9a-f]{16})");
-
   private static final Pattern NAME = Pattern.compile("\\w[\\w-]*+");
 
   private VerifiedNotes() {}
 
-  /// Whether older releases wrote verified files without lines of this kind.
+  /// Whether a line is blank or a note. Older asaman versions wrote neither, so it may be missing.
   public static boolean isOptional(String line) {
     return line.isEmpty() || Stream.of(OPTIONS, INPUTS, WHEEL).anyMatch(line::startsWith);
   }
 
-  /// Whether a line only says that the build inputs of a wheel are not known.
+  /// Whether a line is an `# inputs:` comment in which at least one digest is unknown.
   public static boolean hasUnknownInputs(String line) {
     return line.contains(UNKNOWN)
         && line.matches(INPUTS + "( ([0-9a-f]{16}|unknown|published)){1,99}");
@@ -59,23 +58,24 @@ public final class VerifiedNotes {
         : OPTIONS + Printable.of(String.join(" ", selection.options())) + "\n";
   }
 
-  /// A line for the inputs of all wheels, and then one for each own wheel, in the same order.
+  /// Renders a package's `# inputs:` line, then its `# wheel:` lines in the same order.
   ///
-  /// @param known by file name
+  /// @param known the available notes, by wheel file name
   static String of(VerifiedFile.Line line, Map<String, WheelNote> known) {
-    Function<WheelFolder.Checked, Optional<WheelNote>> note =
+    Function<WheelFolder.Checked, Optional<WheelNote>> lookup =
         wheel ->
             Optional.ofNullable(known.get(String.valueOf(wheel.file().getFileName())))
-                .filter(one -> one.size() == wheel.size());
+                .filter(note -> note.size() == wheel.size());
     List<WheelNote> notes =
         line.wheels().stream()
-            .flatMap(wheel -> note.apply(wheel).filter(one -> one.seal().isPresent()).stream())
+            .flatMap(wheel -> lookup.apply(wheel).filter(note -> note.seal().isPresent()).stream())
             .sorted(Comparator.comparing(WheelNote::inputs).thenComparing(WheelNote::fileName))
             .toList();
     return INPUTS
         + line.wheels().stream()
             .map(wheel ->
-                note.apply(wheel)
+                lookup
+                    .apply(wheel)
                     .map(WheelNote::inputs)
                     .or(() -> wheel.buildRecord().map(record -> record.inputs().lockedDigest()))
                     .orElse(PUBLISHED))
@@ -83,12 +83,18 @@ public final class VerifiedNotes {
             .collect(Collectors.joining(" ", " ", "\n"))
         + notes.stream()
             .filter(_ -> notes.size() == line.wheels().size())
-            .map(one ->
-                WHEEL + one.fileName() + " " + one.size() + " " + one.seal().orElseThrow() + "\n")
+            .map(note ->
+                WHEEL
+                    + note.fileName()
+                    + " "
+                    + note.size()
+                    + " "
+                    + note.seal().orElseThrow()
+                    + "\n")
             .collect(Collectors.joining());
   }
 
-  /// The notes on the own wheels. The files of earlier versions have none.
+  /// Parses the `# wheel:` notes. Files from older asaman versions have none.
   public static List<WheelNote> wheels(String text) {
     List<WheelNote> notes = new ArrayList<>();
     Iterator<String> inputs = Collections.emptyIterator();
@@ -111,7 +117,7 @@ public final class VerifiedNotes {
     return notes;
   }
 
-  /// Tells whether one of these verified files has a wheel as an own one.
+  /// Returns a predicate that tests whether any of these verified files lists a wheel as built.
   public static Predicate<Path> noted(List<Path> files) {
     String text =
         files.stream()
@@ -123,19 +129,18 @@ public final class VerifiedNotes {
             && text.contains(RecordedWheel.digest(wheel).hash());
   }
 
-  /// The groups and extras that a file was made with.
+  /// Reads the groups and extras that a verified file was generated with.
   public static Selection selection(Path file) {
     try {
-      return Selection.parse(words(ProjectFiles.start(file, 1 << 16), OPTIONS));
+      return Selection.parse(valuesAfter(ProjectFiles.start(file, 1 << 16), OPTIONS));
     } catch (IllegalArgumentException e) {
       throw AsamanException.badFile(file, String.valueOf(e.getMessage()), "run asaman-generate");
     }
   }
 
-  /// The digests of the inputs that the listed wheels were built from, by the names of their
-  /// projects.
+  /// Parses the `# inputs:` comments into the digests of the build inputs, by package name.
   public static Map<String, List<String>> inputs(String text) {
-    Map<String, List<String>> all = new HashMap<>();
+    Map<String, List<String>> byPackage = new HashMap<>();
     String project = "";
     for (Iterator<String> lines = text.lines().iterator(); lines.hasNext(); ) {
       String line = lines.next().strip();
@@ -143,21 +148,21 @@ public final class VerifiedNotes {
       if (name.lookingAt()) {
         project = name.group();
       } else if (line.startsWith(INPUTS.strip())) {
-        all.computeIfAbsent(project, _ -> new ArrayList<>()).addAll(digests(line));
+        byPackage.computeIfAbsent(project, _ -> new ArrayList<>()).addAll(digests(line));
       }
     }
-    return all;
+    return byPackage;
   }
 
-  /// They may be written again, so other text is left out.
+  /// Parses the digests of a line. Other text is dropped, because the result may be written back.
   private static List<String> digests(String line) {
-    return words(line, INPUTS.strip()).stream().filter(NAME.asMatchPredicate()).toList();
+    return valuesAfter(line, INPUTS.strip()).stream().filter(NAME.asMatchPredicate()).toList();
   }
 
-  private static List<String> words(String text, String start) {
+  private static List<String> valuesAfter(String text, String prefix) {
     return text.lines()
-        .filter(line -> line.startsWith(start))
-        .flatMap(line -> Stream.of(line.substring(start.length()).strip().split(" ")))
+        .filter(line -> line.startsWith(prefix))
+        .flatMap(line -> Stream.of(line.substring(prefix.length()).strip().split(" ")))
         .toList();
   }
 }

@@ -2,13 +2,13 @@ package org.asaman.sync.verified;
 
 import java.util.Optional;
 
-/// What a verified file says of an own wheel, so that others can take it without its build record.
+/// A verified file's comment about a built wheel. It lets a sync use the wheel without its record.
 ///
-/// @param inputs the digest of the inputs in its record
-/// @param seal a digest of its hash and of what the lock pins for it. It no longer fits if either
-///   changes. Empty if nothing shows that they belong together; then only `inputs` is written
+/// @param inputs the digest of the build inputs in the wheel's build record
+/// @param seal a digest of the wheel's hash and its locked pins, which changes if either does.
+///   Empty if nothing ties the wheel to these pins; only `inputs` is then written to the file
 public record WheelNote(String fileName, long size, String inputs, Optional<String> seal) {
-  /// Whether both notes make a sync fetch the same file.
+  /// Whether both notes identify the same wheel to fetch, ignoring `inputs`.
   public boolean isSameWheel(WheelNote other) {
     return fileName.equals(other.fileName) && size == other.size && seal.equals(other.seal);
   }

@@ -27,70 +27,71 @@ import org.asaman.sync.read.ProjectFinder;
 import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.verified.OutputFormat;
 
-/// The output folder of a synced project. The project is found from the current folder, or else
-/// from the one around the wheels. Files inside the folder have no say.
+/// The wheel output folder of a synced project. asaman searches for the project from the current
+/// folder, and then from the output folder's parent. It ignores settings inside the output folder.
 ///
-/// @param projects all inputs that have their wheels here
-/// @param hasTables whether the project has a table in its settings
+/// @param projects the lock or requirements files whose wheels are in this folder
+/// @param hasTables whether the project's settings have a `[tool.asaman.sync]` table
 public record SyncedFolder(
     Path folder, Path root, List<ProjectLayout> projects, boolean hasTables) {
+  private static final int MAX_SEARCH_DEPTH = 4;
 
-  private static final int DEEPEST_PROJECT = 4;
-
-  /// The folder that a path names, and then the project's other output folders. The path may be
-  /// missing, or no folder: what lies there must not decide how it is checked.
-  public static List<SyncedFolder> find(Path named) {
-    Path folder = named.normalize();
-    boolean likely = folder.endsWith("wheels") || UserLocks.hasRecords(folder);
+  /// Returns the output folder at `path`, followed by the project's other output folders. The path
+  /// may be missing or a plain file, so that replacing the folder cannot weaken the check.
+  public static List<SyncedFolder> find(Path path) {
+    Path folder = path.normalize();
+    boolean isLikelyOutput = folder.endsWith("wheels") || UserLocks.hasRecords(folder);
     try {
-      // Generated files could pose as a project without a table, so the settings come first.
-      Optional<SyncedFolder> found = byTable(folder, likely);
+      // Try the settings first, since generated files could pose as a project without a sync table.
+      Optional<SyncedFolder> found = findByTable(folder, isLikelyOutput);
       return found.isPresent()
           ? Stream.concat(
                   Stream.of(found.get().folder),
                   outputs(found.get().root).stream()
-                      .filter(other -> !isSame(other, found.get().folder)))
-              .flatMap(one -> withTables(one, found.get().root).stream())
+                      .filter(other -> !isSamePath(other, found.get().folder)))
+              .flatMap(output -> withTables(output, found.get().root).stream())
               .toList()
-          : byGeneratedFiles(folder, likely).stream().toList();
+          : findByGeneratedFiles(folder, isLikelyOutput).stream().toList();
     } catch (AsamanException e) {
-      if (likely) {
+      if (isLikelyOutput) {
         throw e;
       }
-      // The settings of a folder above must not stop the check of another target.
+      // Broken settings in a parent folder must not stop the check of an unrelated path.
       return List.of();
     }
   }
 
-  private static Optional<SyncedFolder> byTable(Path folder, boolean likely) {
+  private static Optional<SyncedFolder> findByTable(Path folder, boolean isLikelyOutput) {
     Path parent = folder.resolve("..").normalize();
-    Optional<Path> here =
-        above(Path.of(""), folder).stream().filter(SyncedFolder::isRoot).findFirst();
+    Optional<Path> currentRoot =
+        ancestors(Path.of(""), folder).stream().filter(SyncedFolder::hasSyncTable).findFirst();
     boolean mayBeShared =
-        likely
+        isLikelyOutput
             || (Files.isDirectory(folder)
                 && Files.exists(ProjectRoot.upwards(parent).getLast().resolve(".git")));
-    return here.flatMap(root -> withTables(folder, root))
+    return currentRoot
+        .flatMap(root -> withTables(folder, root))
         .or(() ->
-            above(parent, folder).stream()
-                .filter(SyncedFolder::isRoot)
+            ancestors(parent, folder).stream()
+                .filter(SyncedFolder::hasSyncTable)
                 .findFirst()
                 .flatMap(root -> withTables(folder, root)))
-        // In a subfolder, `wheels` means those of the project.
+        // When run in a subfolder, a missing path such as `wheels` is relative to the project root.
         .or(() ->
-            here.filter(_ -> Files.notExists(folder, LinkOption.NOFOLLOW_LINKS))
+            currentRoot
+                .filter(_ -> Files.notExists(folder, LinkOption.NOFOLLOW_LINKS))
                 .flatMap(root -> withTables(root.resolve(folder).normalize(), root)))
         .or(() ->
             mayBeShared
-                ? below(parent, folder, DEEPEST_PROJECT).stream()
+                ? descendants(parent, folder, MAX_SEARCH_DEPTH).stream()
                     .filter(ProjectRoot::hasSettings)
-                    .flatMap(root -> ofStranger(folder, root).stream())
+                    .flatMap(root -> tryWithTables(folder, root).stream())
                     .findFirst()
                 : Optional.empty());
   }
 
-  /// Another project of the repository may have settings that asaman cannot read.
-  private static Optional<SyncedFolder> ofStranger(Path folder, Path root) {
+  /// Like [#withTables], but skips another project of the repository whose settings are invalid.
+  private static Optional<SyncedFolder> tryWithTables(Path folder, Path root) {
     try {
       return withTables(folder, root);
     } catch (AsamanException _) {
@@ -99,36 +100,37 @@ public record SyncedFolder(
   }
 
   private static Optional<SyncedFolder> withTables(Path folder, Path root) {
-    return outputs(root).stream().noneMatch(output -> isSame(output, folder))
+    return outputs(root).stream().noneMatch(output -> isSamePath(output, folder))
         ? Optional.empty()
         : Optional.of(
             new SyncedFolder(
                 folder,
                 root,
                 ProjectFinder.withTables(root).stream()
-                    .filter(one -> isSame(one.output(), folder))
+                    .filter(project -> isSamePath(project.output(), folder))
                     .toList(),
                 true));
   }
 
-  private static Optional<SyncedFolder> byGeneratedFiles(Path folder, boolean likely) {
+  private static Optional<SyncedFolder> findByGeneratedFiles(Path folder, boolean isLikelyOutput) {
     Path parent = folder.resolve("..").normalize();
-    return Stream.of(above(Path.of(""), folder), above(parent, folder))
-        .flatMap(roots -> roots.stream().takeWhile(root -> !isRoot(root)))
+    return Stream.of(ancestors(Path.of(""), folder), ancestors(parent, folder))
+        .flatMap(roots -> roots.stream().takeWhile(root -> !hasSyncTable(root)))
         .filter(root -> !verifiedFiles(root).isEmpty() || !LockFile.lockedIn(root).isEmpty())
         .flatMap(root -> withoutTables(folder, root).stream())
         .findFirst()
-        .or(() -> likely ? ofServices(folder, parent) : Optional.empty());
+        .or(() -> isLikelyOutput ? findInSubprojects(folder, parent) : Optional.empty());
   }
 
-  /// Earlier versions kept the wheels of `services/api/uv.lock` in the current folder.
-  private static Optional<SyncedFolder> ofServices(Path folder, Path parent) {
+  /// Finds subprojects such as `services/api`, whose wheels older versions kept at the top level.
+  private static Optional<SyncedFolder> findInSubprojects(Path folder, Path parent) {
     List<SyncedFolder> found =
-        below(parent, folder, 2).stream()
-            .filter(root -> !verifiedFiles(root).isEmpty() && !isRoot(root))
+        descendants(parent, folder, 2).stream()
+            .filter(root -> !verifiedFiles(root).isEmpty() && !hasSyncTable(root))
             .flatMap(root -> withoutTables(folder, root).stream())
-            .filter(
-                one -> one.projects.stream().anyMatch(project -> isSame(project.output(), folder)))
+            .filter(candidate ->
+                candidate.projects.stream()
+                    .anyMatch(project -> isSamePath(project.output(), folder)))
             .toList();
     return found.stream()
         .findFirst()
@@ -136,7 +138,7 @@ public record SyncedFolder(
             new SyncedFolder(
                 folder,
                 first.root,
-                found.stream().flatMap(one -> one.projects.stream()).toList(),
+                found.stream().flatMap(candidate -> candidate.projects.stream()).toList(),
                 false));
   }
 
@@ -144,20 +146,22 @@ public record SyncedFolder(
     Config settings = Owners.settingsIn(root);
     List<ProjectLayout> synced =
         ProjectFinder.in(root).stream().filter(ProjectLayout::isSynced).toList();
-    boolean usual =
-        isSame(settings.option("--output").map(Path::of).orElse(root.resolve("wheels")), folder);
-    // Without a table, nothing but its wheels shows which folder an option named.
-    return (usual && !verifiedFiles(root).isEmpty())
+    boolean isDefault =
+        isSamePath(
+            settings.option("--output").map(Path::of).orElse(root.resolve("wheels")), folder);
+    // Without a sync table, only the wheels themselves show which folder `--output` named.
+    return (isDefault && !verifiedFiles(root).isEmpty())
             || synced.stream()
-                .anyMatch(one ->
-                    isSame(one.output(), folder)
-                        || (UserLocks.hasRecords(folder) && holdsAll(folder, one.verifiedFile())))
+                .anyMatch(project ->
+                    isSamePath(project.output(), folder)
+                        || (UserLocks.hasRecords(folder)
+                            && hasAllWheels(folder, project.verifiedFile())))
         ? Optional.of(new SyncedFolder(folder, root, synced, false))
         : Optional.empty();
   }
 
-  /// A folder and those above it, but for those inside the wheels' own.
-  private static List<Path> above(Path start, Path wheels) {
+  /// Returns `start` and its readable ancestors, except for the wheel folder and its subfolders.
+  private static List<Path> ancestors(Path start, Path wheels) {
     return ProjectRoot.upwards(start).stream()
         .filter(root ->
             !root.toAbsolutePath().normalize().startsWith(wheels.toAbsolutePath().normalize())
@@ -165,14 +169,14 @@ public record SyncedFolder(
         .toList();
   }
 
-  private static List<Path> below(Path top, Path wheels, int levels) {
+  private static List<Path> descendants(Path top, Path wheels, int levels) {
     List<Path> found = new ArrayList<>();
     if (levels > 0) {
       subfolders(top)
-          .filter(one -> !isSame(one, wheels) && !MadeFolders.includes(one))
-          .forEach(one -> {
-            found.add(one);
-            found.addAll(below(one, wheels, levels - 1));
+          .filter(child -> !isSamePath(child, wheels) && !MadeFolders.includes(child))
+          .forEach(child -> {
+            found.add(child);
+            found.addAll(descendants(child, wheels, levels - 1));
           });
     }
     return found;
@@ -187,26 +191,26 @@ public record SyncedFolder(
         .toList();
   }
 
-  private static boolean isRoot(Path root) {
+  private static boolean hasSyncTable(Path root) {
     return !tables(root).isEmpty();
   }
 
-  private static boolean isSame(Path one, Path other) {
-    return RealPath.of(one).equals(RealPath.of(other));
+  private static boolean isSamePath(Path first, Path second) {
+    return RealPath.of(first).equals(RealPath.of(second));
   }
 
-  /// False if `asaman build` and `asaman-generate` made its files. Then each wheel is verified by
-  /// itself.
+  /// Whether `asaman sync` manages the folder. If `asaman build` and `asaman-generate` wrote its
+  /// files instead, each wheel is verified separately.
   public boolean hasPlan() {
     return hasTables || !projects.isEmpty();
   }
 
-  /// A path beside the settings that decide its verification.
+  /// Returns a path in the project root for looking up the settings. The file need not exist.
   public Path settings() {
     return root.resolve("pyproject.toml");
   }
 
-  /// The verified files of the project that no table or synced input accounts for.
+  /// Returns the project's verified files that belong to no sync table and no synced input.
   List<Path> otherVerifiedFiles() {
     Set<Path> known =
         Stream.concat(
@@ -217,21 +221,21 @@ public record SyncedFolder(
             .collect(Collectors.toSet());
     return Stream.concat(
             Stream.of(root), tables(root).stream().map(table -> table.input().resolveSibling("")))
-        .flatMap(place -> verifiedFiles(place).stream())
+        .flatMap(parent -> verifiedFiles(parent).stream())
         .distinct()
         .filter(file -> !known.contains(RealPath.ofEntry(file)))
         .toList();
   }
 
-  /// For a file without a table: this folder, unless another one of the project has all its wheels.
+  /// Returns the project folder that has every wheel of a verified file; by default, this folder.
   Path folderOf(Path verified) {
     return Stream.concat(Stream.of(folder), Stream.concat(subfolders(root), subfolders(folder)))
-        .filter(one -> holdsAll(one, verified))
+        .filter(candidate -> hasAllWheels(candidate, verified))
         .findFirst()
         .orElse(folder);
   }
 
-  private static boolean holdsAll(Path folder, Path verified) {
+  private static boolean hasAllWheels(Path folder, Path verified) {
     try {
       Set<Hash> listed = ListedWheels.read(verified, folder).allHashes();
       return !listed.isEmpty()
@@ -240,7 +244,7 @@ public record SyncedFolder(
               .collect(Collectors.toSet())
               .containsAll(listed);
     } catch (AsamanException _) {
-      return false; // the check of that file reports it
+      return false; // The verified file's own check reports this error.
     }
   }
 
@@ -252,16 +256,16 @@ public record SyncedFolder(
 
   private static List<Path> verifiedFiles(Path root) {
     return Stream.of(root, root.resolve("requirements"))
-        .flatMap(place ->
-            ProjectFiles.matching(place, "{verified-*.txt,pylock.verified*.toml}").stream())
+        .flatMap(parent ->
+            ProjectFiles.matching(parent, "{verified-*.txt,pylock.verified*.toml}").stream())
         .toList();
   }
 
   private static Stream<Path> subfolders(Path folder) {
     return Stream.ofNullable(folder.toAbsolutePath().toFile().listFiles(File::isDirectory))
         .flatMap(Stream::of)
-        .filter(one -> one.canRead() && !one.isHidden())
-        .map(one -> folder.resolve(one.getName()))
+        .filter(child -> child.canRead() && !child.isHidden())
+        .map(child -> folder.resolve(child.getName()))
         .sorted();
   }
 }

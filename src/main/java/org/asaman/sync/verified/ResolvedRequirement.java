@@ -16,20 +16,18 @@ import org.asaman.formats.requirements.Target;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 
-/// The one project and version that a line stands for among the wheels of a folder.
+/// The package name and version that a requirement resolves to among the wheels of a folder.
 ///
-/// @param version absent if no wheel there meets the line
-/// @param wanted what to call it when it is missing
-record ChosenVersion(ProjectName name, Optional<Version> version, String wanted) {
+/// @param version empty if no wheel in the folder satisfies the requirement
+/// @param label how messages name the requirement if its wheel is missing
+record ResolvedRequirement(ProjectName name, Optional<Version> version, String label) {
 
-  /// A pinned line means its version, or else a local version of it; any other line what pip would
-  /// pick.
+  /// Resolves a pin to its exact version, or else to a local version of it. A range resolves to the
+  /// version that pip would pick. A URL or archive resolves to the version in its file name or, if
+  /// the name has none, to the only version in the folder.
   ///
-  /// A URL or archive means the version in its file name; if there is none, the only one in the
-  /// folder.
-  ///
-  /// @throws IllegalArgumentException if the line does not say which project it means
-  static ChosenVersion of(RequirementLine line, WheelFolder wheels, boolean prereleases) {
+  /// @throws IllegalArgumentException if the package or its version cannot be determined
+  static ResolvedRequirement of(RequirementLine line, WheelFolder wheels, boolean prereleases) {
     if (line.target() instanceof Target.Git git) {
       return ofCommit(git, wheels);
     }
@@ -40,7 +38,7 @@ record ChosenVersion(ProjectName name, Optional<Version> version, String wanted)
             .map(name -> WheelName.parse(name).release());
     if (wheel.isPresent()) {
       ProjectName name = wheel.get().name();
-      return new ChosenVersion(
+      return new ResolvedRequirement(
           name,
           wheel.map(Release::version).filter(wheels.versions(name)::contains),
           wheel.get().toString());
@@ -50,15 +48,15 @@ record ChosenVersion(ProjectName name, Optional<Version> version, String wanted)
     }
     List<Version> versions = wheels.versions(requirement.name());
     Optional<Version> pin = requirement.specifier().pin();
-    return new ChosenVersion(
+    return new ResolvedRequirement(
         requirement.name(),
         pin.filter(versions::contains)
             .or(() -> requirement.specifier().pick(versions, prereleases)),
         requirement.name().value() + requirement.specifier());
   }
 
-  /// Two commits often have one version, so the build record must name this one.
-  private static ChosenVersion ofCommit(Target.Git git, WheelFolder wheels) {
+  /// Resolves a git requirement by the commit in the build record, as commits can share a version.
+  private static ResolvedRequirement ofCommit(Target.Git git, WheelFolder wheels) {
     Optional<Version> built =
         wheels.versions(git.project()).stream()
             .filter(git::allows)
@@ -68,20 +66,21 @@ record ChosenVersion(ProjectName name, Optional<Version> version, String wanted)
                     .allMatch(record ->
                         record.inputs().sdist().filename().endsWith(git.source().archiveSuffix())))
             .findFirst();
-    return new ChosenVersion(
+    return new ResolvedRequirement(
         git.project(), built, git.project() + " at commit " + git.source().commit());
   }
 
-  private static ChosenVersion ofArchive(
-      Optional<ProjectName> stated, String fileName, WheelFolder wheels) {
+  private static ResolvedRequirement ofArchive(
+      Optional<ProjectName> declaredName, String fileName, WheelFolder wheels) {
     Optional<Release> sdist =
-        stated
+        declaredName
             .map(Stream::of)
-            .orElseGet(() -> names(fileName))
-            .flatMap(name -> Sdist.version(fileName, name).map(v -> new Release(name, v)).stream())
+            .orElseGet(() -> possibleNames(fileName))
+            .flatMap(name ->
+                Sdist.version(fileName, name).map(version -> new Release(name, version)).stream())
             .findFirst();
     ProjectName name =
-        stated
+        declaredName
             .or(() -> sdist.map(Release::name))
             .orElseThrow(() ->
                 new IllegalArgumentException(
@@ -89,7 +88,7 @@ record ChosenVersion(ProjectName name, Optional<Version> version, String wanted)
     List<Version> versions = wheels.versions(name);
     if (sdist.isPresent()) {
       Version version = sdist.get().version();
-      return new ChosenVersion(
+      return new ResolvedRequirement(
           name,
           Optional.of(version)
               .filter(versions::contains)
@@ -97,15 +96,15 @@ record ChosenVersion(ProjectName name, Optional<Version> version, String wanted)
           name + "==" + version);
     }
     if (versions.size() > 1) {
-      String which = wheels.place() + " holds " + versions;
+      String contents = wheels.place() + " holds " + versions;
       throw new IllegalArgumentException(
-          "'" + fileName + "' does not say which version it is, and " + which);
+          "'" + fileName + "' does not say which version it is, and " + contents);
     }
-    return new ChosenVersion(name, versions.stream().findFirst(), name.value());
+    return new ResolvedRequirement(name, versions.stream().findFirst(), name.value());
   }
 
-  /// What may be the project's name, the shortest first.
-  private static Stream<ProjectName> names(String fileName) {
+  /// Returns the possible package names in an archive's file name, shortest first.
+  private static Stream<ProjectName> possibleNames(String fileName) {
     return IntStream.range(1, fileName.length())
         .filter(i -> fileName.charAt(i) == '-')
         .mapToObj(dash -> ProjectName.of(fileName.substring(0, dash)));

@@ -13,21 +13,19 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.model.Dependency;
 import org.asaman.sync.read.WheelFile;
 
-/// Finds the built wheels that uv would exchange for published ones, though the lock stays the
-/// same.
+/// Warns that uv could replace built wheels with published ones, even if the lock is unchanged.
 ///
 /// @param planned all wheels for the environment's Python
-/// @param installed those that this run installs
-record UvAdvice(UvSettings settings, List<WheelFile> planned, WantedWheels installed) {
-
-  /// `uv sync` removes what it does not select, and `uv run` adds what is missing or has another
-  /// version.
-  Optional<Event> once(
+/// @param installed the wheels that this run installs
+record UvReinstallHint(UvSettings settings, List<WheelFile> planned, WantedWheels installed) {
+  /// Returns the hint if it names a package for the first time. `uv sync` removes the packages that
+  /// it does not select, and `uv run` installs any that are missing or have another version.
+  Optional<Event> showOnce(
       InputReader.Parsed input, Map<String, String> markers, InstallManifest manifest) {
     if (!settings.runSyncs()) {
       return Optional.empty();
     }
-    Set<ProjectName> usual =
+    Set<ProjectName> uvDefaults =
         InstallPart.ofUvSync(input, markers).stream()
             .flatMap(line -> line.project().stream())
             .collect(Collectors.toSet());
@@ -37,12 +35,14 @@ record UvAdvice(UvSettings settings, List<WheelFile> planned, WantedWheels insta
             .map(wheel -> wheel.name().name())
             .filter(name ->
                 installed.has(name)
-                    ? (!usual.contains(name) || settings.reinstalls(name) || hasOtherVersion(name))
-                    : usual.contains(name))
+                    ? (!uvDefaults.contains(name)
+                        || settings.reinstalls(name)
+                        || hasOtherVersion(name))
+                    : uvDefaults.contains(name))
             .map(ProjectName::value)
             .distinct()
             .toList();
-    return manifest.advise(names)
+    return manifest.markHintShown(names)
         ? Optional.of(
             new Event.Note(
                 "uv sync and uv run can bring back the published "
@@ -51,11 +51,11 @@ record UvAdvice(UvSettings settings, List<WheelFile> planned, WantedWheels insta
         : Optional.empty();
   }
 
-  /// A build may add a local label.
+  /// Whether the built version differs from the locked one, for example by a local version label.
   private boolean hasOtherVersion(ProjectName name) {
-    return Optional.ofNullable(installed.all().get(name))
-        .flatMap(
-            one -> Dependency.of(one.line()).filter(pin -> !pin.release().equals(one.release())))
+    return Optional.ofNullable(installed.byName().get(name))
+        .flatMap(entry ->
+            Dependency.of(entry.line()).filter(pin -> !pin.release().equals(entry.release())))
         .isPresent();
   }
 }

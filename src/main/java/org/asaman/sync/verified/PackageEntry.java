@@ -13,17 +13,17 @@ import org.asaman.formats.requirements.Target;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.toml.Table;
 
-/// One entry of a generated file, as far as every format has it.
-public record ListedProject(Release release, Optional<Marker> marker, Set<Hash> hashes) {
+/// A package entry of a verified file, with the fields that both output formats have.
+public record PackageEntry(Release release, Optional<Marker> marker, Set<Hash> hashes) {
 
-  static List<ListedProject> of(VerifiedFile file) {
+  static List<PackageEntry> of(VerifiedFile file) {
     return file.lines().stream()
-        .map(line -> new ListedProject(line.release(), line.marker(), line.hashes()))
+        .map(line -> new PackageEntry(line.release(), line.marker(), line.hashes()))
         .toList();
   }
 
-  /// @throws org.asaman.formats.problem.AsamanException if it is a line that was not generated
-  static ListedProject of(RequirementLine line) {
+  /// Converts a line of a requirements file. Throws if it has no package name or no `==` pin.
+  static PackageEntry of(RequirementLine line) {
     Optional<Version> version =
         line.target() instanceof Target.Named named
             ? named.requirement().specifier().pin()
@@ -32,16 +32,14 @@ public record ListedProject(Release release, Optional<Marker> marker, Set<Hash> 
         new Release(
             line.target().name().orElseThrow(() -> line.origin().refuse("names no project", "")),
             version.orElseThrow(() -> line.origin().refuse("is not pinned with ==", "")));
-    return new ListedProject(release, line.target().marker(), Set.copyOf(line.hashes()));
+    return new PackageEntry(release, line.target().marker(), Set.copyOf(line.hashes()));
   }
 
-  /// One of the packages of a `pylock.toml`.
-  ///
-  /// @throws org.asaman.formats.problem.AsamanException as above
-  static ListedProject of(Table table) {
+  /// Converts a `[[packages]]` table of a `pylock.toml`. Throws if a field is missing or invalid.
+  static PackageEntry of(Table table) {
     Set<Hash> hashes = new TreeSet<>();
     table.tables("wheels").stream().map(Table::hashes).forEach(hashes::addAll);
-    return new ListedProject(
+    return new PackageEntry(
         new Release(table.parsed("name", ProjectName::of), table.parsed("version", Version::parse)),
         table.parsedIfAny("marker", Marker::parse),
         hashes);

@@ -12,32 +12,25 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ShellWords;
 import org.asaman.formats.toml.TomlText;
 
-/// uv starts the Python of an environment to ask for its paths, and Python then runs the `.pth`
-/// files of every installed wheel. This script answers in its place, with a Python that reads none
-/// of them.
-final class InertPython {
-  private InertPython() {}
+/// A shell script that uv runs instead of the environment's Python. uv starts Python to query its
+/// paths, which would run the `.pth` files of every installed wheel. The script reports the same
+/// paths, but starts Python with `-I -S`, so that no `.pth` file runs.
+final class PythonShim {
+  private PythonShim() {}
 
-  /// Writes the script into a folder. Windows cannot start one, and gets the environment's own
-  /// program.
-  static Path in(Path folder, ProjectEnvironment environment, Interpreter python) {
+  /// Writes the script into `folder` and returns its path. Windows cannot run shell scripts, so it
+  /// gets the environment's real Python.
+  static Path write(Path folder, ProjectEnvironment environment, Interpreter python) {
     if (OperatingSystem.isWindows()) {
       return environment.python();
     }
-    String start =
+    String bootstrap =
         "import sys; _, sys.executable, sys.prefix, *_, code = sys.argv; sys.exec_prefix = sys.prefix; sys._base_executable = %s; del sys.argv[1:]; exec(code)"
             .formatted(TomlText.string(python.binary()));
+    Path prefix = environment.folder().toAbsolutePath().normalize();
     String command =
-        Stream.of(
-                python.binary(),
-                "-I",
-                "-S",
-                "-B",
-                "-c",
-                start,
-                environment.python(),
-                environment.folder().toAbsolutePath().normalize())
-            .map(word -> ShellWords.quote(word.toString()))
+        Stream.of(python.binary(), "-I", "-S", "-B", "-c", bootstrap, environment.python(), prefix)
+            .map(argument -> ShellWords.quote(argument.toString()))
             .collect(Collectors.joining(" "));
     Path script = folder.resolve("python").toAbsolutePath();
     try {

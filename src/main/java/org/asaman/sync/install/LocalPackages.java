@@ -21,71 +21,73 @@ import org.asaman.proof.check.installed.OwnProject;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.sync.read.SyncRequest;
 
-/// The user's own projects, which their installer would install from their folders.
+/// The user's own projects, which are installed from local folders instead of from wheels.
 ///
-/// @param unlisted the project itself, which may be installed though the lock does not list it.
-///   Only uv always lists it
-record OwnFolders(Optional<Path> unlisted, List<LocalFolder> all) {
-  static OwnFolders of(SyncRequest request, InstallPart part, List<RequirementLine> lines) {
-    List<LocalFolder> all = new ArrayList<>();
+/// @param root the root project, which may be installed even if the lock omits it. Empty with
+///   `--no-install-project`, and for `uv.lock`, which lists the root project itself
+record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
+  static LocalPackages of(SyncRequest request, InstallPart part, List<RequirementLine> lines) {
+    List<LocalFolder> folders = new ArrayList<>();
     for (RequirementLine line : lines) {
-      if (line.target() instanceof Target.OwnProject own && !part.skips(line, request.root())) {
-        own.folder().ifPresent(all::add);
+      if (line.target() instanceof Target.OwnProject project && !part.skips(line, request.root())) {
+        project.folder().ifPresent(folders::add);
       }
     }
     if (!part.noProject() && request.installer().installsUnlisted(request.root())) {
-      all.add(new LocalFolder(request.root(), true));
+      folders.add(new LocalFolder(request.root(), true));
     }
-    return new OwnFolders(
+    return new LocalPackages(
         (part.noProject() || request.input().endsWith("uv.lock"))
             ? Optional.empty()
             : Optional.of(RealPath.of(request.root())),
-        all.stream()
-            .map(one -> new LocalFolder(RealPath.of(one.path()), one.editable()))
+        folders.stream()
+            .map(folder -> new LocalFolder(RealPath.of(folder.path()), folder.editable()))
             .distinct()
             .toList());
   }
 
-  /// Throws if only Poetry can install the project, and is missing.
-  void requireTool(ProjectEnvironment place) {
-    Path project = RealPath.of(place.request().root());
-    List<LocalFolder> root = all.stream().filter(one -> one.path().equals(project)).toList();
+  /// Throws if the root project needs Poetry to be installed, and Poetry is not on `PATH`.
+  void requirePoetryIfNeeded(ProjectEnvironment environment) {
+    Path project = RealPath.of(environment.request().root());
+    List<LocalFolder> roots =
+        folders.stream().filter(folder -> folder.path().equals(project)).toList();
     refuseIf(
-        place.request().installer() == Installer.POETRY
-            && place.tool().isEmpty()
-            && !root.isEmpty()
+        environment.request().installer() == Installer.POETRY
+            && environment.tool().isEmpty()
+            && !roots.isEmpty()
             && Installer.needsPoetry(project)
-            && (!place.exists()
-                || installed(VirtualEnvironment.of(place.folder()), root).isEmpty()),
+            && (!environment.exists()
+                || installed(VirtualEnvironment.of(environment.folder()), roots).isEmpty()),
         "only Poetry can install your project, and it is not on PATH",
         "install Poetry, or add --no-install-project");
   }
 
   private List<Path> paths() {
-    return Stream.concat(unlisted.stream(), all.stream().map(LocalFolder::path)).toList();
+    return Stream.concat(root.stream(), folders.stream().map(LocalFolder::path)).toList();
   }
 
-  /// The same with the project itself, if it is among these older editable installs.
-  OwnFolders keeping(List<Path> editable) {
-    Stream<LocalFolder> more =
-        editable.stream()
-            .filter(path -> unlisted.equals(Optional.of(path)))
-            .filter(path -> all.stream().noneMatch(one -> one.path().equals(path)))
+  /// Returns a copy that includes the root project if `setup.py develop` has installed it.
+  LocalPackages withLegacy(List<Path> projects) {
+    Stream<LocalFolder> legacy =
+        projects.stream()
+            .filter(path -> root.equals(Optional.of(path)))
+            .filter(path -> folders.stream().noneMatch(folder -> folder.path().equals(path)))
             .map(path -> new LocalFolder(path, true));
-    return new OwnFolders(unlisted, Stream.concat(all.stream(), more).toList());
+    return new LocalPackages(root, Stream.concat(folders.stream(), legacy).toList());
   }
 
-  boolean names(ProjectName name) {
-    return all.stream().anyMatch(one -> LocalProjects.name(one.path()).equals(Optional.of(name)));
+  boolean hasName(ProjectName name) {
+    return folders.stream()
+        .anyMatch(folder -> LocalProjects.name(folder.path()).equals(Optional.of(name)));
   }
 
-  /// The files and folders whose change needs a new installation.
-  Stream<Path> allSettings() {
-    return all.stream()
-        .flatMap(folder -> folder.editable() ? settings(folder) : Stream.of(folder.path()));
+  /// Returns the paths to watch: a change to any of them requires a reinstall.
+  Stream<Path> watchedPaths() {
+    return folders.stream()
+        .flatMap(folder -> folder.editable() ? configFiles(folder) : Stream.of(folder.path()));
   }
 
-  private static Stream<Path> settings(LocalFolder folder) {
+  private static Stream<Path> configFiles(LocalFolder folder) {
     return Stream.of("pyproject.toml", "setup.py", "setup.cfg").map(folder.path()::resolve);
   }
 
@@ -99,7 +101,7 @@ record OwnFolders(Optional<Path> unlisted, List<LocalFolder> all) {
   }
 
   List<LocalFolder> toInstall(VirtualEnvironment environment, EnvironmentDrift drift) {
-    return all.stream()
+    return folders.stream()
         .filter(folder ->
             installed(environment, List.of(folder)).stream()
                 .noneMatch(release ->
@@ -109,9 +111,10 @@ record OwnFolders(Optional<Path> unlisted, List<LocalFolder> all) {
         .toList();
   }
 
-  /// A copy also depends on every file. The time of a folder shows that one was added or removed.
+  /// Returns the newest modification time of the build configuration or, for a non-editable
+  /// install, of any file or folder. A folder's time reveals added and deleted files.
   private static long lastChange(LocalFolder folder) {
-    return (folder.editable() ? settings(folder) : OwnProject.entries(folder.path()))
+    return (folder.editable() ? configFiles(folder) : OwnProject.entries(folder.path()))
         .mapToLong(file -> file.toFile().lastModified())
         .max()
         .orElse(0);
