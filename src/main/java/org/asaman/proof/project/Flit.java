@@ -2,7 +2,6 @@ package org.asaman.proof.project;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.formats.toml.Table;
@@ -10,16 +9,6 @@ import org.asaman.formats.wheel.EntryPoints;
 
 /// flit installs one module or package whole, and a folder of external data.
 final class Flit implements Backend {
-  @Override
-  public String name() {
-    return "flit-core";
-  }
-
-  @Override
-  public Set<String> modules() {
-    return Set.of("flit_core", "flit", "flit_scm");
-  }
-
   @Override
   public Metadata read(Build build) {
     ProjectFolder folder = build.folder();

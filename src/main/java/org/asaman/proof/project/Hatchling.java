@@ -24,16 +24,6 @@ final class Hatchling implements Backend {
           "vcs", "version", "fancy-pypi-readme", "docstring-description", "versioningit-onbuild");
 
   @Override
-  public String name() {
-    return "hatchling";
-  }
-
-  @Override
-  public Set<String> modules() {
-    return Set.of("hatchling");
-  }
-
-  @Override
   public Metadata read(Build build) {
     Table file = build.folder().toml("hatch.toml");
     Table settings = section(file, build.pyproject(), "build");

@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -16,16 +15,6 @@ import org.asaman.proof.tree.FilePaths;
 /// maturin installs the Python package beside a crate, and one compiled module or the crate's
 /// programs.
 final class Maturin implements Backend {
-  @Override
-  public String name() {
-    return "maturin";
-  }
-
-  @Override
-  public Set<String> modules() {
-    return Set.of("maturin");
-  }
-
   @Override
   public Metadata read(Build build) {
     ProjectFolder folder = build.folder();

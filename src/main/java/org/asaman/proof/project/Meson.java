@@ -32,16 +32,6 @@ final class Meson implements Backend {
   private static final int MOST_ARGUMENTS = 5000;
 
   @Override
-  public String name() {
-    return "meson-python";
-  }
-
-  @Override
-  public Set<String> modules() {
-    return Set.of("mesonpy");
-  }
-
-  @Override
   public Metadata read(Build build) {
     Plan plan = build.plan();
     plan.open();

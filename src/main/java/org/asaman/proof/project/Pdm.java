@@ -22,16 +22,6 @@ final class Pdm implements Backend {
                   .sum());
 
   @Override
-  public String name() {
-    return "pdm-backend";
-  }
-
-  @Override
-  public Set<String> modules() {
-    return Set.of("pdm");
-  }
-
-  @Override
   public Metadata read(Build build) {
     ProjectFolder folder = build.folder();
     Plan plan = build.plan();

@@ -15,16 +15,6 @@ import org.asaman.proof.tree.FilePaths;
 /// more.
 final class Poetry implements Backend {
   @Override
-  public String name() {
-    return "poetry-core";
-  }
-
-  @Override
-  public Set<String> modules() {
-    return Set.of("poetry", "poetry_dynamic_versioning");
-  }
-
-  @Override
   public Metadata read(Build build) {
     ProjectFolder folder = build.folder();
     Plan plan = build.plan();

@@ -37,17 +37,23 @@ public record Project(
       Stream.concat(SETTINGS.stream(), Stream.of("MANIFEST.in", ".gitignore", ".gitattributes"))
           .toList();
 
-  private static final List<Backend> BACKENDS =
+  /// A backend, and the names by which a project asks for it.
+  ///
+  /// @param name that of its distribution
+  /// @param modules the top modules by which `build-backend` names it
+  private record Model(String name, Set<String> modules, Backend backend) {}
+
+  private static final List<Model> BACKENDS =
       List.of(
-          new Hatchling(),
-          new Flit(),
-          new Poetry(),
-          new Pdm(),
-          new UvBuild(),
-          new Maturin(),
-          new Meson(),
-          new ScikitBuild(),
-          new Setuptools());
+          new Model("hatchling", Set.of("hatchling"), new Hatchling()),
+          new Model("flit-core", Set.of("flit_core", "flit", "flit_scm"), new Flit()),
+          new Model("poetry-core", Set.of("poetry", "poetry_dynamic_versioning"), new Poetry()),
+          new Model("pdm-backend", Set.of("pdm"), new Pdm()),
+          new Model("uv-build", Set.of("uv_build", "uv"), new UvBuild()),
+          new Model("maturin", Set.of("maturin"), new Maturin()),
+          new Model("meson-python", Set.of("mesonpy"), new Meson()),
+          new Model("scikit-build-core", Set.of("scikit_build_core"), new ScikitBuild()),
+          new Model(Setuptools.NAME, Set.of(Setuptools.NAME), new Setuptools()));
 
   /// The keys under which tools name the file that they write the version to.
   private static final Pattern VERSION_KEY =
@@ -90,7 +96,7 @@ public record Project(
             .map(line -> Requires.parse(line).target().name())
             .collect(Collectors.toSet());
     Build build = new Build(folder, pyproject, module, tools, new Plan(), new BuildCode(folder));
-    Optional<Backend> named =
+    Optional<Model> named =
         BACKENDS.stream().filter(one -> one.modules().contains(module)).findFirst();
     boolean unmodelled = named.isEmpty() || !ownCode.isEmpty();
     if (unmodelled) {
@@ -102,11 +108,11 @@ public record Project(
           .forEach(build.code()::add);
     }
     // Another backend usually wraps the one that it requires.
-    Backend backend =
+    Model model =
         named
             .or(() -> BACKENDS.stream().filter(one -> tools.contains(one.name())).findFirst())
-            .orElseGet(UnknownBackend::new);
-    Metadata metadata = backend.read(build);
+            .orElse(new Model(UnknownBackend.NAME, Set.of(), new UnknownBackend()));
+    Metadata metadata = model.backend().read(build);
     if (unmodelled) {
       build.plan().compiled.assumeFromSources(folder);
       metadata =
@@ -130,7 +136,7 @@ public record Project(
         folder.tree,
         folder.release,
         pyproject,
-        backend.name(),
+        model.name(),
         build.plan(),
         metadata,
         build.code(),

@@ -1,6 +1,5 @@
 package org.asaman.proof.project;
 
-import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.formats.toml.Table;
 import org.asaman.proof.model.FileRole;
@@ -8,16 +7,6 @@ import org.asaman.proof.tree.FilePaths;
 
 /// scikit-build-core copies packages, and CMake installs whatever it likes: the plan is open.
 final class ScikitBuild implements Backend {
-  @Override
-  public String name() {
-    return "scikit-build-core";
-  }
-
-  @Override
-  public Set<String> modules() {
-    return Set.of("scikit_build_core");
-  }
-
   @Override
   public Metadata read(Build build) {
     Table settings = build.pyproject().at("tool.scikit-build");

@@ -79,13 +79,8 @@ final class SetupOptions {
                     ofConfig.put(
                         name,
                         text.matches("(?s)(attr|file):.*") ? Constants.UNKNOWN : new Text(text))));
-    config
-        .option("options", "python_requires")
-        .ifPresent(text -> ofConfig.put("python_requires", new Text(text)));
-    config
-        .option("options", "include_package_data")
-        .ifPresent(
-            text -> ofConfig.put("include_package_data", Value.of(text.matches("(?i)1|true|yes"))));
+    readOption("python_requires", Text::new);
+    readOption("include_package_data", text -> Value.of(text.matches("(?i)1|true|yes")));
     Stream.of(
             "packages",
             "py_modules",
@@ -93,33 +88,14 @@ final class SetupOptions {
             "namespace_packages",
             "cffi_modules",
             "setup_requires")
-        .forEach(name ->
-            config
-                .option("options", name)
-                .ifPresent(text -> ofConfig.put(name, Value.texts(split(text, ",")))));
-    config
-        .option("options", "install_requires")
-        .ifPresent(text -> ofConfig.put("install_requires", requirements(text)));
-    config
-        .option("options", "entry_points")
-        .ifPresent(text ->
-            ofConfig.put(
-                "entry_points",
-                text.startsWith("file:")
-                    ? contents(split(text.substring(5), ","))
-                    : new Text(text)));
-    for (String name : List.of("package_dir", "cmdclass")) {
-      config
-          .option("options", name)
-          .ifPresent(text -> {
-            Map<String, Value> pairs = new HashMap<>();
-            split(text, ",").stream()
-                .map(line -> line.split("=", 2))
-                .filter(parts -> parts.length == 2)
-                .forEach(parts -> pairs.put(parts[0].strip(), new Text(parts[1].strip())));
-            ofConfig.put(name, Value.mapping(pairs));
-          });
-    }
+        .forEach(name -> readOption(name, text -> Value.texts(split(text, ","))));
+    readOption("install_requires", this::requirements);
+    readOption(
+        "entry_points",
+        text ->
+            text.startsWith("file:") ? contents(split(text.substring(5), ",")) : new Text(text));
+    readOption("package_dir", SetupOptions::pairs);
+    readOption("cmdclass", SetupOptions::pairs);
     for (String name :
         List.of(
             "package_data",
@@ -155,6 +131,20 @@ final class SetupOptions {
                   option.apply("include"),
                   option.apply("exclude")));
         });
+  }
+
+  /// Reads one option of the section `[options]`, if it is there.
+  private void readOption(String name, Function<String, Value> parser) {
+    config.option("options", name).ifPresent(text -> ofConfig.put(name, parser.apply(text)));
+  }
+
+  private static Value pairs(String text) {
+    Map<String, Value> pairs = new HashMap<>();
+    split(text, ",").stream()
+        .map(line -> line.split("=", 2))
+        .filter(parts -> parts.length == 2)
+        .forEach(parts -> pairs.put(parts[0].strip(), new Text(parts[1].strip())));
+    return Value.mapping(pairs);
   }
 
   private Value requirements(String text) {

@@ -22,16 +22,6 @@ final class Setuptools implements Backend {
           "(?i).*(test|upload|publish|release|clean|lint|doc|sphinx|develop|sdist|verify|coverage).*");
 
   @Override
-  public String name() {
-    return NAME;
-  }
-
-  @Override
-  public Set<String> modules() {
-    return Set.of(NAME);
-  }
-
-  @Override
   public Metadata read(Build build) {
     build.code().add("setup.py");
     SetupOptions options = new SetupOptions(build.folder(), build.pyproject());

@@ -1,23 +1,12 @@
 package org.asaman.proof.project;
 
 import java.util.List;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.formats.toml.Table;
 
 /// uv's backend installs its modules whole, and folders of data.
 final class UvBuild implements Backend {
-  @Override
-  public String name() {
-    return "uv-build";
-  }
-
-  @Override
-  public Set<String> modules() {
-    return Set.of("uv_build", "uv");
-  }
-
   @Override
   public Metadata read(Build build) {
     Table settings = build.pyproject().at("tool.uv.build-backend");
