@@ -1,15 +1,10 @@
 package org.asaman.proof.rules;
 
-import java.util.Set;
-import org.asaman.proof.model.Rule;
 import org.asaman.proof.tree.CommitFiles;
 import org.asaman.proof.tree.FilePaths;
 
 /// What git itself writes into a checkout.
 final class CheckoutFile implements FileRule {
-  static final NamedRule RULE =
-      new NamedRule("checkout-file", Rule.TEMPLATE, Set.of(Link.SOURCE), new CheckoutFile());
-
   @Override
   public boolean explains(Sides sides, String path) {
     if (!sides.found.has(path) || !(sides.expected instanceof CommitFiles commit)) {

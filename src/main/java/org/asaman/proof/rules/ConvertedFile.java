@@ -6,11 +6,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.charset.Charset;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.proof.model.Rule;
 import org.asaman.proof.project.GitAttributes;
 import org.asaman.proof.tree.CommitFiles;
 import org.asaman.proof.tree.Content;
@@ -18,10 +16,6 @@ import org.asaman.proof.tree.Fingerprint;
 
 /// What a checkout or `git archive` makes of a file, by the commit's `.gitattributes`.
 final class ConvertedFile implements FileRule {
-  static final NamedRule RULE =
-      new NamedRule(
-          "git-attributes", Rule.TEMPLATE, Set.of(Link.SOURCE, Link.CONTENTS), new ConvertedFile());
-
   private static final Pattern LFS_POINTER =
       Pattern.compile("version \\S+/spec/v1\noid sha256:([0-9a-f]{64})\nsize (\\d{1,18})\n");
 

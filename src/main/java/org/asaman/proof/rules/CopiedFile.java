@@ -2,12 +2,10 @@ package org.asaman.proof.rules;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.commons.io.FilenameUtils;
 import org.asaman.proof.model.FileRole;
-import org.asaman.proof.model.Rule;
 import org.asaman.proof.project.BuildCode;
 import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.FileTree;
@@ -17,9 +15,6 @@ import org.asaman.proof.tree.WheelTree;
 /// A copy of another file of the source, where build code chooses the files. It goes into the
 /// project's own folders, and takes the place of nothing.
 final class CopiedFile implements FileRule {
-  static final NamedRule RULE =
-      new NamedRule("copied-file", Rule.COPY, Set.of(Link.CONTENTS), new CopiedFile());
-
   private static final Pattern GENERATED =
       Pattern.compile("(?i)-info/|^(\\.|(build|dist)/)|(^|/)(PKG-INFO|setup\\.(py|cfg))$");
   private static final Pattern BELOW_PREFIX =

@@ -5,13 +5,11 @@ import java.nio.ByteOrder;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.Tag;
 import org.asaman.proof.model.FileRole;
-import org.asaman.proof.model.Rule;
 import org.asaman.proof.project.Compiled;
 import org.asaman.proof.project.Plan;
 import org.asaman.proof.tree.Content;
@@ -20,10 +18,6 @@ import org.asaman.proof.tree.FileTree;
 
 /// Machine code where the project declares something to compile. Its content is not checked.
 public final class DeclaredCode implements FileRule {
-  static final NamedRule RULE =
-      new NamedRule(
-          "declared-machine-code", Rule.BUILT_CODE, Set.of(Link.CONTENTS), new DeclaredCode());
-
   private static final Pattern NAME =
       Pattern.compile(
           "(?is).*\\.(so(\\.\\d[\\w.+-]*)?|pyd|dll|dylib|exe|a|lib)|(.*/)?[^./]+|[^/]+\\.(dy)?libs/[^/]+");

@@ -15,7 +15,6 @@ import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.CoreMetadata;
 import org.asaman.formats.wheel.EntryPoints;
-import org.asaman.proof.model.Rule;
 import org.asaman.proof.project.Declared;
 import org.asaman.proof.project.Metadata;
 import org.asaman.proof.project.RequirementSet;
@@ -27,16 +26,6 @@ import org.asaman.proof.tree.SdistTree;
 
 /// Metadata that installs exactly the requirements and entry points of the trusted side.
 final class DeclaredMetadata {
-  static final NamedRule DECLARED_REQUIREMENTS =
-      new NamedRule(
-          "declared-requirements", Rule.METADATA, Link.ALL, DeclaredMetadata::hasRequirements);
-  static final NamedRule DECLARED_ENTRY_POINTS =
-      new NamedRule(
-          "declared-entry-points",
-          Rule.ENTRY_POINTS_FORMAT,
-          Link.ALL,
-          DeclaredMetadata::hasEntryPoints);
-
   private DeclaredMetadata() {}
 
   /// What a file has too many or too few.

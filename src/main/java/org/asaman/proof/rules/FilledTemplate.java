@@ -9,7 +9,6 @@ import java.util.stream.Stream;
 import org.asaman.formats.python.PythonTokens;
 import org.asaman.formats.python.Token;
 import org.asaman.proof.model.FileRole;
-import org.asaman.proof.model.Rule;
 import org.asaman.proof.tree.Content;
 import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.FileTree;
@@ -17,9 +16,6 @@ import org.asaman.proof.tree.FileTree;
 /// A file that the build fills in from a template of the source, such as `__config__.py.in`. No
 /// value may leave its place: a literal in Python, and a single word in data.
 final class FilledTemplate implements FileRule {
-  static final NamedRule RULE =
-      new NamedRule("filled-template", Rule.TEMPLATE, Link.WHEELS, new FilledTemplate());
-
   private static final int MOST_BYTES = 256 << 10;
   private static final int MOST_CANDIDATES = 5;
   private static final Pattern PLACEHOLDER = Pattern.compile("@\\w+@|\\$\\{\\w+}");
@@ -79,7 +75,7 @@ final class FilledTemplate implements FileRule {
   }
 
   private static Optional<String> text(FileTree tree, String path) {
-    return tree.content(path, MOST_BYTES).map(bytes -> Content.text(bytes).replace("\r\n", "\n"));
+    return tree.content(path, MOST_BYTES).map(Content::withLf);
   }
 
   private static boolean isPython(String template, String text) {

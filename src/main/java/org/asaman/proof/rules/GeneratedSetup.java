@@ -14,7 +14,6 @@ import org.asaman.formats.python.Node;
 import org.asaman.formats.python.Node.Kind;
 import org.asaman.formats.python.PythonParser;
 import org.asaman.formats.requirements.Version;
-import org.asaman.proof.model.Rule;
 import org.asaman.proof.project.Metadata;
 import org.asaman.proof.project.Requires;
 import org.asaman.proof.tree.FilePaths;
@@ -22,9 +21,6 @@ import org.asaman.proof.tree.FilePaths;
 /// The `setup.py` that older versions of Poetry and flit add. It may only pass constants to
 /// `setup()`. Without a build script neither backend runs it, so it grants nothing.
 final class GeneratedSetup implements FileRule {
-  static final NamedRule RULE =
-      new NamedRule("generated-setup-py", Rule.TEMPLATE, Set.of(Link.SOURCE), new GeneratedSetup());
-
   private static final Pattern KEYS =
       Pattern.compile(
           "name|version|description|long_description|author|author_email|maintainer|maintainer_email|url|packages|package_data|package_dir|py_modules|modules|install_requires|extras_require|entry_points|python_requires");

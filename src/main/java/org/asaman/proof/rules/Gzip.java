@@ -7,15 +7,12 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.commons.compress.compressors.gzip.GzipCompressorInputStream;
 import org.apache.commons.io.input.BoundedInputStream;
-import org.asaman.proof.model.Rule;
 import org.asaman.proof.tree.Content;
 import org.asaman.proof.tree.FileTree;
 import org.asaman.proof.tree.Fingerprint;
 
 /// The same text data, which one side has packed with gzip.
 final class Gzip implements FileRule {
-  static final NamedRule RULE = new NamedRule("gzip", Rule.GZIP, Link.WHEELS, new Gzip());
-
   private static final Pattern DATA =
       Pattern.compile("(?s)(?!.*(?i:dist|egg)-info/|\\.data/scripts/).*\\.(json|txt|csv|tsv|xml)");
   private static final int HAS_NAME = 8;

@@ -3,12 +3,10 @@ package org.asaman.proof.rules;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.wheel.WheelMetadata;
-import org.asaman.proof.model.Rule;
 import org.asaman.proof.tree.Content;
 import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.FileTree;
@@ -17,16 +15,6 @@ import org.asaman.proof.tree.WheelTree;
 
 /// The files in `.dist-info` and egg-info that a build tool writes, each in its own format.
 final class InfoFiles {
-  static final NamedRule OWN_RECORD =
-      new NamedRule("own-record", Rule.RECORD, Link.WHEELS, InfoFiles::isOwnRecord);
-  static final NamedRule WHEEL_FILE =
-      new NamedRule("wheel-file", Rule.WHEEL_TAGS, Link.WHEELS, InfoFiles::isWheelFile);
-  static final NamedRule SBOM = new NamedRule("sbom", Rule.SBOM, Link.WHEELS, InfoFiles::isSbom);
-  static final NamedRule BUILD_NOTE =
-      new NamedRule("build-note", Rule.BUILD_NOTE, Link.WHEELS, InfoFiles::isBuildNote);
-  static final NamedRule EGG_INFO_NOTE =
-      new NamedRule("egg-info-note", Rule.BUILD_NOTE, Set.of(Link.SOURCE), InfoFiles::isEggNote);
-
   private static final Pattern READ_BY_INSTALLERS =
       Pattern.compile(
           "(?i)METADATA|PKG-INFO|WHEEL|RECORD|(direct_url|variant|uv_\\w+)\\.json|(entry_points|requires|depends|namespace_packages|installed-files)\\.txt");

@@ -6,16 +6,10 @@ import java.util.regex.Pattern;
 import org.asaman.formats.python.PythonTokens;
 import org.asaman.formats.python.Token;
 import org.asaman.proof.model.FileRole;
-import org.asaman.proof.model.Rule;
 import org.asaman.proof.tree.FilePaths;
 
 /// A file that the wheel may lack, as the package does the same without it.
 final class LeftOutFile {
-  static final NamedRule NAMESPACE_INIT =
-      new NamedRule("namespace-init", Rule.UNUSED_FILE, Link.ALL, LeftOutFile::isOfNamespace);
-  static final NamedRule UNUSED_FILE =
-      new NamedRule("unused-file", Rule.UNUSED_FILE, Link.WHEELS, LeftOutFile::isUnused);
-
   private static final Pattern NAMESPACE =
       Pattern.compile(
           "(try : |except ImportError : |pass |from pkgutil import extend_path |import (pkgutil|pkg_resources) "

@@ -1,15 +1,11 @@
 package org.asaman.proof.rules;
 
 import java.util.regex.Pattern;
-import org.asaman.proof.model.Rule;
 import org.asaman.proof.tree.Content;
 import org.asaman.proof.tree.FilePaths;
 
 /// A text with CRLF for LF, or the reverse, where that changes nothing.
 final class LineEnds implements FileRule {
-  static final NamedRule RULE =
-      new NamedRule("line-ends", Rule.LINE_ENDS, Link.ALL, new LineEnds());
-
   /// The readers of these take both line ends alike, also after a backslash.
   private static final Pattern INDIFFERENT =
       Pattern.compile(

@@ -4,15 +4,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.proof.model.Rule;
 import org.asaman.proof.tree.Content;
 import org.asaman.proof.tree.FilePaths;
 
 /// Recognises the lines that delvewheel adds to a module, so that Windows finds bundled libraries.
 final class LoaderPatch implements FileRule {
-  static final NamedRule RULE =
-      new NamedRule("delvewheel-loader", Rule.TEMPLATE, Link.WHEELS, new LoaderPatch());
-
   private static final String START = "# start delvewheel patch\n";
   private static final String END = "# end delvewheel patch\n";
 
@@ -75,7 +71,7 @@ final class LoaderPatch implements FileRule {
 
   /// Whether a module is its source plus a known patch that loads from the project's own folder.
   static boolean explains(byte[] module, byte[] source, ProjectName project) {
-    String text = Content.text(module).replace("\r\n", "\n");
+    String text = Content.withLf(module);
     int start = text.indexOf(START);
     int end = text.indexOf(END);
     if (start < 0
@@ -90,7 +86,7 @@ final class LoaderPatch implements FileRule {
         || !PREAMBLE.matcher(before).replaceAll("").isEmpty()) {
       return false;
     }
-    String original = Content.text(source).replace("\r\n", "\n");
+    String original = Content.withLf(source);
     String head = before.stripTrailing();
     if (!original.startsWith(head)) {
       return false;

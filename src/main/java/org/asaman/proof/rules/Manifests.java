@@ -11,16 +11,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.toml.Table;
-import org.asaman.proof.model.Rule;
 import org.asaman.proof.tree.CommitFiles;
 import org.asaman.proof.tree.FilePaths;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the `pyproject.toml` and `Cargo.toml` that backends and release jobs rewrite.
 final class Manifests implements FileRule {
-  static final NamedRule RULE =
-      new NamedRule("rewritten-manifest", Rule.TEMPLATE, Set.of(Link.SOURCE), new Manifests());
-
   private static final Set<String> OF_WORKSPACE =
       Set.of("workspace", "profile", "patch", "replace");
 

@@ -3,17 +3,10 @@ package org.asaman.proof.rules;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.asaman.proof.model.FileRole;
-import org.asaman.proof.model.Rule;
 import org.asaman.proof.tree.FilePaths;
 
 /// Files that say something only to development tools.
 final class MarkerFiles {
-  static final NamedRule DROPPED_TOOL_FILE =
-      new NamedRule(
-          "dropped-tool-file", Rule.HIDDEN_FILE, Link.ALL, MarkerFiles::isDroppedToolFile);
-  static final NamedRule EMPTY_MARKER =
-      new NamedRule("empty-marker", Rule.EMPTY_MARKER, Link.ALL, MarkerFiles::isAddedEmpty);
-
   private static final Set<String> EMPTY = Set.of("py.typed", ".gitkeep", ".keep");
   private static final Pattern OF_TOOLS =
       Pattern.compile(

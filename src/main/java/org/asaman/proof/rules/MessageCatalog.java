@@ -15,15 +15,11 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.asaman.proof.model.Rule;
 import org.asaman.proof.tree.Content;
 import org.jspecify.annotations.Nullable;
 
 /// Compares a compiled gettext catalog (`.mo`) with its source (`.po`).
 final class MessageCatalog implements FileRule {
-  static final NamedRule RULE =
-      new NamedRule("message-catalog", Rule.TEMPLATE, Link.ALL, new MessageCatalog());
-
   private static final int MAGIC = 0x950412de;
   private static final int HEADER = 28;
   private static final Pattern LINE =

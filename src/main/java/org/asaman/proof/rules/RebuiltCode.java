@@ -3,29 +3,14 @@ package org.asaman.proof.rules;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.List;
-import java.util.Set;
 import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.proof.compare.MachineCode;
-import org.asaman.proof.model.Rule;
 import org.asaman.proof.tree.Content;
 import org.asaman.proof.tree.FileTree;
 import org.asaman.proof.tree.WheelTree;
 
 /// Machine code that a rebuild compiled.
 public final class RebuiltCode {
-  static final NamedRule PURE_FALLBACK =
-      new NamedRule(
-          "pure-fallback",
-          Rule.PURE_FALLBACK,
-          Set.of(Link.REBUILD),
-          RebuiltCode::isLeftOutOfPureWheel);
-  static final NamedRule OTHER_COMPILER =
-      new NamedRule(
-          "other-compiler",
-          Rule.OTHER_COMPILER,
-          Set.of(Link.REBUILD),
-          RebuiltCode::isOfOtherCompiler);
-
   public static final int MOST_BYTES = 256 << 20;
 
   private RebuiltCode() {}

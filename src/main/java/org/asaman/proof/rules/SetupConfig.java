@@ -9,15 +9,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.formats.python.IniFile;
-import org.asaman.proof.model.Rule;
 import org.asaman.proof.tree.FileTree;
 
 /// The `setup.cfg` that setuptools writes into each sdist: the commit's options, and the tags of
 /// the version.
 final class SetupConfig implements FileRule {
-  static final NamedRule RULE =
-      new NamedRule("setup-cfg", Rule.TEMPLATE, Set.of(Link.SOURCE), new SetupConfig());
-
   private static final Set<String> TAGS = Set.of("tag_build", "tag_date", "tag_svn_revision");
 
   @Override

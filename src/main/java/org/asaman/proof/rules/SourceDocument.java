@@ -3,7 +3,6 @@ package org.asaman.proof.rules;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.proof.model.FileRole;
-import org.asaman.proof.model.Rule;
 import org.asaman.proof.tree.Content;
 import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.FileTree;
@@ -11,9 +10,6 @@ import org.asaman.proof.tree.FileTree;
 /// A text in `.dist-info`, such as a licence, that comes from the source or that the wheel leaves
 /// out.
 final class SourceDocument implements FileRule {
-  static final NamedRule RULE =
-      new NamedRule("source-document", Rule.SOURCE_DOCUMENT, Link.WHEELS, new SourceDocument());
-
   @Override
   public boolean explains(Sides sides, String path) {
     String name = InfoFiles.name(sides, path);

@@ -3,7 +3,6 @@ package org.asaman.proof.rules;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.asaman.proof.model.FileRole;
-import org.asaman.proof.model.Rule;
 import org.asaman.proof.project.Project;
 import org.asaman.proof.tree.Content;
 import org.asaman.proof.tree.FilePaths;
@@ -11,9 +10,6 @@ import org.asaman.proof.tree.FilePaths;
 /// A file that can reach neither the build nor the installed code, such as a leftover among the
 /// docs. Changed code never is one, not even a test.
 final class StrayFile implements FileRule {
-  static final NamedRule RULE =
-      new NamedRule("stray-file", Rule.STRAY_FILE, Set.of(Link.SOURCE), new StrayFile());
-
   private static final Pattern DEVELOPMENT =
       Pattern.compile("\\.(\\w+_cache|idea|vscode|tox|nox|github|hypothesis)");
 

@@ -2,13 +2,11 @@ package org.asaman.proof.rules;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
-import org.asaman.proof.model.Rule;
 import org.asaman.proof.project.Project;
 import org.asaman.proof.tree.CommitFiles;
 import org.asaman.proof.tree.Content;
@@ -17,10 +15,6 @@ import org.asaman.proof.tree.FilePaths;
 /// A release job writes the tag's version over the one in the commit. Nothing else in the file may
 /// change. [Manifests] does the same for TOML.
 public final class TaggedVersion implements FileRule {
-  static final NamedRule RULE =
-      new NamedRule(
-          "tagged-version", Rule.TEMPLATE, Set.of(Link.SOURCE, Link.CONTENTS), new TaggedVersion());
-
   private static final Pattern NOTHING =
       Pattern.compile(
           "(?i)v?0(\\.0){1,3}([.+-]?[a-z][\\w.+-]{0,30})?|[\\W_]*+(\\w+_)?(version|dev|placeholder|tag|unknown)\\w*+\\W*+|");
@@ -63,8 +57,8 @@ public final class TaggedVersion implements FileRule {
     return sides.both(
         path,
         (content, stored) -> {
-          String found = lines(content);
-          String expected = lines(stored);
+          String found = Content.withLf(content);
+          String expected = Content.withLf(stored);
           if (FilePaths.name(path).matches("(?i)_*+version(\\.txt)?")) {
             return expected.strip().matches("\\S{0,40}")
                 && isNew(sides, found.strip())
@@ -81,10 +75,6 @@ public final class TaggedVersion implements FileRule {
                           && (isWritten(sides, path, before.get(line), now.get(line))
                               || isTuple(sides, path, before.get(line), now.get(line))));
         });
-  }
-
-  private static String lines(byte[] content) {
-    return Content.text(content).replace("\r\n", "\n");
   }
 
   /// In a lock, the line after a dependency's version says where it comes from.

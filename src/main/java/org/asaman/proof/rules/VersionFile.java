@@ -13,7 +13,6 @@ import org.asaman.formats.python.Node;
 import org.asaman.formats.python.PythonParser;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.model.FileRole;
-import org.asaman.proof.model.Rule;
 import org.asaman.proof.project.Plan;
 import org.asaman.proof.tree.Content;
 import org.asaman.proof.tree.FilePaths;
@@ -21,9 +20,6 @@ import org.asaman.proof.tree.FilePaths;
 /// Recognises the version files of setuptools-scm, hatch, PDM and versioneer. Such a file is code,
 /// so every statement must come from their templates, or from the project's own.
 final class VersionFile implements FileRule {
-  static final NamedRule RULE =
-      new NamedRule("version-file", Rule.TEMPLATE, Link.ALL, new VersionFile());
-
   private static final int MOST_BYTES = 4096;
   private static final String NAMES =
       "(?:__)?(?:version|VERSION|version_tuple|version_info|commit_id)(?:__)?";
@@ -149,7 +145,7 @@ final class VersionFile implements FileRule {
 
   /// The version that a file states; empty if it holds anything else.
   private static Optional<Version> version(byte[] content) {
-    String text = Content.text(content).replace("\r\n", "\n");
+    String text = Content.withLf(content);
     if (content.length > MOST_BYTES || UNSAFE.matcher(text).find()) {
       return Optional.empty();
     }

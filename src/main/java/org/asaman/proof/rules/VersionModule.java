@@ -14,16 +14,12 @@ import org.asaman.formats.python.Node;
 import org.asaman.formats.python.PythonParser;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.model.FileRole;
-import org.asaman.proof.model.Rule;
 import org.asaman.proof.project.Plan;
 import org.asaman.proof.tree.FilePaths;
 
 /// A module that only assigns literals and states the wheel's version, where the project expects
 /// one.
 final class VersionModule implements FileRule {
-  static final NamedRule RULE =
-      new NamedRule("version-module", Rule.TEMPLATE, Link.ALL, new VersionModule());
-
   private static final int MOST_BYTES = 8192;
 
   /// These say which build this is. Any other name may be a switch.

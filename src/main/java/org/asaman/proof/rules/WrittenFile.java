@@ -7,15 +7,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.proof.model.FileRole;
-import org.asaman.proof.model.Rule;
 import org.asaman.proof.tree.FilePaths;
 
 /// A file whose text follows from the settings: maturin's `__init__.py`, the loader of a namespace
 /// package, or a `.pth` file that `setup.py` spells out.
 final class WrittenFile implements FileRule {
-  static final NamedRule RULE =
-      new NamedRule("written-file", Rule.TEMPLATE, Link.WHEELS, new WrittenFile());
-
   private static final String LOADER = "[^/]+-nspkg\\.pth";
 
   @Override

@@ -16,6 +16,11 @@ public final class Content {
     return new String(content, StandardCharsets.ISO_8859_1);
   }
 
+  /// The same with LF for each CRLF.
+  public static String withLf(byte[] content) {
+    return text(content).replace("\r\n", "\n");
+  }
+
   public static boolean isElf(byte[] content) {
     return startsWith(content, "\177ELF");
   }
@@ -41,8 +46,8 @@ public final class Content {
 
   /// Whether two texts are equal but for CRLF and LF. A lone CR counts: it ends a Python comment.
   public static boolean sameLines(byte[] one, byte[] other) {
-    String lines = text(one).replace("\r\n", "\n");
-    return lines.indexOf(0) < 0 && lines.equals(text(other).replace("\r\n", "\n"));
+    String lines = withLf(one);
+    return lines.indexOf(0) < 0 && lines.equals(withLf(other));
   }
 
   private static boolean startsWith(byte[] content, String start) {

@@ -102,10 +102,7 @@ public final class ReleaseFiles implements AutoCloseable {
     if (file.lines().equals(file.sha256())) {
       return Optional.empty();
     }
-    byte[] text =
-        Content.text(files.content(path).orElse(new byte[0]))
-            .replace("\r\n", "\n")
-            .getBytes(ISO_8859_1);
+    byte[] text = Content.withLf(files.content(path).orElse(new byte[0])).getBytes(ISO_8859_1);
     try {
       return Optional.of(BlobId.of(like, text.length, new ByteArrayInputStream(text)));
     } catch (IOException e) {
