@@ -15,15 +15,11 @@ import org.asaman.proof.model.Difference;
 ///
 /// Archives are untrusted: all that is read of them is bounded, and what cannot be read as what it
 /// seems to be is compared as bytes.
-public final class Comparer {
-  private final boolean functions;
-
+///
+/// @param functions whether the functions of machine code are compared too
+public record Comparer(boolean functions) {
   public Comparer() {
     this(false);
-  }
-
-  private Comparer(boolean functions) {
-    this.functions = functions;
   }
 
   /// One that also compares the functions of machine code.

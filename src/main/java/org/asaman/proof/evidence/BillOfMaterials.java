@@ -1,22 +1,14 @@
 package org.asaman.proof.evidence;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.engine.index.Hashes;
 import org.asaman.engine.toolchain.CondaPackage;
 import org.asaman.formats.buildrecord.BuildRecord;
-import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
@@ -194,7 +186,7 @@ final class BillOfMaterials {
     }
     part.file()
         .ifPresent(file -> {
-          hash(hashes, "SHA-512", sha512(file));
+          hash(hashes, "SHA-512", Hashes.of(file, List.of("sha512")).getFirst().hex());
           licences(component, WheelMetadata.of(file));
         });
     return component;
@@ -202,16 +194,6 @@ final class BillOfMaterials {
 
   private static void hash(ArrayNode hashes, String algorithm, String hex) {
     hashes.addObject().put("alg", algorithm).put("content", hex);
-  }
-
-  private static String sha512(Path file) {
-    MessageDigest sha512 = Digest.by("sha512");
-    try (InputStream in = Files.newInputStream(file)) {
-      long _ = in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), sha512));
-    } catch (IOException e) {
-      throw AsamanException.unreadable(file, e);
-    }
-    return HexFormat.of().formatHex(sha512.digest());
   }
 
   /// What the package says of its licence: the SPDX expression, else names in words.

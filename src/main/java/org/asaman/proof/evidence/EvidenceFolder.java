@@ -49,7 +49,7 @@ public record EvidenceFolder(Path root, Author author) {
     WheelName wheel = WheelName.parse(record.wheel().filename());
     String text = author.text(Provenance.of(record, author));
     write(path(wheel, Provenance.Kind.BUILD.word, author.name(), author.suffix()), text);
-    write(path(wheel, Provenance.Kind.BUILD.word, author.name(), WHEEL), file);
+    copy(path(wheel, Provenance.Kind.BUILD.word, author.name(), WHEEL), file);
     index(wheel);
   }
 
@@ -82,9 +82,9 @@ public record EvidenceFolder(Path root, Author author) {
     }
   }
 
-  /// Adds what another builder signed.
-  public void copy(String path, Path statement) {
-    write(path, statement);
+  /// Adds a file as it is, such as what another builder signed.
+  public void copy(String path, Path file) {
+    write(path, out -> Files.copy(file, out));
   }
 
   /// Adds a summary on a published wheel that matches its source, unless its repository was asked
@@ -150,10 +150,6 @@ public record EvidenceFolder(Path root, Author author) {
 
   private void write(String path, String text) {
     write(path, out -> out.write(text.getBytes(UTF_8)));
-  }
-
-  private void write(String path, Path file) {
-    write(path, out -> Files.copy(file, out));
   }
 
   private void write(String path, WholeFile.Content content) {

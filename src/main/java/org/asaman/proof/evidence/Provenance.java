@@ -40,7 +40,6 @@ import tools.jackson.databind.node.ObjectNode;
 /// @param parameters how it was built
 /// @param published the wheel that this one was compared with, and what came of it
 public record Provenance(
-    Kind kind,
     String file,
     String sha256,
     Optional<String> source,
@@ -87,20 +86,7 @@ public record Provenance(
       List<String> notes,
       boolean otherInstructions,
       int rules,
-      Optional<RepositoryOutcome> repository) {
-    public Published(String file, String sha256, Result result, String what) {
-      this(
-          file,
-          sha256,
-          result,
-          what,
-          Optional.empty(),
-          List.of(),
-          false,
-          Rule.VERSION,
-          Optional.empty());
-    }
-  }
+      Optional<RepositoryOutcome> repository) {}
 
   /// Whether a rebuild called the declared backend, and asked it for nothing special.
   boolean isPlainRebuild() {
@@ -281,7 +267,6 @@ public record Provenance(
     String source = text(predicate, "/buildDefinition/externalParameters/source/digest/sha256");
     unless(isSha256(source), Refusal.SOURCE);
     return new Provenance(
-        kind,
         statement.file(),
         statement.sha256(),
         Optional.of(source),
@@ -297,7 +282,6 @@ public record Provenance(
   static Provenance ofOssRebuild(byte[] content, VerifyingKey key) throws RefusedException {
     OssRebuild said = OssRebuild.read(content, key);
     return new Provenance(
-        Kind.REBUILD,
         said.file(),
         said.sha256(),
         Optional.empty(),

@@ -19,7 +19,7 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.Tag;
 
 /// Reads the names of wheels as leniently as any installer does.
-final class InstallableNames {
+public final class InstallableNames {
   private static final Pattern NUMBER = Pattern.compile("(^[a-z]+3|_pp\\d|_)\\+?0*(?=\\d)");
 
   private final Map<String, List<Tag>> byPlatform;

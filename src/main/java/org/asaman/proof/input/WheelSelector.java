@@ -36,13 +36,12 @@ import org.asaman.proof.model.Dependency;
 ///
 /// Installers rank wheels differently, and differ on yanked files and `requires-python`. So nothing
 /// is ranked here.
-public final class WheelSelector {
-  private final Store store;
-  private final PackageIndex index;
-  private final InstallableNames names;
-  private final HostedWheels.Kind kind;
-  private final boolean allPlatforms;
-
+public record WheelSelector(
+    Store store,
+    PackageIndex index,
+    InstallableNames names,
+    HostedWheels.Kind kind,
+    boolean allPlatforms) {
   public WheelSelector(
       Store store, PackageIndex index, Interpreter python, HostedWheels.Kind kind) {
     this(store, index, python, kind, false);
@@ -55,11 +54,7 @@ public final class WheelSelector {
       Interpreter python,
       HostedWheels.Kind kind,
       boolean allPlatforms) {
-    this.allPlatforms = allPlatforms;
-    this.store = store;
-    this.index = index;
-    this.kind = kind;
-    this.names = new InstallableNames(python);
+    this(store, index, new InstallableNames(python), kind, allPlatforms);
   }
 
   /// The wheels of one dependency. If there are none and none is missing, an installer builds its

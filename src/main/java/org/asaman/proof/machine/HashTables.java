@@ -9,10 +9,7 @@ import java.util.List;
 import org.asaman.proof.machine.Symbols.Symbol;
 
 /// Checks that the loader's hash tables find every export, and nothing else.
-final class HashTables {
-  private final Image image;
-  private final Dynamic dynamic;
-
+record HashTables(Image image, Dynamic dynamic) {
   private record Gnu(long start, long buckets, long first, long words, long shift) {
     long bucket(long index) {
       return start + 16 + 8 * words + 4 * index;
@@ -21,11 +18,6 @@ final class HashTables {
     long chain(long symbol) {
       return bucket(buckets + symbol - first);
     }
-  }
-
-  HashTables(Image image, Dynamic dynamic) {
-    this.image = image;
-    this.dynamic = dynamic;
   }
 
   private Gnu gnu() {

@@ -123,10 +123,14 @@ public record RepositoryOutcome(
     }
   }
 
-  /// The outcome of a check that compared no files.
-  public static RepositoryOutcome stopped(Optional<Source> source, Reason reason, String detail) {
+  /// The outcome of a check that stopped before it chose a repository.
+  public static RepositoryOutcome stopped(Reason reason, String detail) {
     return new RepositoryOutcome(
-        source, List.of(new Obstacle(reason, detail)), List.of(), List.of(), Optional.empty());
+        Optional.empty(),
+        List.of(new Obstacle(reason, detail)),
+        List.of(),
+        List.of(),
+        Optional.empty());
   }
 
   public Status status() {

@@ -66,8 +66,6 @@ final class PublishedRun {
             hosted.store(), hosted.index(), python, options.kind(), options.allPlatforms());
     this.selections =
         new SelectionCache(
-            hosted.store(),
-            hosted.index(),
             selector,
             List.of(
                     options.program(),

@@ -54,16 +54,18 @@ record ReleasePlan(
       return new ReleasePlan(
           dependency, wheels, Optional.empty(), settled, selected.leftOut(), selected.yanked());
     } catch (AsamanException e) {
-      return withoutWheels(dependency, Failure.of(e.problem()), Wording.lines(e.problem()));
+      return settledBy(
+          dependency, Failure.of(e.problem()).resultOf(release, Wording.lines(e.problem())));
     }
   }
 
   static ReleasePlan ofSdist(Dependency dependency) {
-    return withoutWheels(dependency, new Failure(Cause.NO_WHEEL, false), List.of());
+    return settledBy(
+        dependency, new Failure(Cause.NO_WHEEL, false).resultOf(dependency.release(), List.of()));
   }
 
-  private static ReleasePlan withoutWheels(Dependency dependency, Failure why, List<String> lines) {
-    List<VerificationResult> settled = List.of(why.resultOf(dependency.release(), lines));
+  static ReleasePlan settledBy(Dependency dependency, VerificationResult result) {
+    List<VerificationResult> settled = List.of(result);
     return new ReleasePlan(dependency, List.of(), Optional.empty(), settled, List.of(), Map.of());
   }
 

@@ -48,9 +48,9 @@ final class SelectionCache {
     }
   }
 
-  SelectionCache(Store store, PackageIndex index, WheelSelector selector, String conditions) {
-    this.store = store;
-    this.index = index;
+  SelectionCache(WheelSelector selector, String conditions) {
+    this.store = selector.store();
+    this.index = selector.index();
     this.selector = selector;
     this.conditions = conditions;
   }

@@ -211,7 +211,6 @@ final class SourceCheck {
   private static RepositoryOutcome unreadable(Problem problem) {
     boolean temporary = Failure.of(problem).cause() == Cause.NO_ANSWER;
     return RepositoryOutcome.stopped(
-        Optional.empty(),
         temporary ? RepositoryOutcome.Reason.UNREACHABLE : RepositoryOutcome.Reason.UNREADABLE,
         Wording.oneLine(problem));
   }

@@ -1,7 +1,6 @@
 package org.asaman.proof.verify;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.index.Hashes;
@@ -121,13 +120,7 @@ record TakenWheel(SyncedWheels.Published wheel) {
   }
 
   private ReleasePlan settled(VerificationResult result) {
-    return new ReleasePlan(
-        Dependency.of(wheel.name().release()),
-        List.of(),
-        Optional.empty(),
-        List.of(result),
-        List.of(),
-        Map.of());
+    return ReleasePlan.settledBy(Dependency.of(wheel.name().release()), result);
   }
 
   private Artifact artifact() {

@@ -3,7 +3,6 @@ package org.asaman.apps.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.Optional;
 import org.asaman.formats.config.Accepted;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.config.VerifySwitch;
@@ -95,7 +94,7 @@ final class WayForwardTest {
   @ParameterizedTest
   @EnumSource(RepositoryOutcome.Reason.class)
   void soHasEveryObstacleOfARepository(RepositoryOutcome.Reason reason) {
-    RepositoryOutcome stopped = RepositoryOutcome.stopped(Optional.empty(), reason, "");
+    RepositoryOutcome stopped = RepositoryOutcome.stopped(reason, "");
     assertThat(leftAfterAccept(TRACED.withSource(stopped.about(SDIST))))
         .matches(stopped.isTemporary() ? ".*run again" : "");
     assertThat(leftAfterAccept(TRACED.withSource(stopped)))

@@ -72,7 +72,13 @@ final class RepositoryResultsTest {
       finish(
           wheels,
           Optional.of(
-              RepositoryOutcome.stopped(SOURCE, RepositoryOutcome.Reason.NOT_ON_BRANCH, "")));
+              new RepositoryOutcome(
+                  SOURCE,
+                  List.of(
+                      new RepositoryOutcome.Obstacle(RepositoryOutcome.Reason.NOT_ON_BRANCH, "")),
+                  List.of(),
+                  List.of(),
+                  Optional.empty())));
       assertThat(objections(wheels, true))
           .containsExactly("repository-differs: the commit is on no branch");
       assertThat(objections(wheels, false)).isEmpty();

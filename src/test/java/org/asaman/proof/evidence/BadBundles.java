@@ -16,6 +16,7 @@ import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.evidence.Statement;
 import org.asaman.proof.evidence.Provenance.Kind;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.model.Rule;
 import org.asaman.proof.recipe.Rebuilt;
 import org.asaman.proof.recipe.Recipe;
 import tools.jackson.databind.JsonNode;
@@ -68,7 +69,16 @@ final class BadBundles {
                 "4".repeat(64),
                 java.util.List.of(),
                 java.util.List.of()),
-            new Provenance.Published(WHEEL, SHA256, Result.MATCH, ""),
+            new Provenance.Published(
+                WHEEL,
+                SHA256,
+                Result.MATCH,
+                "",
+                Optional.empty(),
+                java.util.List.of(),
+                false,
+                Rule.VERSION,
+                Optional.empty()),
             new Author(Optional.of(key), "asaman 1.0", TIME));
     ObjectNode statement = (ObjectNode) JSON.readTree(signed.text());
     if (kind == Kind.BUILD) {

@@ -7,15 +7,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.formats.problem.Printable;
+import org.asaman.proof.rules.Ledger;
 import org.asaman.proof.tree.Content;
 import org.asaman.proof.tree.WheelTree;
 
 /// Finds lines that only the published file has. Reads whole files, since a comparison lists only
 /// the first differences.
 record AddedLines(WheelPair wheels, String path) {
-
-  private static final int MOST_SHOWN = 200;
 
   /// Whether the rebuilt file has all lines of the published one, in the same order.
   boolean none() {
@@ -31,7 +29,7 @@ record AddedLines(WheelPair wheels, String path) {
     return lines(wheels.published)
         .flatMap(left -> known.flatMap(right -> more(left, right)))
         .map(line -> new String(line.getBytes(StandardCharsets.ISO_8859_1), UTF_8))
-        .map(line -> Printable.of(Printable.cut(line.strip(), MOST_SHOWN)));
+        .map(Ledger::shown);
   }
 
   private Optional<List<String>> lines(WheelTree wheel) {

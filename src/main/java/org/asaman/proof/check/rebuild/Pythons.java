@@ -67,7 +67,7 @@ public final class Pythons {
     }
   }
 
-  private static AsamanException missing(String what, String why, String hint) {
+  static AsamanException missing(String what, String why, String hint) {
     return new AsamanException(new Problem.BadInterpreter(what, why, hint));
   }
 

@@ -1,13 +1,10 @@
 package org.asaman.proof.check.rebuild;
 
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
@@ -26,7 +23,7 @@ import org.asaman.proof.recipe.Rebuilt;
 /// How far the work on one wheel came. Its result says so, even if a step fails.
 final class RebuildState {
   final Original original;
-  private final HostedWheels hostedWheels;
+  final HostedWheels hostedWheels;
   private final long began = System.nanoTime();
   Optional<HostedWheel> asked = Optional.empty();
   Optional<Instant> uploaded = Optional.empty();
@@ -78,10 +75,9 @@ final class RebuildState {
     boolean other = isOther;
     List<String> remarks = new ArrayList<>();
     if (original instanceof Original.OnDisk file) {
-      Path path = file.path();
+      Optional<String> own = Optional.of(file.digest().hash());
       // Whether it is the published one needs no source to be told.
       try {
-        Optional<String> own = Optional.of(Digest.ofFile(path).hash());
         Optional<String> hosted = hostedWheels.sha256(file);
         if (!hosted.equals(own)) {
           published = false;
@@ -90,8 +86,6 @@ final class RebuildState {
         }
       } catch (AsamanException _) {
         // The index does not answer, which is told.
-      } catch (IOException e) {
-        throw AsamanException.unreadable(path, e);
       }
     }
     remarks.addAll(lines);

@@ -29,7 +29,6 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.CanonicalWheel;
 import org.asaman.proof.check.rebuild.Guesses.Guess;
-import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.Original;
 import org.asaman.proof.recipe.Compilation;
 import org.asaman.proof.recipe.HermeticBuild;
@@ -45,7 +44,6 @@ record RecipeSearch(
     RebuildState state,
     Siblings siblings,
     Set<String> unexplained,
-    HostedWheels hostedWheels,
     Pythons pythons,
     int mostTries,
     boolean machineCode,
@@ -66,11 +64,10 @@ record RecipeSearch(
         pythons
             .of(recipe.pythonMinor())
             .orElseThrow(() ->
-                new AsamanException(
-                    new Problem.BadInterpreter(
-                        "Python " + recipe.pythonMinor(),
-                        "is what " + byRecipe.file() + " builds with, and is not here",
-                        "pass its path with --python")));
+                Pythons.missing(
+                    "Python " + recipe.pythonMinor(),
+                    "is what " + byRecipe.file() + " builds with, and is not here",
+                    "pass its path with --python"));
     Optional<String> root = builds.root().map(folder -> folder.digest().toString());
     if (!recipe.root().equals(root)) {
       String wanted =
@@ -90,7 +87,7 @@ record RecipeSearch(
 
     Optional<Long> canonicalTime =
         CanonicalWheel.timeOf(wheel.file(), wheel.file().resolveSibling("canonical"));
-    SourceNeeds hints = new SourceNeeds(task.source(), hostedWheels.store());
+    SourceNeeds hints = new SourceNeeds(task.source(), task.judge().store());
     // Of build tools, only the date and the constraints are taken. So the lock of a source can
     // add no tool.
     Optional<BuildLock> lock = hints.lock().map(all -> HermeticRelease.target(all, wheel.name()));
@@ -151,7 +148,7 @@ record RecipeSearch(
                     : List.of()),
             pythons.any().root().flatMap(root -> root.program("auditwheel")).isPresent(),
             canonicalTime,
-            hostedWheels::setuptools);
+            state.hostedWheels::setuptools);
     Optional<Rebuild> shared = shared(likeliest);
     if (shared.isPresent()) {
       return shared.get();

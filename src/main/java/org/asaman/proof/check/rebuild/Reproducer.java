@@ -148,15 +148,7 @@ public record Reproducer(
                   })));
       RecipeSearch search =
           new RecipeSearch(
-              task,
-              state,
-              siblings,
-              unexplained,
-              hostedWheels,
-              pythons,
-              mostTries,
-              machineCode,
-              listener);
+              task, state, siblings, unexplained, pythons, mostTries, machineCode, listener);
       Rebuild result =
           original instanceof Original.ByRecipe byRecipe ? search.exact(byRecipe) : search.search();
       VerificationResult found =

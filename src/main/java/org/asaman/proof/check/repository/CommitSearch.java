@@ -16,12 +16,12 @@ import org.asaman.engine.git.CommitTree;
 import org.asaman.engine.git.Refs;
 import org.asaman.engine.git.Refs.Ref;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.repository.Overlap.Score;
 import org.asaman.proof.check.repository.ReleaseTags.Prefix;
 
 /// Finds the commits that a release may come from, and a branch that holds them.
-final class CommitSearch {
+record CommitSearch(
+    Clone copy, Refs refs, ReleaseTags tags, Overlap overlap, Optional<Instant> uploaded) {
   /// How many commits before the upload are searched: first on the main branch, then on all.
   private static final int NEAR = 100;
 
@@ -33,24 +33,17 @@ final class CommitSearch {
   /// @param place the folder that corresponds to the top of the release
   /// @param branch holds the commit, or another one with the same tree
   record Candidate(
-      Commit commit, Optional<String> tag, Optional<Ref> branch, String place, Score score) {}
+      Commit commit, Optional<String> tag, Optional<Ref> branch, String place, Score score) {
+    Candidate on(Optional<Ref> other) {
+      return new Candidate(commit, tag, other, place, score);
+    }
+  }
 
   private static final Comparator<Candidate> BEST_FIRST =
       Comparator.comparing(Candidate::score, Score.BEST_FIRST);
 
-  private final Clone copy;
-  private final Refs refs;
-  private final ReleaseTags tags;
-  private final Overlap overlap;
-  private final Optional<Instant> uploaded;
-
-  CommitSearch(
-      Clone copy, Refs refs, Release release, Overlap overlap, Optional<Instant> uploaded) {
-    this.copy = copy;
-    this.refs = refs;
-    this.tags = new ReleaseTags(release);
-    this.overlap = overlap;
-    this.uploaded = uploaded;
+  private Candidate scored(Commit commit, Optional<String> tag, String place) {
+    return new Candidate(commit, tag, Optional.empty(), place, overlap.score(commit, place));
   }
 
   CommitTree files(Candidate candidate) {
@@ -77,16 +70,8 @@ final class CommitSearch {
     List<Candidate> candidates = new ArrayList<>();
     for (Ref tag : named) {
       copy.commit(tag.commit())
-          .ifPresent(commit -> {
-            String place = overlap.place(commit);
-            candidates.add(
-                new Candidate(
-                    commit,
-                    Optional.of(tag.name()),
-                    Optional.empty(),
-                    place,
-                    overlap.score(commit, place)));
-          });
+          .map(commit -> scored(commit, Optional.of(tag.name()), overlap.place(commit)))
+          .ifPresent(candidates::add);
     }
     // A second tag must not take the place of the one that people read.
     if (candidates.stream().anyMatch(this::hasOwnTag)) {
@@ -94,9 +79,7 @@ final class CommitSearch {
     }
     return candidates.stream()
         .max(Comparator.comparingInt(candidate -> candidate.score().points()))
-        .map(best ->
-            new Candidate(
-                best.commit(), best.tag(), branchOfTag(best), best.place(), best.score()));
+        .map(best -> best.on(branchOfTag(best)));
   }
 
   /// That the user's shallow clone shows no branch says nothing against the release.
@@ -115,15 +98,9 @@ final class CommitSearch {
   /// branch's history is searched.
   Optional<Candidate> attested(String id) {
     return search(commit -> commit.id().equals(id))
-        .map(found -> {
-          String place = overlap.place(found.getKey());
-          return new Candidate(
-              found.getKey(),
-              Optional.empty(),
-              Optional.of(found.getValue()),
-              place,
-              overlap.score(found.getKey(), place));
-        });
+        .map(found ->
+            scored(found.getKey(), Optional.empty(), overlap.place(found.getKey()))
+                .on(Optional.of(found.getValue())));
   }
 
   /// Whether neither these commits nor the main branches have the project.
@@ -217,26 +194,15 @@ final class CommitSearch {
             .distinct()
             .toList();
     return all.stream()
-        .flatMap(commit ->
-            places.stream()
-                .map(place ->
-                    new Candidate(
-                        commit,
-                        Optional.empty(),
-                        Optional.ofNullable(commits.get(commit)),
-                        place,
-                        overlap.score(commit, place))))
+        .flatMap(commit -> places.stream().map(place -> scored(commit, Optional.empty(), place)))
         .filter(candidate -> candidate.score().points() > 0)
         .min(
             BEST_FIRST.thenComparing(
                 candidate -> uploaded.filter(candidate.commit().time()::isAfter).isPresent()))
         .map(best ->
-            new Candidate(
-                best.commit(),
-                best.tag(),
-                mainBranch(best.commit()).or(best::branch),
-                best.place(),
-                best.score()));
+            best.on(
+                mainBranch(best.commit())
+                    .or(() -> Optional.ofNullable(commits.get(best.commit())))));
   }
 
   /// A commit from before the previous release could lack its fixes, so that release's commit takes

@@ -93,8 +93,7 @@ public final class RepositoryCheck {
     try {
       files = ReleaseFiles.read(file.filename(), archive, git.store());
     } catch (AsamanException e) {
-      return RepositoryOutcome.stopped(
-          Optional.empty(), Reason.UNREADABLE, Wording.oneLine(e.problem()));
+      return RepositoryOutcome.stopped(Reason.UNREADABLE, Wording.oneLine(e.problem()));
     }
     try (files) {
       return check(new Subject(release, file.uploadTime(), files, comparison), file);
@@ -152,7 +151,7 @@ public final class RepositoryCheck {
       Optional<String> link =
           Claim.sourceLink(files.metadata()).map(url -> new Remote(url, false).toString());
       return link.isPresent()
-          ? RepositoryOutcome.stopped(Optional.empty(), Reason.HOST_NOT_ALLOWED, link.get())
+          ? RepositoryOutcome.stopped(Reason.HOST_NOT_ALLOWED, link.get())
           : followEarlierRelease(subject);
     }
     Followed first = follow(claims.getFirst(), subject);
@@ -178,13 +177,12 @@ public final class RepositoryCheck {
       claim = new EarlierReleases(index, git).lastNamed(subject.release(), subject.uploaded());
     } catch (AsamanException e) {
       return RepositoryOutcome.stopped(
-          Optional.empty(),
           e.problem().mayPass() ? Reason.UNREACHABLE : Reason.NO_REPOSITORY,
           Wording.oneLine(e.problem()));
     }
     return claim.isPresent()
         ? follow(claim.get(), subject).outcome()
-        : RepositoryOutcome.stopped(Optional.empty(), Reason.NO_REPOSITORY, "");
+        : RepositoryOutcome.stopped(Reason.NO_REPOSITORY, "");
   }
 
   private static boolean has(RepositoryOutcome outcome, Reason reason) {
@@ -203,7 +201,7 @@ public final class RepositoryCheck {
           new CommitSearch(
               copy,
               refs,
-              subject.release(),
+              new ReleaseTags(subject.release()),
               new Overlap(
                   copy,
                   subject.release(),

@@ -41,25 +41,12 @@ public final class SourceComparison {
       List<Finding> unchecked,
       List<String> notes,
       InstalledStrays strays,
-      ScreenedFiles screened) {
-    public boolean isExplained() {
-      return obstacles.isEmpty()
-          && findings.stream().allMatch(Finding::isNote)
-          && unchecked.isEmpty();
-    }
-  }
-
-  /// Compares without running any code.
-  ///
-  /// @param folder of the project in the repository; empty for the top
-  public static Outcome compare(Release release, ReleaseFiles files, CommitTree tree, String folder)
-      throws InterruptedException {
-    return compare(release, files, tree, folder, List.of(), Config.NONE);
-  }
+      ScreenedFiles screened) {}
 
   /// Compares, and builds the commit in the sandbox if any file remains.
   ///
-  /// @param builds one for each Python, the preferred one first
+  /// @param folder of the project in the repository; empty for the top
+  /// @param builds one for each Python, the preferred one first. Without any, no code runs
   public static Outcome compare(
       Release release,
       ReleaseFiles files,

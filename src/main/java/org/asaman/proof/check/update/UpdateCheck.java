@@ -3,13 +3,13 @@ package org.asaman.proof.check.update;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -74,16 +74,8 @@ public record UpdateCheck(HostedWheels hosted) {
       addPlain.accept(
           "could not be compared with " + before.version() + ": " + Wording.oneLine(e.problem()));
     }
-    return news.stream()
-        .collect(
-            Collectors.toMap(
-                one -> List.of(one.member(), one.fact()),
-                one -> one,
-                (first, _) -> first,
-                LinkedHashMap::new))
-        .values()
-        .stream()
-        .toList();
+    Set<List<?>> seen = new HashSet<>();
+    return news.stream().filter(one -> seen.add(List.of(one.member(), one.fact()))).toList();
   }
 
   private static boolean isPure(Original.Published wheel) {

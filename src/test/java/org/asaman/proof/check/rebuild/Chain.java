@@ -23,6 +23,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.content.ContentCheck;
 import org.asaman.proof.check.source.SourceComparison;
+import org.asaman.proof.check.source.SourceScreen;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.project.Project;
 import org.asaman.proof.tree.ReleaseFiles;
@@ -85,7 +86,7 @@ public final class Chain {
       copy.fetchHistory(branches);
       CommitTree tree =
           copy.files(copy.commit(branches.getFirst().commit()).orElseThrow(), Optional.empty());
-      SourceComparison.Outcome outcome = SourceComparison.compare(RELEASE, files, tree, "");
+      SourceComparison.Outcome outcome = SourceScreen.compare(RELEASE, files, tree, "");
       return Stream.of(outcome.findings(), outcome.unchecked(), outcome.strays().in(installed))
           .flatMap(List::stream)
           .toList();

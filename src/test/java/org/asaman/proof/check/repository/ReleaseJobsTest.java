@@ -27,7 +27,7 @@ import org.asaman.formats.config.RepositoryConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.rebuild.Chain;
-import org.asaman.proof.check.source.SourceComparison;
+import org.asaman.proof.check.source.SourceScreen;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.RepositoryOutcome.Obstacle;
@@ -502,7 +502,7 @@ class ReleaseJobsTest {
                   "GIT_ALLOW_PROTOCOL",
                   "file"),
               _ -> {})
-          .check(release, project.files().getFirst(), archive, SourceComparison::compare);
+          .check(release, project.files().getFirst(), archive, SourceScreen::compare);
     }
   }
 }

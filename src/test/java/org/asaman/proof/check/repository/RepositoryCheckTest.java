@@ -26,7 +26,7 @@ import org.asaman.formats.config.RepositoryConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.check.source.SourceComparison;
+import org.asaman.proof.check.source.SourceScreen;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.RepositoryOutcome.ClaimedBy;
@@ -113,7 +113,7 @@ class RepositoryCheckTest {
             .findFirst()
             .orElseThrow();
     return new RepositoryCheck(store, index, config, host.environment(""), events::add)
-        .check(release, file, folder.resolve(file.filename()), SourceComparison::compare);
+        .check(release, file, folder.resolve(file.filename()), SourceScreen::compare);
   }
 
   private Source verified(String version) throws Exception {

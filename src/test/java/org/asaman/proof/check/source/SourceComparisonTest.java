@@ -298,7 +298,7 @@ class SourceComparisonTest {
     finds("src/tool/table.py", "table = 1\n" + CODE);
     both("backend.py", "raise SystemExit(1)\n");
     outcome = with("src/tool/table.py", "table = 1");
-    assertThat(outcome.isExplained()).isFalse();
+    assertThat(isExplained(outcome)).isFalse();
     assertThat(outcome.notes()).singleElement().asString().startsWith("could not build the commit");
   }
 
@@ -438,7 +438,7 @@ class SourceComparisonTest {
 
   private Outcome accepts(String path, String text) throws Exception {
     Outcome outcome = with(path, text);
-    assertThat(outcome.isExplained()).as("%s", outcome).isTrue();
+    assertThat(isExplained(outcome)).as("%s", outcome).isTrue();
     return outcome;
   }
 
@@ -482,7 +482,7 @@ class SourceComparisonTest {
     return builds.isPresent()
         ? SourceComparison.compare(
             RELEASE, files, tree.orElseThrow(), "project", List.of(builds.get()), Config.NONE)
-        : SourceComparison.compare(RELEASE, files, tree.orElseThrow(), "project");
+        : SourceScreen.compare(RELEASE, files, tree.orElseThrow(), "project");
   }
 
   @Test
@@ -549,5 +549,11 @@ class SourceComparisonTest {
   void aLargeChangedFileIsStillTheCommits() throws Exception {
     assertThat(finds("src/tool/__init__.py", CODE + "#".repeat(FileTree.MOST_TEXT)).expected())
         .isTrue();
+  }
+
+  private static boolean isExplained(Outcome outcome) {
+    return outcome.obstacles().isEmpty()
+        && outcome.findings().stream().allMatch(Finding::isNote)
+        && outcome.unchecked().isEmpty();
   }
 }
