@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.environment.PublicIndex;
 import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.PipConfiguration;
+import org.asaman.engine.index.UsualIndex;
 import org.asaman.engine.store.HostFiles;
 
 /// What tests need of the machine.
@@ -44,6 +44,6 @@ public final class Needed {
   /// The indexes that this machine is configured to use.
   public static IndexConfiguration configuredIndex() {
     return PipConfiguration.of("python3", System.getenv())
-        .with(IndexOptions.NONE, new PublicIndex(uv(), HostFiles.read()));
+        .with(UsualIndex.OPTIONS, new PublicIndex(uv(), HostFiles.read()));
   }
 }

@@ -9,7 +9,6 @@ import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.fetch.SourcePackage.Kind;
 import org.asaman.engine.fetch.SourcePackage.SdistFile;
 import org.asaman.engine.fetch.Sources;
-import org.asaman.engine.frontend.BuildLogs;
 import org.asaman.engine.frontend.BuildVariant;
 import org.asaman.engine.frontend.Frontend;
 import org.asaman.engine.frontend.RequirementSource;
@@ -27,6 +26,7 @@ import org.asaman.engine.plan.Pins;
 import org.asaman.engine.process.Parallel;
 import org.asaman.engine.request.Settings;
 import org.asaman.engine.source.CommitArchive;
+import org.asaman.engine.store.CachedJson;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.formats.digest.Digest;
@@ -35,7 +35,6 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.requirements.Version;
-import tools.jackson.databind.json.JsonMapper;
 
 /// Turns the locked commit of a dependency into an archive, which then stands for its sdist in
 /// locks, bundles and records.
@@ -46,8 +45,7 @@ public record GitDependency(
     Optional<String> offline,
     TargetSystem system,
     BuildTools tools,
-    Frontend frontend,
-    BuildLogs logs) {
+    Frontend frontend) {
   /// What the cache keeps of a commit.
   private record Packed(String version, Digest archive, Instant time) {}
 
@@ -75,25 +73,18 @@ public record GitDependency(
                 target.source().commit(),
                 target.source().directory(),
                 version.toString()));
-    Optional<Packed> cached =
-        store
-            .cached(key)
-            .map(bytes -> JsonMapper.shared().readValue(bytes, Packed.class))
-            .filter(one -> store.has(one.archive()));
     Packed packed =
-        cached.isPresent()
-            ? cached.get()
-            : pack(
-                target,
-                Optional.of(
-                    version.isPresent() ? version.get() : askVersion(wanted, target, installer)));
-    if (cached.isEmpty()) {
-      store.cache(key, JsonMapper.shared().writeValueAsBytes(packed));
+        CachedJson.find(store, key, Packed.class)
+            .filter(one -> store.has(one.archive()))
+            .orElse(null);
+    if (packed == null) {
+      Version named = version.isPresent() ? version.get() : askVersion(wanted, target, installer);
+      packed = CachedJson.keep(store, key, pack(target, Optional.of(named)));
     }
+    Digest archive = packed.archive();
     wanted
         .known()
-        .ifPresent(
-            file -> Hashes.check(file.filename(), store.path(packed.archive()), file.hashes()));
+        .ifPresent(file -> Hashes.check(file.filename(), store.path(archive), file.hashes()));
     return source(wanted, target, Kind.COMMIT, packed);
   }
 
@@ -138,7 +129,7 @@ public record GitDependency(
         Parallel.build(
                 1, List.of(source), one -> frontend.build(one, requirements, BuildVariant.NONE))
             .getFirst();
-    return logs.built(source, attempt.result()).release().version();
+    return frontend.logs().built(source, attempt.result()).release().version();
   }
 
   private Packed pack(Target.Git target, Optional<Version> version) {

@@ -1,8 +1,8 @@
 package org.asaman.engine.builder;
 
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
+import org.asaman.engine.environment.Resolver;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.fetch.SourcePackage;
@@ -19,9 +19,7 @@ import org.asaman.engine.plan.ProjectPlan;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.formats.config.InstallerSettings;
-import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.requirements.Version;
 
@@ -70,14 +68,10 @@ public record PackageSources(
     Path sdist = sources.store().path(tool.sdist().digest());
     for (InstallerSettings.Constraint limit : settings.constraints(system.toolPython().markers())) {
       if (!limit.allows(tool.release(), hashes -> Hashes.hasAny(sdist, hashes))) {
-        throw new AsamanException(
-            new Problem.Unresolved(
-                tool.subject(),
-                List.of(
-                    tool.sdist().fileName()
-                        + " does not meet your build constraint "
-                        + limit.requirement()),
-                "find out who pinned it, and run asaman lock --upgrade " + tool.name()));
+        throw Resolver.unresolved(
+            tool.subject(),
+            tool.sdist().fileName() + " does not meet your build constraint " + limit.requirement(),
+            "find out who pinned it, and run asaman lock --upgrade " + tool.name());
       }
     }
   }
@@ -149,11 +143,11 @@ public record PackageSources(
         .requiresPython()
         .filter(text -> !SdistFinder.allows(text, Version.parse(python)))
         .ifPresent(text -> {
-          throw new AsamanException(
-              new Problem.BadInterpreter(
-                  system.python().executable().toString(),
+          throw system
+              .python()
+              .refusal(
                   "is Python " + python + ", but " + source.subject() + " requires " + text,
-                  "pass another one with --python"));
+                  "pass another one with --python");
         });
     return source;
   }

@@ -100,8 +100,7 @@ public record PublishedWheels(
     return switch (line.target()) {
       case Target.Named(Requirement named) -> {
         sources.index().refuseQuarantined(named.name());
-        yield sources.index().project(named.name()).stream()
-            .flatMap(project -> project.files().stream())
+        yield sources.index().files(named.name()).stream()
             .filter(file ->
                 named.specifier().pin().isPresent()
                     || (file.yanked().isEmpty()

@@ -75,7 +75,6 @@ public final class SourceTools {
   private final Resolver resolver;
   private final Sources sources;
   private final PackageIndex buildIndex;
-  private final PublishedWheels published;
   private final PinnedFiles listedSdists;
   private final PinnedFiles listedTools;
   private final Builder builder;
@@ -87,7 +86,6 @@ public final class SourceTools {
       Resolver resolver,
       Sources sources,
       PackageIndex buildIndex,
-      PublishedWheels published,
       PinnedFiles listedSdists,
       PinnedFiles listedTools,
       Builder builder,
@@ -97,7 +95,6 @@ public final class SourceTools {
     this.resolver = resolver;
     this.sources = sources;
     this.buildIndex = buildIndex;
-    this.published = published;
     this.listedSdists = listedSdists;
     this.listedTools = listedTools;
     this.builder = builder;
@@ -169,8 +166,8 @@ public final class SourceTools {
         lack =
             new Lack(
                 Requirement.parse(other.get().toString()),
-                refuse(
-                    user,
+                Resolver.unresolved(
+                    user.subject(),
                     other.get().subject() + " has no sdist",
                     "take it out of no-binary, and remove any patch for it"));
       } catch (AsamanException e) {
@@ -328,8 +325,8 @@ public final class SourceTools {
             .line(name)
             .filter(one -> !(one.target() instanceof Target.Named))
             .orElseThrow(() ->
-                refuse(
-                    user,
+                Resolver.unresolved(
+                    user.subject(),
                     place.namedBy()
                         + " says that "
                         + name
@@ -353,7 +350,8 @@ public final class SourceTools {
   }
 
   private ToolWheel take(PublishedPlan wanted) {
-    DistributionFile file = published.fetch(wanted);
+    DistributionFile file =
+        new PublishedWheels(sources, listedSdists, interpreter, listener).fetch(wanted);
     WheelName name = WheelName.parse(file.filename());
     ToolWheel tool =
         new ToolWheel(
@@ -413,8 +411,8 @@ public final class SourceTools {
   private synchronized ToolWheel build(
       SourcePackage user, ProjectName name, Object source, ValueOrProblem.Step<BuiltWheel> maker) {
     if (open.contains(name.value()) || open.size() == DEEPEST) {
-      throw refuse(
-          user,
+      throw Resolver.unresolved(
+          user.subject(),
           "these tools need each other to be built: " + String.join(", ", open) + ", " + name,
           "let one of them be a wheel of your index");
     }
@@ -461,9 +459,5 @@ public final class SourceTools {
         wheel.plain().fileName(),
         wheel.plain().wheel(),
         ToolWheel.Origin.SOURCE);
-  }
-
-  private static AsamanException refuse(SourcePackage user, String what, String hint) {
-    return new AsamanException(new Problem.Unresolved(user.subject(), List.of(what), hint));
   }
 }

@@ -2,7 +2,6 @@ package org.asaman.engine.bundle;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Optional;
@@ -43,8 +42,8 @@ public final class Bundle {
       Path target, BuildLock lock, SortedMap<String, Digest> files, long seconds, Store store) {
     SortedMap<String, Item> members = new TreeMap<>();
     files.forEach((name, digest) -> members.put(name, new Item.File(store.path(digest), false)));
-    byte[] text = LockWriter.portable(lock).getBytes(StandardCharsets.UTF_8);
-    members.put(LOCK, new Item.File(store.path(store.put(text)), false));
+    Digest text = store.putText(LockWriter.portable(lock));
+    members.put(LOCK, new Item.File(store.path(text), false));
     try {
       WholeFile.write(target, out -> CanonicalTarGz.writeTar(out, members, seconds));
     } catch (IOException e) {
@@ -62,7 +61,7 @@ public final class Bundle {
         taking
             .lock
             .filter(digest -> digest.size() <= Table.LOCK_LIMIT)
-            .map(digest -> new String(store.read(digest), StandardCharsets.UTF_8))
+            .map(store::readText)
             .orElseThrow(
                 () -> refuse(bundle, "", "holds no lock: it was not made by asaman bundle"));
     BuildLock lock =

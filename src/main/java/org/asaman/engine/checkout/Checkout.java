@@ -55,16 +55,6 @@ public final class Checkout {
       boolean detached,
       Store store,
       Map<String, String> environment,
-      Listener listener) {
-    return read(folder, output, detached, store, environment, listener, OperatingSystem.current());
-  }
-
-  static Checkout read(
-      Path folder,
-      Path output,
-      boolean detached,
-      Store store,
-      Map<String, String> environment,
       Listener listener,
       OperatingSystem system) {
     try {
@@ -124,9 +114,8 @@ public final class Checkout {
     try {
       return Optional.of(WorkTree.at(top, environment, system)).filter(tree -> tree.owns(project));
     } catch (AsamanException e) {
-      listener.on(
-          new Event.Warning(
-              "the build sees only the project's own folder: " + Wording.oneLine(e.problem())));
+      listener.warn(
+          "the build sees only the project's own folder: " + Wording.oneLine(e.problem()));
       return Optional.empty();
     }
   }

@@ -1,7 +1,5 @@
 package org.asaman.engine.checkout;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,7 +60,7 @@ final class Snapshot {
   }
 
   void text(Path place, String text) {
-    entries.put(name(place), new SourceTree.Entry.File(store.put(text.getBytes(UTF_8)), false));
+    entries.put(name(place), new SourceTree.Entry.File(store.putText(text), false));
   }
 
   void content(Path place, byte[] content, boolean executable) {

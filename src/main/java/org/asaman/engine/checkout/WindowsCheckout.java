@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.git.Git;
+import org.asaman.engine.store.ScratchFolder;
 import org.asaman.engine.store.Store;
 
 /// Undoes what git does to a work tree on Windows, so that a build sees the files of a checkout on
@@ -59,9 +60,8 @@ record WindowsCheckout(WorkTree tree, Set<String> converted) {
   /// An index for these files. Git would call a file changed whose size is not that in the user's
   /// index, and so a link that has become a copy.
   byte[] index(Store store) throws IOException {
-    Path folder = store.temporaryFolder("index");
-    try {
-      Git git = new Git(folder, tree.git().environment(), tree.git().limit(), 1 << 20);
+    try (ScratchFolder folder = store.scratchFolder("index")) {
+      Git git = new Git(folder.path(), tree.git().environment(), tree.git().limit(), 1 << 20);
       var _ =
           git.text(
               "init",
@@ -85,8 +85,6 @@ record WindowsCheckout(WorkTree tree, Set<String> converted) {
           "--index-info");
       git.stream(links.toString(), _ -> {}, "update-index", "--assume-unchanged", "-z", "--stdin");
       return Files.readAllBytes(folder.resolve(".git/index"));
-    } finally {
-      store.discard(folder);
     }
   }
 }

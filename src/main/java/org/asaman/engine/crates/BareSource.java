@@ -1,6 +1,5 @@
 package org.asaman.engine.crates;
 
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -61,7 +60,7 @@ record BareSource(Store store) {
               Optional.of(harmless(path, name, texts.read(path, content)));
           default -> name.endsWith(".rs") ? Optional.of("") : Optional.empty();
         };
-    return text.map(bare -> store.put(bare.getBytes(StandardCharsets.UTF_8)));
+    return text.map(store::putText);
   }
 
   /// Most sources have manifests that Cargo never reads, as for tests. So one that cannot be taken

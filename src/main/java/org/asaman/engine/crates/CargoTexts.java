@@ -1,6 +1,5 @@
 package org.asaman.engine.crates;
 
-import java.nio.charset.StandardCharsets;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -32,7 +31,7 @@ final class CargoTexts {
               + (MOST_OF_ALL >> 20)
               + " MiB together");
     }
-    return new String(store.read(content), StandardCharsets.UTF_8);
+    return store.readText(content);
   }
 
   private AsamanException refuse(String path, String what) {

@@ -1,7 +1,6 @@
 package org.asaman.engine.crates;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,7 +71,7 @@ record CrateFetch(
     Tree root = new Tree();
     root.directory(WORK + "/input", new BareSource(store).of(subject, source));
     String script = Resource.text(CrateFetch.class, "fetch.py");
-    root.file(WORK + "/fetch.py", store.put(script.getBytes(StandardCharsets.UTF_8)), false);
+    root.file(WORK + "/fetch.py", store.putText(script), false);
     byte[] request =
         JSON.writeValueAsBytes(
             new TreeMap<>(
@@ -91,7 +90,7 @@ record CrateFetch(
     SortedMap<String, String> variables = libraryPath.addTo(variables());
     rust.ifPresent(tools -> {
       tools.addTo(root, WORK);
-      tools.offer(executor);
+      executor.offer(tools); // all actions share one copy on disk
       variables.put("PATH", InstalledToolchain.programs(WORK) + ":" + variables.get("PATH"));
     });
     certificates
@@ -113,7 +112,7 @@ record CrateFetch(
             JSON.writeValueAsString(
                 Map.of("environment", proxies(), "configuration", registries().orElse(""))));
     if (result.exitCode() != 0) {
-      throw failed(subject, new String(store.read(result.log()), StandardCharsets.UTF_8));
+      throw failed(subject, store.readText(result.log()));
     }
     return result;
   }

@@ -1,6 +1,5 @@
 package org.asaman.engine.crates;
 
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -272,7 +271,7 @@ public record Crates(
       entries.keySet().removeIf(path -> !seen.add(FileNames.fold(path)));
     }
     String checksum = "{\"files\":{},\"package\":\"" + crate.sha256() + "\"}";
-    Digest content = store.put(checksum.getBytes(StandardCharsets.UTF_8));
+    Digest content = store.putText(checksum);
     entries.keySet().removeIf(path -> path.startsWith(".cargo-checksum.json/"));
     entries.put(".cargo-checksum.json", new SourceTree.Entry.File(content, false));
     Digest folder = Sources.store(new SourceTree(entries), store);

@@ -1,6 +1,5 @@
 package org.asaman.engine.crates;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -88,10 +87,7 @@ record GitCrates(Store store, Map<String, String> environment, Optional<String> 
       if (wanted.remove(name)) {
         String folder = path.substring(0, path.length() - MANIFEST.length());
         added.symlink(".asaman/" + name, ("../" + folder).replaceFirst("/$", ""));
-        added.file(
-            folder + ".cargo-checksum.json",
-            store.put("{\"files\":{}}".getBytes(StandardCharsets.UTF_8)),
-            false);
+        added.file(folder + ".cargo-checksum.json", store.putText("{\"files\":{}}"), false);
       }
     }
     if (!wanted.isEmpty() || folders.read(files).containsKey(".asaman")) {

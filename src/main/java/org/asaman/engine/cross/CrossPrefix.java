@@ -1,7 +1,5 @@
 package org.asaman.engine.cross;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -48,7 +46,7 @@ record CrossPrefix(Folders folders, Platform target) {
     added.file(PYTHON, program(ofTarget, "python" + python), true);
     Digest _ = program(builder, "qemu-execve-" + target.machine());
     for (String name : FILES) {
-      added.file(OWN + name, folders.store().put(text(name).getBytes(UTF_8)), true);
+      added.file(OWN + name, folders.store().putText(text(name)), true);
     }
     return List.of(
             glibc(neutral),

@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.FileTimes;
 import org.asaman.engine.store.Permissions;
+import org.asaman.engine.store.ScratchFolder;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 
@@ -93,11 +94,12 @@ final class Bytecode {
   /// again with the next environment.
   private void compile(GrowingFolder into, List<Environment.Entry.File> modules)
       throws IOException {
-    Path made = store.temporaryFolder("bytecode");
-    try {
+    try (ScratchFolder made = store.scratchFolder("bytecode")) {
       boolean whole =
           compiler.compile(
-              into.path(), modules.stream().map(Environment.Entry.File::path).toList(), made);
+              into.path(),
+              modules.stream().map(Environment.Entry.File::path).toList(),
+              made.path());
       for (int i = 0; whole && i < modules.size(); i++) {
         Path file = made.resolve("" + i);
         if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
@@ -106,8 +108,6 @@ final class Bytecode {
           Files.move(file, into.place(pathOf(modules.get(i))), StandardCopyOption.ATOMIC_MOVE);
         }
       }
-    } finally {
-      store.discard(made);
     }
   }
 

@@ -69,7 +69,7 @@ public record Environment(Digest digest, List<Entry> entries) {
 
   /// What [#take] gave, of which the store has at least the listing.
   static Environment read(Digest digest, Store store) {
-    String listing = new String(store.read(digest), StandardCharsets.UTF_8);
+    String listing = store.readText(digest);
     List<String> fields = List.of(listing.split("\0", -1));
     List<Entry> entries = new ArrayList<>();
     for (int i = 0; i + 4 < fields.size(); i += 4) {

@@ -1,7 +1,6 @@
 package org.asaman.engine.environment;
 
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +15,6 @@ import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
-import org.asaman.formats.problem.Problem;
 
 /// The wheels that an index offers for pins, each fetched once and checked against its hash.
 ///
@@ -90,7 +88,7 @@ public final class IndexWheels implements ToolWheels {
                   .filter(_ -> file.hashes().stream().anyMatch(pin.hashes()::contains))
                   .filter(store::has)
                   .orElseGet(() -> download(pin, file, locked.isPresent()));
-          store.cache(key, (file.filename() + "\n" + digest).getBytes(StandardCharsets.UTF_8));
+          store.cache(key, file.filename() + "\n" + digest);
           return wheel(pin, file.filename(), digest);
         });
   }
@@ -103,7 +101,7 @@ public final class IndexWheels implements ToolWheels {
     return choice
         .best(pin.release(), files)
         .orElseThrow(() ->
-            refuse(
+            Resolver.unresolved(
                 subject,
                 pin.name() + " " + pin.version() + " has no wheel for this interpreter",
                 "use a Python that it has a wheel for (--python), or a later --exclude-newer DATE"));
@@ -118,7 +116,7 @@ public final class IndexWheels implements ToolWheels {
             .filter(file -> file.mayHave(pin.hashes()))
             .toList();
     if (files.isEmpty()) {
-      throw refuse(
+      throw Resolver.unresolved(
           subject,
           pin.name() + " " + pin.version() + ": no file has a hash that was resolved",
           project.isEmpty()
@@ -139,8 +137,8 @@ public final class IndexWheels implements ToolWheels {
 
   private Optional<ToolWheel> remembered(BuildPin pin, Digest key) {
     return store
-        .cached(key)
-        .map(value -> new String(value, StandardCharsets.UTF_8).split("\n", -1))
+        .cachedText(key)
+        .map(value -> value.split("\n", -1))
         .filter(fields -> fields.length == 2)
         .flatMap(fields ->
             Digest.tryParse(fields[1])
@@ -157,9 +155,5 @@ public final class IndexWheels implements ToolWheels {
                 "wheel of pin 2", pin.toString(), interpreter.libc(), interpreter.fingerprint()));
     locked.forEach(file -> facts.add(file.filename() + " " + file.hashes()));
     return Digest.ofUtf8(String.join("\n", facts));
-  }
-
-  private static AsamanException refuse(String subject, String what, String hint) {
-    return new AsamanException(new Problem.Unresolved(subject, List.of(what), hint));
   }
 }

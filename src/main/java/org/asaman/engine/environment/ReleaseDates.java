@@ -1,7 +1,5 @@
 package org.asaman.engine.environment;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -17,7 +15,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.index.Project;
 import org.asaman.engine.source.SdistListing;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.archive.Limits;
@@ -82,7 +79,7 @@ public record ReleaseDates(Store store, PackageIndex index) {
 
   private SortedMap<Version, List<DistributionFile>> releases(ProjectName name) {
     SortedMap<Version, List<DistributionFile>> releases = new TreeMap<>();
-    for (DistributionFile file : index.project(name).map(Project::files).orElse(List.of())) {
+    for (DistributionFile file : index.files(name)) {
       file.version(name)
           .ifPresent(
               version -> releases.computeIfAbsent(version, _ -> new ArrayList<>()).add(file));
@@ -100,13 +97,13 @@ public record ReleaseDates(Store store, PackageIndex index) {
 
   private Optional<Instant> guess(DistributionFile file) {
     Digest key = Digest.ofUtf8("newest timestamp in " + file + " " + file.hashes());
-    Optional<String> known = store.cached(key).map(bytes -> new String(bytes, UTF_8));
+    Optional<String> known = store.cachedText(key);
     if (known.isPresent()) {
       return known.filter(text -> !text.equals("none")).map(Instant::parse);
     }
     try {
       Optional<Instant> date = read(file, index.download(file, List.of(), store));
-      store.cache(key, date.map(Instant::toString).orElse("none").getBytes(UTF_8));
+      store.cache(key, date.map(Instant::toString).orElse("none"));
       return date;
     } catch (AsamanException e) {
       if (e.problem() instanceof Problem.BadArchive || e.problem() instanceof Problem.NotFound) {

@@ -2,7 +2,6 @@ package org.asaman.engine.environment;
 
 import java.io.IOException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -51,17 +50,16 @@ public final class Resolver {
     record Refused(UvRefusal refusal, boolean atAnyTime) implements Resolution {}
 
     record Resolved(List<BuildPin> pins, SortedSet<ProjectName> undated) implements Resolution {
-      byte[] toBytes() {
+      String text() {
         String names = undated.stream().map(ProjectName::value).collect(Collectors.joining(" "));
         return Stream.concat(Stream.of(names), pins.stream().map(BuildPin::toString))
-            .collect(Collectors.joining("\n"))
-            .getBytes(StandardCharsets.UTF_8);
+            .collect(Collectors.joining("\n"));
       }
 
       /// Reads the undated projects on a line, and a line for each pin; anything else is empty, so
       /// that it is made anew.
-      static Optional<Resolution> fromBytes(byte[] bytes) {
-        String[] lines = new String(bytes, StandardCharsets.UTF_8).split("\n", -1);
+      static Optional<Resolution> parse(String text) {
+        String[] lines = text.split("\n", -1);
         try {
           SortedSet<ProjectName> undated = new TreeSet<>();
           Stream.of(lines[0].split(" "))
@@ -111,11 +109,6 @@ public final class Resolver {
   /// that can be done.
   ///
   /// @param choices asked for only if there is something to resolve
-  public BuildRequirements resolve(
-      String subject, List<Requirement> requirements, Moments choices) {
-    return resolve(subject, requirements, choices, ToolLimits.NONE);
-  }
-
   public BuildRequirements resolve(
       String subject, List<Requirement> requirements, Moments choices, ToolLimits limits) {
     List<Requirement> asked =
@@ -177,11 +170,10 @@ public final class Resolver {
     List<String> urls =
         asked.stream().filter(r -> r.url().isPresent()).map(r -> r.name().value()).toList();
     if (!urls.isEmpty()) {
-      throw new AsamanException(
-          new Problem.Unresolved(
-              subject,
-              List.of("required from an address instead of an index: " + String.join(", ", urls)),
-              "such build tools have no hash and can change at any time"));
+      throw unresolved(
+          subject,
+          "required from an address instead of an index: " + String.join(", ", urls),
+          "such build tools have no hash and can change at any time");
     }
   }
 
@@ -250,9 +242,9 @@ public final class Resolver {
 
   private Optional<Resolution> remembered(String question) {
     return store
-        .cached(key(question, true))
-        .or(() -> store.cached(key(question, false)))
-        .flatMap(Resolution.Resolved::fromBytes);
+        .cachedText(key(question, true))
+        .or(() -> store.cachedText(key(question, false)))
+        .flatMap(Resolution.Resolved::parse);
   }
 
   private Resolution ask(List<Requirement> asked, Query query, String question) {
@@ -274,7 +266,7 @@ public final class Resolver {
         asOf.isBefore(clock.instant().truncatedTo(ChronoUnit.DAYS))
             ? backdated(newest, query)
             : newest;
-    store.cache(key(question, resolved.undated().isEmpty()), resolved.toBytes());
+    store.cache(key(question, resolved.undated().isEmpty()), resolved.text());
     return resolved;
   }
 
@@ -326,7 +318,7 @@ public final class Resolver {
     while (true) {
       List<String> options = options(query, undated);
       if (!limits.isEmpty()) {
-        Digest file = store.put(String.join("\n", limits).getBytes(StandardCharsets.UTF_8));
+        Digest file = store.putText(String.join("\n", limits));
         // uv splits this argument at spaces, which a URI does not have.
         options.addAll(List.of("--constraints", store.path(file).toUri().toString()));
       }
@@ -363,5 +355,10 @@ public final class Resolver {
     cutoffs.forEach(
         (name, cutoff) -> options.addAll(List.of("--exclude-newer-package", name + "=" + cutoff)));
     return options;
+  }
+
+  /// The error for build requirements of `subject` that cannot be met.
+  public static AsamanException unresolved(String subject, String what, String hint) {
+    return new AsamanException(new Problem.Unresolved(subject, List.of(what), hint));
   }
 }

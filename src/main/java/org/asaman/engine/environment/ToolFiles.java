@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.apache.commons.io.function.IOPredicate;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
@@ -22,10 +23,6 @@ import org.asaman.formats.digest.Digest;
 /// Each is checked against its digest.
 final class ToolFiles implements AutoCloseable {
   private record OpenWheel(ZipArchive archive, Map<String, ZipMember> files) {}
-
-  private interface Taker {
-    boolean takes(InputStream content) throws IOException;
-  }
 
   private final Store store;
   private final String packages;
@@ -81,7 +78,8 @@ final class ToolFiles implements AutoCloseable {
 
   /// Offers the members at the file's path until one is taken. A wheel is opened only when the
   /// likelier ones lack the file.
-  private boolean fromWheels(Environment.Entry.File file, Taker taker) throws IOException {
+  private boolean fromWheels(Environment.Entry.File file, IOPredicate<InputStream> taker)
+      throws IOException {
     boolean isGenerated =
         !file.path().startsWith(packages + "/")
             || (file.path().endsWith(".dist-info/RECORD") && store.has(file.content()));
@@ -99,7 +97,7 @@ final class ToolFiles implements AutoCloseable {
       ZipMember member = wheel.files.get(name);
       if (member != null) {
         try (InputStream in = wheel.archive.read(member)) {
-          if (taker.takes(in)) {
+          if (taker.test(in)) {
             return true;
           }
         }

@@ -18,11 +18,11 @@ import org.asaman.engine.process.Site;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.NewFolder;
 import org.asaman.engine.store.Permissions;
+import org.asaman.engine.store.ScratchFolder;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.archive.Limits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 
 /// Finds out which files an environment has. Each wheel is read once, and uv installs only the
 /// unusual ones.
@@ -82,8 +82,8 @@ final class ToolInstaller {
 
   /// Installs into a real folder, and stores each file.
   Environment byUv(String subject, List<ToolWheel> wheels) {
-    Path folder = store.temporaryFolder("environment");
-    try {
+    try (ScratchFolder scratch = store.scratchFolder("environment")) {
+      Path folder = scratch.path();
       writeEmpty(new NewFolder(folder));
       if (!wheels.isEmpty()) {
         installWheels(subject, wheels, folder);
@@ -91,8 +91,6 @@ final class ToolInstaller {
       return Environment.take(folder, store);
     } catch (IOException e) {
       throw unwritten(store, e);
-    } finally {
-      store.discard(folder);
     }
   }
 
@@ -146,17 +144,13 @@ final class ToolInstaller {
         .filter(Files::isRegularFile)
         .findFirst()
         .orElseThrow(() ->
-            new AsamanException(
-                new Problem.BadInterpreter(
-                    interpreter.executable().toString(),
-                    "cannot make a virtual environment",
-                    "pass a complete CPython with --python")));
+            interpreter.refusal(
+                "cannot make a virtual environment", "pass a complete CPython with --python"));
   }
 
   private void installWheels(String subject, List<ToolWheel> wheels, Path folder)
       throws IOException {
-    Path links = store.temporaryFolder("wheels");
-    try {
+    try (ScratchFolder links = store.scratchFolder("wheels")) {
       List<String> names = new ArrayList<>();
       for (ToolWheel wheel : wheels.stream().sorted(ToolWheel.ORDER).toList()) {
         Path file = links.resolve(wheel.fileName());
@@ -165,12 +159,11 @@ final class ToolInstaller {
         names.add(wheel.fileName());
       }
       Site site = interpreter.site();
-      ChildProcess.Ended ended = uv.install(site, interpreter.libraryPath(), folder, links, names);
+      ChildProcess.Ended ended =
+          uv.install(site, interpreter.libraryPath(), folder, links.path(), names);
       if (ended.exitCode() != 0) {
-        throw UvRefusal.of(ended).without(site.inside(links) + "/").about(subject);
+        throw UvRefusal.of(ended).without(site.inside(links.path()) + "/").about(subject);
       }
-    } finally {
-      store.discard(links);
     }
   }
 }

@@ -12,8 +12,6 @@ import java.util.stream.Stream;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.InstallerSettings.Constraint;
-import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
@@ -27,9 +25,6 @@ public record ToolLimits(
     List<Constraint> constraints,
     List<ToolWheel> built,
     List<String> configured) {
-  static final ToolLimits NONE =
-      new ToolLimits(InstallerSettings.NONE, List.of(), List.of(), List.of());
-
   /// The constraints as lines of a file for uv.
   List<String> lines() {
     return constraints.stream()
@@ -58,11 +53,10 @@ public record ToolLimits(
                     .allMatch(one -> one.hashes().isEmpty() || one.hashes().contains(hash)))
             .toList();
     if (allowed.isEmpty()) {
-      throw new AsamanException(
-          new Problem.Unresolved(
-              subject,
-              List.of(pin.release().subject() + ": no file has a hash of its build constraint"),
-              "check the constraint and the index"));
+      throw Resolver.unresolved(
+          subject,
+          pin.release().subject() + ": no file has a hash of its build constraint",
+          "check the constraint and the index");
     }
     return new BuildPin(pin.name(), pin.version(), allowed);
   }
@@ -115,8 +109,7 @@ public record ToolLimits(
   }
 
   private static Optional<Instant> firstUpload(Requirement wanted, PackageIndex index) {
-    return index.project(wanted.name()).stream()
-        .flatMap(project -> project.files().stream())
+    return index.files(wanted.name()).stream()
         .filter(
             file -> file.version(wanted.name()).filter(wanted.specifier()::contains).isPresent())
         .flatMap(file -> file.uploadTime().stream())

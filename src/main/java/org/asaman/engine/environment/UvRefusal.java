@@ -108,8 +108,7 @@ public record UvRefusal(String errors, int exitCode) {
         .map(ProjectName::of)
         .distinct()
         .filter(name ->
-            index.project(name).stream()
-                .flatMap(project -> project.files().stream())
+            index.files(name).stream()
                 .anyMatch(file -> named.contains(file.filename()) && file.uploadTime().isEmpty()))
         .collect(Collectors.toCollection(TreeSet::new));
   }

@@ -5,7 +5,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 
 /// How uv is told for which interpreter it resolves.
 ///
@@ -69,8 +68,6 @@ final class UvTarget {
   }
 
   private static AsamanException bad(Interpreter interpreter, String what) {
-    return new AsamanException(
-        new Problem.BadInterpreter(
-            interpreter.executable().toString(), what, "name another root or another --python"));
+    return interpreter.refusal(what, "name another root or another --python");
   }
 }

@@ -62,13 +62,10 @@ public final class WheelChoice {
   }
 
   private Stream<Candidate> candidate(DistributionFile file) {
-    WheelName name;
-    try {
-      name = WheelName.parse(file.filename());
-    } catch (IllegalArgumentException _) {
-      return Stream.empty(); // what is no wheel's name cannot be installed
-    }
-    return rank(name).map(rank -> new Candidate(file, name, rank)).stream();
+    // What is no wheel's name cannot be installed.
+    return WheelName.tryParse(file.filename())
+        .flatMap(name -> rank(name).map(rank -> new Candidate(file, name, rank)))
+        .stream();
   }
 
   private Optional<Integer> rank(WheelName name) {

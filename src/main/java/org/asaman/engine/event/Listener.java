@@ -4,4 +4,12 @@ package org.asaman.engine.event;
 @FunctionalInterface
 public interface Listener {
   void on(Event event);
+
+  default void warn(String text) {
+    on(new Event.Warning(text));
+  }
+
+  default void note(String text) {
+    on(new Event.Note(text));
+  }
 }

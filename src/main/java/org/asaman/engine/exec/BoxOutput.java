@@ -41,10 +41,6 @@ final class BoxOutput {
   /// Begins to read what a process sends.
   ///
   /// @param folder the box's output folder, to name its files by
-  BoxOutput(Process process, String folder, BoxLimits limits, Store store) {
-    this(process, process.getErrorStream(), process.getInputStream(), folder, limits, store);
-  }
-
   BoxOutput(
       Process process,
       InputStream printed,
@@ -71,7 +67,7 @@ final class BoxOutput {
     byte[] buffer = new byte[1 << 16];
     long sum = 0;
     for (int n = logged.read(buffer); n >= 0; n = logged.read(buffer)) {
-      end.write(buffer, 0, n);
+      end.write(buffer, n);
       sum += n;
       if (n < buffer.length / 8 && sum < SHORT_LOG) {
         boolean _ = process.waitFor(20, TimeUnit.MILLISECONDS);
@@ -111,24 +107,18 @@ final class BoxOutput {
   }
 
   /// Keeps the end of what is written to it: numpy's log has 100 MB.
-  private static final class LogEnd extends OutputStream {
+  private static final class LogEnd {
     private static final int KEPT = 16 << 20;
 
     private ByteArrayOutputStream before = new ByteArrayOutputStream();
     private ByteArrayOutputStream last = new ByteArrayOutputStream();
 
-    @Override
-    public void write(int b) {
-      write(new byte[] {(byte) b}, 0, 1);
-    }
-
-    @Override
-    public synchronized void write(byte[] bytes, int offset, int length) {
+    synchronized void write(byte[] bytes, int length) {
       if (last.size() >= KEPT) {
         before = last;
         last = new ByteArrayOutputStream();
       }
-      last.write(bytes, offset, length);
+      last.write(bytes, 0, length);
     }
 
     synchronized byte[] bytes() {

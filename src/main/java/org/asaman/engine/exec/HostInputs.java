@@ -70,8 +70,7 @@ final class HostInputs {
 
   private void write(Digest directory, Optional<InputFolder> input, Path target)
       throws IOException {
-    Members members =
-        new Members(new FolderWriter(new NewFolder(Permissions.folder(target))), new TreeMap<>());
+    Members members = new Members(new FolderWriter(new NewFolder(Permissions.folder(target))));
     switch (input.flatMap(InputFolder::here).orElse(null)) {
       case InputFolder.OnDisk(Path source, SortedMap<String, Path> mounts) -> {
         copy(source, target);
@@ -154,11 +153,10 @@ final class HostInputs {
 
   private final class Members implements MemberSink {
     private final FolderWriter writer;
-    private final SortedMap<Path, Path> links;
+    private final SortedMap<Path, Path> links = new TreeMap<>();
 
-    Members(FolderWriter writer, SortedMap<Path, Path> links) {
+    Members(FolderWriter writer) {
       this.writer = writer;
-      this.links = links;
     }
 
     @Override

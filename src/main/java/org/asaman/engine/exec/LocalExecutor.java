@@ -149,7 +149,9 @@ public final class LocalExecutor implements Executor {
               output,
               action.conditions());
       Process process = inSandbox(box, folder).start();
-      BoxOutput sent = new BoxOutput(process, output, limits, store);
+      BoxOutput sent =
+          new BoxOutput(
+              process, process.getErrorStream(), process.getInputStream(), output, limits, store);
       return run(process, sent, input, action, () -> Optional.of(sent.outputs()));
     } catch (IOException e) {
       throw AsamanException.badFile(folder, "the build cannot be run", e, "");

@@ -24,6 +24,7 @@ import org.asaman.engine.process.Site;
 import org.asaman.engine.process.Site.Shown;
 import org.asaman.engine.store.NewFolder;
 import org.asaman.engine.store.Permissions;
+import org.asaman.engine.store.ScratchFolder;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.archive.RootArchive;
 import org.asaman.formats.digest.Digest;
@@ -170,8 +171,7 @@ public record RootSystem(Store store, RootFolder root, Unprivileged sandbox) imp
   private ChildProcess.Ended run(ChildProcess process, List<Shown> shown, Conditions conditions)
       throws IOException, TimeoutException {
     List<Path> writable = shown.stream().filter(Shown::writable).map(Shown::path).toList();
-    Path folder = store.temporaryFolder("box");
-    try {
+    try (ScratchFolder folder = store.scratchFolder("box")) {
       List<Bind> binds = new ArrayList<>();
       for (Shown one : shown) {
         if (Files.isDirectory(one.path())) {
@@ -188,7 +188,8 @@ public record RootSystem(Store store, RootFolder root, Unprivileged sandbox) imp
               writable.isEmpty() ? process.command() : onCopies(process.command(), writable),
               "",
               conditions);
-      ChildProcess sandboxed = sandbox.process(box, folder, process.input(), process.limit());
+      ChildProcess sandboxed =
+          sandbox.process(box, folder.path(), process.input(), process.limit());
       Predicate<Process> usesTooMuch = sandbox.limits()::areExceededBy;
       if (writable.isEmpty()) {
         return sandboxed.run(ChildProcess::text, usesTooMuch);
@@ -203,8 +204,6 @@ public record RootSystem(Store store, RootFolder root, Unprivileged sandbox) imp
         }
       }
       return ended;
-    } finally {
-      store.discard(folder);
     }
   }
 

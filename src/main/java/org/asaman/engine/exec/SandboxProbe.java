@@ -15,6 +15,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.process.OperatingSystem;
+import org.asaman.engine.store.ScratchFolder;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -110,8 +111,8 @@ record SandboxProbe(
     if (sandbox.cannotEndBuilds()) {
       return Optional.of(NO_KILL);
     }
-    Path folder = store.temporaryFolder("probe");
-    try (HostBox host = sandbox.sandbox().hasMounts() ? null : HostBox.enterPrivate(PLACE)) {
+    try (ScratchFolder folder = store.scratchFolder("probe");
+        HostBox host = sandbox.sandbox().hasMounts() ? null : HostBox.enterPrivate(PLACE)) {
       Box box =
           new Box(
               host == null ? PLACE : host.folder().toString(),
@@ -126,10 +127,10 @@ record SandboxProbe(
                       : ": > file && chmod +x file"),
               "",
               Conditions.USUAL);
-      ChildProcess.Ended ended = sandbox.process(box, folder, "", LIMIT).run();
+      ChildProcess.Ended ended = sandbox.process(box, folder.path(), "", LIMIT).run();
       // Where namespaces fail, Landlock comes next, and copies the tools out of the cache.
       if (host == null && (ended.exitCode() == 0 || !sandbox.sandbox().hasNamespaces())) {
-        NoExec.refuse(folder, "the cache", "choose another folder with --cache-dir");
+        NoExec.refuse(folder.path(), "the cache", "choose another folder with --cache-dir");
       }
       if (ended.exitCode() == 0) {
         return Optional.empty();
@@ -141,8 +142,6 @@ record SandboxProbe(
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new CancellationException("interrupted while trying a sandbox");
-    } finally {
-      store.discard(folder);
     }
   }
 }

@@ -45,8 +45,6 @@ import org.asaman.formats.requirements.Version;
 /// Brings what is wanted into the store: fetched from an index or taken from disk, checked, read.
 public record Sources(
     Store store, PackageIndex index, Predicate<ProjectName> prereleases, Version python) {
-  private static final SpecifierSet ANY = new SpecifierSet(List.of());
-
   /// What is remembered of an sdist that an index gave.
   private record Known(String release, SdistFile file) {}
 
@@ -177,8 +175,7 @@ public record Sources(
     SdistFile sdist = source.sdist();
     Hash hash = new Hash("sha256", sdist.digest().hash());
     Optional<DistributionFile> listed =
-        index.project(source.name()).stream()
-            .flatMap(project -> project.files().stream())
+        index.files(source.name()).stream()
             .filter(file -> file.hashes().contains(hash) && file.uploadTime().isPresent())
             .findFirst();
     listed.ifPresent(
@@ -335,7 +332,10 @@ public record Sources(
                     "",
                     "its name and version are unknown; rename it to NAME-VERSION.tar.gz"));
     if (!name.orElse(stated.name()).equals(stated.name())
-        || !version.map(SpecifierSet::pinnedTo).orElse(ANY).contains(stated.version())) {
+        || !version
+            .map(SpecifierSet::pinnedTo)
+            .orElse(SpecifierSet.ANY)
+            .contains(stated.version())) {
       String asked = name.map(Object::toString).orElse("") + version.map(v -> " " + v).orElse("");
       throw refuse(file, "PKG-INFO", "says it is " + stated.subject() + ", not " + asked);
     }

@@ -113,7 +113,7 @@ record Unpacked(Store store, Function<ExtraSource, Digest> fetch) {
             PkgInfo.read(tree, store, file.fileName()).map(Release::toString),
             PkgInfo.requiresPython(tree, store),
             BuildSystem.read(tree.below(config.directory()), store, file.fileName()),
-            CargoFiles.of(tree));
+            CargoFiles.of(tree, ""));
     CachedJson.keep(store, key(file, config), facts);
     return facts;
   }

@@ -18,7 +18,6 @@ import org.asaman.engine.index.Lazy;
 import org.asaman.engine.index.Once;
 import org.asaman.engine.remote.ActionCache;
 import org.asaman.engine.remote.Cluster;
-import org.asaman.engine.store.Store;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.formats.problem.AsamanException;
@@ -28,7 +27,6 @@ import org.asaman.formats.problem.SetupException;
 /// Runs actions on the target system, here or on a server, and caches their results.
 public final class ActionRunner {
   private final Once<PackagePins, LocalExecutor> executors = new Once<>();
-  private final Store store;
   private final TargetSystem system;
   private final Optional<Cluster> workers;
   private final Sources sources;
@@ -43,13 +41,12 @@ public final class ActionRunner {
       Sources sources,
       Environments environments,
       Listener listener) {
-    this.store = sources.store();
     this.system = system;
     this.workers = server.filter(Cluster::executes);
     this.sources = sources;
     this.environments = environments;
     this.listener = listener;
-    this.cache = new ActionCache(store, server.map(Cluster::results));
+    this.cache = new ActionCache(sources.store(), server.map(Cluster::results));
     this.toolchains = new Lazy<>(() -> system.unpinnedTools(workers));
   }
 
@@ -138,7 +135,7 @@ public final class ActionRunner {
         pins,
         () -> {
           try {
-            return system.start(store, pins);
+            return system.start(sources.store(), pins);
           } catch (AsamanException e) {
             throw new SetupException(e);
           }

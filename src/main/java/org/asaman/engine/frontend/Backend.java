@@ -1,6 +1,5 @@
 package org.asaman.engine.frontend;
 
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.exec.ActionResult;
@@ -51,11 +50,8 @@ public sealed interface Backend {
     }
 
     public boolean isForAnyPlatform() {
-      try {
-        return WheelName.parse(fileName).isForAnyPlatform();
-      } catch (IllegalArgumentException _) {
-        return false; // what is no wheel's name is not handed on by platform
-      }
+      // What is no wheel's name is not handed on by platform.
+      return WheelName.tryParse(fileName).filter(WheelName::isForAnyPlatform).isPresent();
     }
   }
 
@@ -109,7 +105,7 @@ public sealed interface Backend {
         .filter(file -> file.digest().size() <= ANSWER_LIMIT)
         .map(file -> {
           try {
-            return JSON.readTree(new String(store.read(file.digest()), StandardCharsets.UTF_8));
+            return JSON.readTree(store.readText(file.digest()));
           } catch (JacksonException e) {
             throw new AsamanException(
                 new Problem.BadFile(name, "the build's answer is no JSON", ""), e);

@@ -90,7 +90,7 @@ public final class BuildActions {
       Optional<List<String>> known,
       boolean onlyAsk,
       BuildVariant variant) {
-    String work = BuildVariables.workingDirectory(source, variant);
+    String work = BuildVariables.workingDirectory(source.release(), variant);
     Tree root = new Tree();
     system.compilers().ifPresent(tools -> tools.get().addTo(root, work));
     root.directory(work + "/input", input(source, crates));
@@ -98,7 +98,7 @@ public final class BuildActions {
       root.directory(work + "/crates", vendored.tree());
       root.file(work + "/.cargo/config.toml", vendored.configuration(), false);
     });
-    root.file(work + "/runner.py", store.put(runner.getBytes(UTF_8)), false);
+    root.file(work + "/runner.py", store.putText(runner), false);
     if (!variant.runner().isEmpty()) {
       addScript(root, work, "variant.py");
     }
@@ -216,9 +216,6 @@ public final class BuildActions {
   }
 
   private void addScript(Tree root, String work, String name) {
-    root.file(
-        work + "/" + name,
-        store.put(Resource.text(BuildActions.class, name).getBytes(UTF_8)),
-        false);
+    root.file(work + "/" + name, store.putText(Resource.text(BuildActions.class, name)), false);
   }
 }

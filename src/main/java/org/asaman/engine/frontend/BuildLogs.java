@@ -1,7 +1,6 @@
 package org.asaman.engine.frontend;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +33,7 @@ public record BuildLogs(
 
   /// What a build says, as text.
   public String text(ActionResult result) {
-    return new String(store.read(result.log()), StandardCharsets.UTF_8);
+    return store.readText(result.log());
   }
 
   /// Why a build failed, as far as its log tells.
@@ -85,9 +84,7 @@ public record BuildLogs(
 
   /// A build that ended well, and gave a wheel for another platform.
   public AsamanException wrongPlatform(SourcePackage source, String what) {
-    return new AsamanException(
-        new Problem.BuildFailed(
-            source.subject(), method.failure(what), List.of(), "", wayAround(source)));
+    return withoutLog(source, method.failure(what), wayAround(source));
   }
 
   /// The advice for a package that gives no wheel that works.
@@ -98,13 +95,16 @@ public record BuildLogs(
   }
 
   public static AsamanException nativeCode(SourcePackage source) {
+    return withoutLog(
+        source,
+        "has machine code, and on Windows asaman builds only pure wheels",
+        "build it on Linux, such as in the Windows Subsystem for Linux");
+  }
+
+  /// The error for a build that failed for a reason that no log shows.
+  public static AsamanException withoutLog(SourcePackage source, String what, String hint) {
     return new AsamanException(
-        new Problem.BuildFailed(
-            source.subject(),
-            "has machine code, and on Windows asaman builds only pure wheels",
-            List.of(),
-            "",
-            "build it on Linux, such as in the Windows Subsystem for Linux"));
+        new Problem.BuildFailed(source.subject(), what, List.of(), "", hint));
   }
 
   /// Where the whole log of a build can be read; builds with other logs have other files.

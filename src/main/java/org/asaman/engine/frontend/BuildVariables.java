@@ -33,14 +33,6 @@ public record BuildVariables(
   private static final Set<String> ADDED = Set.of("CPPFLAGS", "RUSTFLAGS");
 
   /// The working directory of a build, relative to the input root.
-  public static String workingDirectory(SourcePackage source) {
-    return workingDirectory(source, BuildVariant.NONE);
-  }
-
-  public static String workingDirectory(SourcePackage source, BuildVariant variant) {
-    return workingDirectory(source.release(), variant);
-  }
-
   public static String workingDirectory(Release release, BuildVariant variant) {
     return variant.folder() + "/" + release.name() + "-" + release.version();
   }

@@ -238,8 +238,7 @@ public record Frontend(
   }
 
   private static AsamanException failed(SourcePackage source, String what) {
-    return new AsamanException(
-        new Problem.BuildFailed(source.subject(), what, List.of(), "", "tell its maintainers"));
+    return BuildLogs.withoutLog(source, what, "tell its maintainers");
   }
 
   private void remember(Action action, Attempt attempt) throws InterruptedException {

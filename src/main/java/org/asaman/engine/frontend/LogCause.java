@@ -18,9 +18,7 @@ import org.asaman.formats.requirements.Version;
 /// wrapped them. `log-causes.tsv` lists them and tells what they are made of.
 record LogCause(String kind, Pattern line, String names) {
   static final List<LogCause> ALL =
-      Resource.text(LogCause.class, "log-causes.tsv")
-          .lines()
-          .filter(line -> !line.startsWith("#"))
+      Resource.lines(LogCause.class, "log-causes.tsv")
           .map(line -> line.split("\t", -1))
           .map(row -> new LogCause(row[0], Pattern.compile(row[1]), row[2]))
           .toList();

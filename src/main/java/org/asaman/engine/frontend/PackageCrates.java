@@ -1,6 +1,5 @@
 package org.asaman.engine.frontend;
 
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,11 +66,10 @@ public final class PackageCrates {
     }
     Vendored found = vendored(source, LockedCrates.NONE.madeLocks(), variant.crates());
     if (!pinned && !found.madeLocks().isEmpty() && warned.add(source.subject())) {
-      listener.on(
-          new Event.Warning(
-              source.subject()
-                  + ": has no Cargo.lock, so asaman chose the versions of its crates; "
-                  + howToPin(source)));
+      listener.warn(
+          source.subject()
+              + ": has no Cargo.lock, so asaman chose the versions of its crates; "
+              + howToPin(source));
     }
     return Optional.of(found);
   }
@@ -135,8 +133,7 @@ public final class PackageCrates {
   private Crates.Order order(
       SourcePackage source, SortedMap<String, String> madeLocks, WantedCrates wanted) {
     SortedMap<String, Digest> locks = new TreeMap<>();
-    madeLocks.forEach(
-        (path, text) -> locks.put(path, store.put(text.getBytes(StandardCharsets.UTF_8))));
+    madeLocks.forEach((path, text) -> locks.put(path, store.putText(text)));
     return new Crates.Order(
         source.subject(),
         source.sdist().fileName(),
@@ -152,9 +149,7 @@ public final class PackageCrates {
     SortedMap<String, String> texts = new TreeMap<>();
     vendored
         .map(Vendored::madeLocks)
-        .ifPresent(locks ->
-            locks.forEach((path, lock) ->
-                texts.put(path, new String(store.read(lock), StandardCharsets.UTF_8))));
+        .ifPresent(locks -> locks.forEach((path, lock) -> texts.put(path, store.readText(lock))));
     return new LockedCrates(vendored.map(Vendored::crates).orElse(List.of()), texts);
   }
 }

@@ -19,19 +19,9 @@ import org.asaman.formats.archive.Zlib;
 
 /// Writes a commit as a small clone would have it, since many backends ask git for their files and
 /// their version. The same commit gives the same bytes.
-public final class CommitCheckout {
+public record CommitCheckout(Clone repository, Commit commit, Path target) {
   private static final int MOST_HISTORY = 2000;
   private static final int LARGEST_FILE = 256 << 20;
-
-  private final Clone repository;
-  private final Commit commit;
-  private final Path target;
-
-  CommitCheckout(Clone repository, Commit commit, Path target) {
-    this.repository = repository;
-    this.commit = commit;
-    this.target = target;
-  }
 
   /// Fetches the commit.
   ///

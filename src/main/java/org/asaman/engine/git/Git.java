@@ -21,6 +21,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.commons.io.function.IOConsumer;
 import org.apache.commons.io.input.ProxyInputStream;
 import org.asaman.engine.process.AtExit;
 import org.asaman.engine.process.ChildProcess;
@@ -121,11 +122,6 @@ public record Git(
         tooLarge);
   }
 
-  /// Reads git's standard output as it comes.
-  public interface Output {
-    void read(InputStream output) throws IOException;
-  }
-
   /// The output of a command that must succeed, without its last line break.
   public String text(String... arguments) {
     return succeeded(attempt(folder, "", arguments)).output();
@@ -145,14 +141,14 @@ public record Git(
   }
 
   /// Runs a command that must succeed, without keeping its output in memory.
-  public void stream(String input, Output output, String... arguments) {
+  public void stream(String input, IOConsumer<InputStream> output, String... arguments) {
     var _ =
         succeeded(
             run(
                 folder,
                 input,
                 stream -> {
-                  output.read(stream);
+                  output.accept(stream);
                   stream.transferTo(OutputStream.nullOutputStream());
                   return "";
                 },

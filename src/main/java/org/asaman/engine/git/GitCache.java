@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.asaman.engine.store.ScratchFolder;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -25,17 +26,14 @@ public record GitCache(
     Contacts contacts) {
   private static final String PART = "git";
 
-  GitCache(
-      Store store,
-      Map<String, String> environment,
-      CodeHosts hosts,
-      Duration limit,
-      long mostBytes) {
-    this(store, environment, hosts, limit, mostBytes, new Contacts(new Tokens(environment)));
-  }
-
   public GitCache(Store store, Map<String, String> environment, CodeHosts hosts) {
-    this(store, environment, hosts, Duration.ofMinutes(10), 2L << 30);
+    this(
+        store,
+        environment,
+        hosts,
+        Duration.ofMinutes(10),
+        2L << 30,
+        new Contacts(new Tokens(environment)));
   }
 
   /// Contacts nobody yet.
@@ -63,10 +61,9 @@ public record GitCache(
   }
 
   private Path create(String name, ObjectFormat format) {
-    Path made = store.temporaryFolder(PART);
-    try {
+    try (ScratchFolder made = store.scratchFolder(PART)) {
       var _ =
-          new Git(made, environment, limit, 1 << 20)
+          new Git(made.path(), environment, limit, 1 << 20)
               .text(
                   "init",
                   "--quiet",
@@ -76,8 +73,6 @@ public record GitCache(
       return store.keepFolder(made.resolve("copy"), PART, name);
     } catch (IOException e) {
       throw AsamanException.badFile(store.root(), "cannot be written", e, "");
-    } finally {
-      store.discard(made);
     }
   }
 

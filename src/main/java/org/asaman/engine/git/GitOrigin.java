@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import org.asaman.engine.git.Reply.Kind;
 import org.asaman.engine.process.Backoff;
 import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.store.ScratchFolder;
 import org.asaman.formats.problem.AsamanException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -255,8 +256,7 @@ final class GitOrigin implements AutoCloseable {
     Map<String, String> variables = new HashMap<>(plain.environment());
     contacts.tokens.addForApi(variables, server(), api);
     Git git = plain.with(List.of("http." + api + ".followRedirects=false"), variables);
-    Path folder = cache.store().temporaryFolder("api");
-    try {
+    try (ScratchFolder folder = cache.store().scratchFolder("api")) {
       Path file = folder.resolve("first");
       Reply reply = download(git, api + "repos/" + name.group(1), file);
       Optional<String> renamed =
@@ -275,8 +275,6 @@ final class GitOrigin implements AutoCloseable {
           .map(JsonNode::booleanValue);
     } catch (JacksonException | AsamanException _) {
       return Optional.empty();
-    } finally {
-      cache.store().discard(folder);
     }
   }
 

@@ -15,10 +15,8 @@ enum KnownNeeds {
   WORD;
 
   private static final List<List<String>> ROWS =
-      Resource.text(KnownNeeds.class, "needs.tsv")
-          .replace("PLATFORM", Platform.BUILDER.condaFolder())
-          .lines()
-          .filter(line -> !line.startsWith("#"))
+      Resource.lines(KnownNeeds.class, "needs.tsv")
+          .map(line -> line.replace("PLATFORM", Platform.BUILDER.condaFolder()))
           .map(line -> List.of(line.split("\t", -1)))
           .toList();
 

@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.exec.Folders;
 import org.asaman.engine.fetch.SourcePackage;
@@ -52,16 +51,15 @@ public record MesonWraps(Sources sources, SourcePackage source, boolean anyHost)
         if (e.problem() instanceof Problem.HashMismatch) {
           throw e;
         }
-        listener.on(
-            new Event.Warning(
-                source.subject()
-                    + ": Meson's "
-                    + download.name()
-                    + " is not pinned ("
-                    + Wording.oneLine(e.problem())
-                    + "); if the build needs it, run asaman lock --upgrade "
-                    + (source.isFolder() ? "." : source.name())
-                    + " where that address answers"));
+        listener.warn(
+            source.subject()
+                + ": Meson's "
+                + download.name()
+                + " is not pinned ("
+                + Wording.oneLine(e.problem())
+                + "); if the build needs it, run asaman lock --upgrade "
+                + (source.isFolder() ? "." : source.name())
+                + " where that address answers");
       }
     }
     return with(found);

@@ -64,10 +64,9 @@ public final class PinCheck {
       }
       unreached = true;
       listener.on(new Event.Provisional());
-      listener.on(
-          new Event.Warning(
-              file.path()
-                  + ": conda-forge's index does not answer, so nothing confirms that the builds need all pinned packages; to check that, build once with that index"));
+      listener.warn(
+          file.path()
+              + ": conda-forge's index does not answer, so nothing confirms that the builds need all pinned packages; to check that, build once with that index");
       return;
     }
     if (!extra.isEmpty()) {

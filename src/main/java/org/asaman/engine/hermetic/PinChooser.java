@@ -75,9 +75,8 @@ public record PinChooser(
       return Optional.empty();
     }
     List<String> files =
-        index.project(source.name()).stream()
-            .flatMap(project -> project.files().stream())
-            .filter(file -> file.version(source.name()).equals(Optional.of(source.version())))
+        index.files(source.name()).stream()
+            .filter(file -> file.isOf(source.release()))
             .map(DistributionFile::filename)
             .toList();
     List<String> wheels = files.stream().filter(name -> name.endsWith(".whl")).toList();
@@ -235,7 +234,7 @@ public record PinChooser(
   }
 
   private void warn(SourcePackage source, String text) {
-    listener.on(new Event.Warning(source.subject() + ": " + text));
+    listener.warn(source.subject() + ": " + text);
   }
 
   /// For what matters only if the build fails.

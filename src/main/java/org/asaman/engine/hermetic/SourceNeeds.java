@@ -1,6 +1,5 @@
 package org.asaman.engine.hermetic;
 
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -182,9 +181,6 @@ public final class SourceNeeds {
   }
 
   private String text(String path) {
-    return file(path)
-        .filter(file -> file.size() <= LONGEST_SCRIPT)
-        .map(file -> new String(store.read(file), StandardCharsets.UTF_8))
-        .orElse("");
+    return file(path).filter(file -> file.size() <= LONGEST_SCRIPT).map(store::readText).orElse("");
   }
 }

@@ -14,6 +14,7 @@ import org.apache.commons.io.input.BoundedInputStream;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.process.Backoff;
 import org.asaman.engine.store.CachedJson;
+import org.asaman.engine.store.ScratchFolder;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -144,9 +145,8 @@ public final class CondaChannel {
   }
 
   private Cached keep(Transport.Answer answer) throws IOException {
-    Path folder = store.temporaryFolder("download");
-    Path file = folder.resolve("file");
-    try {
+    try (ScratchFolder folder = store.scratchFolder("download")) {
+      Path file = folder.resolve("file");
       if (Files.copy(
               BoundedInputStream.builder()
                   .setInputStream(answer.body())
@@ -166,8 +166,6 @@ public final class CondaChannel {
               .filter(text -> text.matches("[ -~]+"))
               .ifPresent(text -> validators.put(asked, text)));
       return new Cached(content.hash(), content.size(), validators);
-    } finally {
-      store.discard(folder);
     }
   }
 

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
 /// A file of a project as an index lists it; nothing of it is proved until it is downloaded.
@@ -140,6 +141,10 @@ public record DistributionFile(
         : parts.length == 3 && ProjectName.normalise(parts[0]).equals(project.value())
             ? Version.tryParse(parts[1])
             : Optional.empty();
+  }
+
+  public boolean isOf(Release release) {
+    return version(release.name()).equals(Optional.of(release.version()));
   }
 
   public boolean isWheel() {

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.commons.io.IOUtils;
+import org.apache.commons.io.function.IORunnable;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.formats.digest.Digest;
@@ -196,12 +197,8 @@ final class FileDownload implements Transport.Exchange<Void>, AutoCloseable {
     }
   }
 
-  private interface DiskAction {
-    void run() throws IOException;
-  }
-
   /// What fails here is not the server's fault, and no other try follows.
-  private void onDisk(DiskAction action) {
+  private void onDisk(IORunnable action) {
     try {
       action.run();
     } catch (IOException e) {

@@ -16,17 +16,9 @@ import org.asaman.formats.problem.SetupException;
 
 /// Which HTTP proxy a request goes through: the configured one, else what the environment says for
 /// the scheme and host.
-final class HttpProxy {
+record HttpProxy(Optional<URI> configured, Map<String, String> environment) {
   private static final Pattern NETWORK = Pattern.compile("(\\d+\\.\\d+\\.\\d+\\.\\d+)/(\\d{1,2})");
   private static final Pattern ADDRESS = Pattern.compile("\\d+\\.\\d+\\.\\d+\\.\\d+");
-
-  private final Optional<URI> configured;
-  private final Map<String, String> environment;
-
-  HttpProxy(Optional<URI> configured, Map<String, String> environment) {
-    this.configured = configured;
-    this.environment = environment;
-  }
 
   /// A proxy's address, in which the scheme may be missing.
   static URI address(String text) {

@@ -28,33 +28,6 @@ public record IndexConfiguration(
     List<String> notTaken,
     IndexRoutes routes,
     Keyring keyring) {
-  /// Without pinned packages and without a keyring.
-  public IndexConfiguration(
-      List<Index> indexes,
-      CaCertificates trust,
-      Optional<Path> clientCert,
-      Optional<URI> proxy,
-      List<String> trustedHosts,
-      Duration timeout,
-      int retries,
-      boolean noIndex,
-      List<URI> findLinks,
-      List<String> notTaken) {
-    this(
-        indexes,
-        trust,
-        clientCert,
-        proxy,
-        trustedHosts,
-        timeout,
-        retries,
-        noIndex,
-        findLinks,
-        notTaken,
-        IndexRoutes.NONE,
-        Keyring.NONE);
-  }
-
   /// pip's own defaults.
   static final Duration TIMEOUT = Duration.ofSeconds(15);
 
@@ -73,7 +46,9 @@ public record IndexConfiguration(
         RETRIES,
         false,
         List.of(),
-        List.of());
+        List.of(),
+        IndexRoutes.NONE,
+        Keyring.NONE);
   }
 
   /// This configuration with what the user said over it: an index replaces pip's own and its extra

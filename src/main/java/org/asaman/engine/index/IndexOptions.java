@@ -17,18 +17,9 @@ public record IndexOptions(
     boolean noIndex,
     List<URI> findLinks,
     List<IndexSource> sources) {
-  /// Without the settings of another tool.
-  public IndexOptions(
-      Optional<Index> index,
-      List<Index> extraIndexes,
-      List<String> trustedHosts,
-      boolean noIndex,
-      List<URI> findLinks) {
-    this(index, extraIndexes, trustedHosts, noIndex, findLinks, List.of());
-  }
-
-  public static final IndexOptions NONE =
-      new IndexOptions(Optional.empty(), List.of(), List.of(), false, List.of());
+  /// Names no index, and no other place with files.
+  static final IndexOptions NO_INDEX =
+      new IndexOptions(Optional.empty(), List.of(), List.of(), true, List.of(), List.of());
 
   /// A location as `--find-links` and `--index-url` take it: an address, or a path on this machine.
   public static URI location(String text) {

@@ -12,7 +12,7 @@ import org.asaman.formats.requirements.ProjectName;
 
 /// Decides which indexes are asked for a package. Every source here has its address.
 public record IndexRoutes(List<IndexSource> sources) {
-  static final IndexRoutes NONE = new IndexRoutes(List.of());
+  public static final IndexRoutes NONE = new IndexRoutes(List.of());
 
   /// The indexes that a package is pinned to, if any.
   public List<Index> pinned(ProjectName name) {

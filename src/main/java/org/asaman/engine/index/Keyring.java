@@ -20,7 +20,7 @@ import org.asaman.formats.problem.SetupException;
 
 /// Gets logins from the `keyring` program, once for each index.
 public final class Keyring {
-  static final Keyring NONE = new Keyring(Map.of(), IndexRoutes.NONE);
+  public static final Keyring NONE = new Keyring(Map.of(), IndexRoutes.NONE);
 
   private final Map<String, String> environment;
   private final IndexRoutes routes;

@@ -18,6 +18,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.process.Backoff;
+import org.asaman.engine.store.ScratchFolder;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.digest.Digest;
@@ -62,19 +63,17 @@ public final class PackageIndex {
   /// Nothing but what `where`, such as `in bundle.tar`, has already given: all else is not found.
   public static PackageIndex none(String where) {
     return new PackageIndex(
-        new IndexOptions(Optional.empty(), List.of(), List.of(), true, List.of()),
-        IndexConfiguration::of,
-        Map.of(),
-        Backoff.USUAL,
-        Optional.of(where));
+        IndexOptions.NO_INDEX, IndexConfiguration::of, Map.of(), Backoff.USUAL, Optional.of(where));
   }
 
   /// Reaches addresses as pip is configured to, and looks for no packages.
   public static PackageIndex withoutIndex(Path python, Map<String, String> environment) {
-    IndexOptions none = new IndexOptions(Optional.empty(), List.of(), List.of(), true, List.of());
     return new PackageIndex(
-        none,
-        () -> PipConfiguration.of(python.toString(), environment).reaching(List.of()).with(none),
+        IndexOptions.NO_INDEX,
+        () ->
+            PipConfiguration.of(python.toString(), environment)
+                .reaching(List.of())
+                .with(IndexOptions.NO_INDEX),
         environment);
   }
 
@@ -141,6 +140,11 @@ public final class PackageIndex {
                 project.map(Project::from).orElseGet(this::places),
                 files,
                 project.flatMap(Project::status)));
+  }
+
+  /// The files of [#project], or none if there is no such project.
+  public List<DistributionFile> files(ProjectName name) {
+    return project(name).map(Project::files).orElse(List.of());
   }
 
   /// The same, as it is now: for those that run for long. What was known stays if nobody answers.
@@ -242,15 +246,12 @@ public final class PackageIndex {
       Hashes.check(file.filename(), store.path(had.get()), expected);
       return had.get();
     }
-    Path folder = store.temporaryFolder("download");
-    try {
+    try (ScratchFolder folder = store.scratchFolder("download")) {
       Path target = folder.resolve("file");
       Digest digest = download(file, expected, target);
       store.moveIn(target, digest);
       store.makeFindable(digest);
       return digest;
-    } finally {
-      store.discard(folder);
     }
   }
 
@@ -271,15 +272,12 @@ public final class PackageIndex {
     if (had.isPresent()) {
       return ZipArchive.names(store.path(had.get()));
     }
-    Path folder = store.temporaryFolder("listing");
-    try {
+    try (ScratchFolder folder = store.scratchFolder("listing")) {
       return RemoteListing.names(wheel, transport.get(), folder.resolve("wheel"))
           .or(() ->
               wheel.size().isPresent()
                   ? Optional.empty()
                   : ZipArchive.names(store.path(download(wheel, List.of(), store))));
-    } finally {
-      store.discard(folder);
     }
   }
 
@@ -375,9 +373,8 @@ public final class PackageIndex {
   ///
   /// @param out asked for when the file begins to come; it is closed only if all of it came
   public void copy(DistributionFile file, Supplier<OutputStream> out, Store store) {
-    Path folder = store.temporaryFolder("download");
-    Path target = folder.resolve("file");
-    try {
+    try (ScratchFolder folder = store.scratchFolder("download")) {
+      Path target = folder.resolve("file");
       transport
           .get()
           .get(
@@ -405,8 +402,6 @@ public final class PackageIndex {
               });
       Hashes.check(file.filename(), target, file.hashes());
       store.makeFindable(store.putFile(target));
-    } finally {
-      store.discard(folder);
     }
   }
 
@@ -482,9 +477,7 @@ public final class PackageIndex {
 
   /// Whether `--find-links` offers a file of this release.
   public boolean isLinked(Release release) {
-    return linked(release.name()).stream()
-        .flatMap(file -> file.version(release.name()).stream())
-        .anyMatch(release.version()::equals);
+    return linked(release.name()).stream().anyMatch(file -> file.isOf(release));
   }
 
   List<DistributionFile> linked(ProjectName name) {
@@ -511,8 +504,7 @@ public final class PackageIndex {
   /// The files of a project in every place. pip chooses among all of them, not only those of the
   /// first index.
   public List<DistributionFile> everywhere(ProjectName name) {
-    List<DistributionFile> files =
-        new ArrayList<>(project(name).map(Project::files).orElse(List.of()));
+    List<DistributionFile> files = new ArrayList<>(files(name));
     indexed(name)
         .ifPresent(first ->
             files.addAll(further.computeIfAbsent(name, _ -> new Lazy<>(() -> after(first))).get()));

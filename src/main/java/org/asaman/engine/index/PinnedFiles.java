@@ -106,7 +106,7 @@ public final class PinnedFiles {
     }
     boolean hasOther =
         confirmed.isPresent()
-            || project.stream().anyMatch(file -> isOf(pin.release(), file))
+            || project.stream().anyMatch(file -> file.isOf(pin.release()))
             || linked.stream().anyMatch(file -> file.filename().equals(pin.filename()));
     if (hasOther
         || pin.address()
@@ -126,13 +126,9 @@ public final class PinnedFiles {
         String.join("\n", "listed file 1", places, pin.release().toString(), pin.filename()));
   }
 
-  private static boolean isOf(Release release, DistributionFile file) {
-    return file.version(release.name()).filter(release.version()::equals).isPresent();
-  }
-
   /// A lock may spell the name of an sdist differently than the index.
   private static boolean hasNameOf(Pin pin, DistributionFile file) {
-    return isOf(pin.release(), file)
+    return file.isOf(pin.release())
         && (pin.isWheel() ? file.filename().equals(pin.filename()) : !file.isWheel());
   }
 
@@ -181,19 +177,17 @@ public final class PinnedFiles {
   private void warn(Pin pin) {
     listener.on(new Event.Provisional());
     if (!unreached.get() && !index.isOffline()) {
-      listener.on(
-          new Event.Warning(
-              "%s: the index does not list %s, so only the lock vouches for %s; if it was deleted, find out why, then run asaman lock --upgrade %s"
-                  .formatted(
-                      pin.from().path(),
-                      pin.release().subject(),
-                      pin.filename(),
-                      pin.release().name())));
+      listener.warn(
+          "%s: the index does not list %s, so only the lock vouches for %s; if it was deleted, find out why, then run asaman lock --upgrade %s"
+              .formatted(
+                  pin.from().path(),
+                  pin.release().subject(),
+                  pin.filename(),
+                  pin.release().name()));
     } else if (!warned.getAndSet(true)) {
-      listener.on(
-          new Event.Warning(
-              "%s: no index confirms its files, such as %s; to check them, build once with your index"
-                  .formatted(pin.from().path(), pin.filename())));
+      listener.warn(
+          "%s: no index confirms its files, such as %s; to check them, build once with your index"
+              .formatted(pin.from().path(), pin.filename()));
     }
   }
 }

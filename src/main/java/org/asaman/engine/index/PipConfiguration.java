@@ -143,7 +143,9 @@ public final class PipConfiguration {
         List.of(),
         settings.flag("no-index")
             ? List.of("pip's configured no-index is not used; pass --no-index to use it")
-            : List.of());
+            : List.of(),
+        IndexRoutes.NONE,
+        Keyring.NONE);
   }
 
   private static Index index(String url) {

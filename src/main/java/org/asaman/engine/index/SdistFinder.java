@@ -168,7 +168,7 @@ public record SdistFinder(PackageIndex index) {
     List<DistributionFile> files =
         linked.stream().filter(DistributionFile::isWheel).anyMatch(allowed)
             ? linked
-            : index.project(named.name()).map(Project::files).orElse(List.of());
+            : index.files(named.name());
     return files.stream()
         .filter(DistributionFile::isWheel)
         .filter(allowed)

@@ -39,7 +39,8 @@ import tools.jackson.databind.node.ObjectNode;
 /// 503, 592, 629), as which any page of links to archives is read. Empty: not found.
 ///
 /// What an entry holds beside that is ignored; an entry without a name or address is left out.
-final class SimplePage implements Transport.Exchange<Optional<SimplePage.Listing>> {
+record SimplePage(ReleaseFilter wanted, Map<String, String> conditions, int mostBytes)
+    implements Transport.Exchange<Optional<SimplePage.Listing>> {
   /// What a page lists.
   ///
   /// @param validators the headers that ask whether it has changed since
@@ -67,20 +68,8 @@ final class SimplePage implements Transport.Exchange<Optional<SimplePage.Listing
   private static final ObjectReader PART =
       JsonMapper.shared().reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
-  private final ReleaseFilter wanted;
-
-  private final Map<String, String> conditions;
-
-  private final int mostBytes;
-
   SimplePage(ReleaseFilter wanted, Map<String, String> conditions) {
     this(wanted, conditions, MOST_BYTES);
-  }
-
-  SimplePage(ReleaseFilter wanted, Map<String, String> conditions, int mostBytes) {
-    this.mostBytes = mostBytes;
-    this.wanted = wanted;
-    this.conditions = conditions;
   }
 
   @Override

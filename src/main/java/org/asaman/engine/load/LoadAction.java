@@ -1,7 +1,5 @@
 package org.asaman.engine.load;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -58,49 +56,32 @@ public record LoadAction(Store store, TargetSystem system, BuildActions actions)
   ///
   /// @param copied its machine code that may be for other systems
   /// @param selfContained whether it must bring each library that it does not leave to the system
-  private record Wheel(
+  record Wheel(
       Release release,
       Digest digest,
       List<String> copied,
       boolean selfContained,
-      List<String> leftToSystem) {}
+      List<String> leftToSystem) {
+    static Wheel built(BuiltWheel wheel, TargetSystem system) {
+      return new Wheel(
+          wheel.release(),
+          wheel.digest(),
+          wheel.copied(),
+          system.bundlesLibraries(),
+          system.leftToSystem(wheel.source()));
+    }
+
+    static Wheel published(Release release, Digest wheel) {
+      return new Wheel(
+          release,
+          wheel,
+          List.of(),
+          false,
+          Stream.concat(OF_MANYLINUX.stream(), Stream.of("libcuda.so*", "libnvidia-*")).toList());
+    }
+  }
 
   Action of(
-      BuiltWheel wheel,
-      RunWheels.Dependencies dependencies,
-      Optional<List<String>> imports,
-      Toolchains tools) {
-    return of(
-        new Wheel(
-            wheel.release(),
-            wheel.digest(),
-            wheel.copied(),
-            system.bundlesLibraries(),
-            system.leftToSystem(wheel.source())),
-        dependencies,
-        imports,
-        tools);
-  }
-
-  Action ofPublished(
-      Release release,
-      Digest wheel,
-      RunWheels.Dependencies dependencies,
-      Optional<List<String>> imports,
-      Toolchains tools) {
-    return of(
-        new Wheel(
-            release,
-            wheel,
-            List.of(),
-            false,
-            Stream.concat(OF_MANYLINUX.stream(), Stream.of("libcuda.so*", "libnvidia-*")).toList()),
-        dependencies,
-        imports,
-        tools);
-  }
-
-  private Action of(
       Wheel wheel,
       RunWheels.Dependencies dependencies,
       Optional<List<String>> imports,
@@ -121,10 +102,7 @@ public record LoadAction(Store store, TargetSystem system, BuildActions actions)
     root.file(
         work + "/request.json", store.put(JsonMapper.shared().writeValueAsBytes(request)), false);
     for (String script : List.of("load.py", "imports.py")) {
-      root.file(
-          work + "/" + script,
-          store.put(Resource.text(LoadAction.class, script).getBytes(UTF_8)),
-          false);
+      root.file(work + "/" + script, store.putText(Resource.text(LoadAction.class, script)), false);
     }
     root.file(work + "/own.whl", wheel.digest(), false);
     dependencies

@@ -68,8 +68,9 @@ public record LoadTest(
             .under(source.config(), source.installer(), source.release())
             .wheel()
             .imports();
+    LoadAction.Wheel built = LoadAction.Wheel.built(wheel, system);
     Answer answer =
-        ask(wheel.release(), actions.of(wheel, dependencies, imports, runner.toolchains()));
+        ask(wheel.release(), actions.of(built, dependencies, imports, runner.toolchains()));
     if (answer.obstacle().isPresent()) {
       return notTried(source.release(), answer.obstacle().get(), List.of(), answer.log().isEmpty());
     }
@@ -105,15 +106,14 @@ public record LoadTest(
                     hint.advice())));
       }
 
-      listener.on(
-          new Event.Warning(
-              source.subject()
-                  + ": "
-                  + what
-                  + (switchedOff
-                      ? ""
-                      : "; try asaman lock --hermetic --upgrade, or "
-                          + SdistFinder.takeWheel(wheel.name()))));
+      listener.warn(
+          source.subject()
+              + ": "
+              + what
+              + (switchedOff
+                  ? ""
+                  : "; try asaman lock --hermetic --upgrade, or "
+                      + SdistFinder.takeWheel(wheel.name())));
       return new Tried(fails, Optional.empty());
     }
     if (findings.isEmpty()) {
@@ -163,10 +163,8 @@ public record LoadTest(
               true);
       return;
     }
-    Answer answer =
-        ask(
-            release,
-            actions.ofPublished(release, wheel, dependencies, imports, runner.toolchains()));
+    LoadAction.Wheel published = LoadAction.Wheel.published(release, wheel);
+    Answer answer = ask(release, actions.of(published, dependencies, imports, runner.toolchains()));
     listener.on(new Event.Waiting(release.subject()));
     answer.obstacle().ifPresent(why -> notTried(release, why, List.of(), true));
     answer.findings().stream()
@@ -176,10 +174,9 @@ public record LoadTest(
           if (isExpected(first, dependencies.absent().isEmpty())) {
             Tried _ = notTried(release, what, List.of(), true);
           } else {
-            listener.on(
-                new Event.Warning(
-                    "%s: the published %s does not load: %s; check that it works for you"
-                        .formatted(release.subject(), name.fileName(), what)));
+            listener.warn(
+                "%s: the published %s does not load: %s; check that it works for you"
+                    .formatted(release.subject(), name.fileName(), what));
           }
         });
   }

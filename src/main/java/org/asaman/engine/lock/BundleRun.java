@@ -44,7 +44,6 @@ public final class BundleRun {
   private final SortedMap<String, Digest> files = new ConcurrentSkipListMap<>();
 
   private final BuildPlan plan;
-  private final Sources archives;
   private final PackageSources sources;
   private final BuildTools tools;
   private final PublishedWheels publishedWheels;
@@ -54,7 +53,6 @@ public final class BundleRun {
 
   public BundleRun(
       BuildPlan plan,
-      Sources archives,
       PackageSources sources,
       BuildTools tools,
       PublishedWheels publishedWheels,
@@ -62,7 +60,6 @@ public final class BundleRun {
       PackageCrates packageCrates,
       Listener listener) {
     this.plan = plan;
-    this.archives = archives;
     this.sources = sources;
     this.tools = tools;
     this.publishedWheels = publishedWheels;
@@ -166,7 +163,7 @@ public final class BundleRun {
       fetches.add(() ->
           fetch(
               planned.wanted().subject(),
-              () -> add("sources", Sources.fileName(source.url()), archives.get(source))));
+              () -> add("sources", Sources.fileName(source.url()), sources.sources().get(source))));
     }
   }
 

@@ -20,7 +20,6 @@ import org.asaman.engine.index.Hashes;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.lockfile.LockedRequirement;
 import org.asaman.engine.python.Interpreter;
-import org.asaman.engine.store.Store;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.RequirementLine;
@@ -31,7 +30,6 @@ import org.asaman.formats.requirements.Target;
 /// @param folder where the lock will lie
 public record LockEntries(
     Path folder,
-    Store store,
     Sources sources,
     PackageIndex buildIndex,
     ToolWheels offered,
@@ -54,7 +52,7 @@ public record LockEntries(
     return new DistributionFile(
         file.fileName(),
         place,
-        Hashes.of(store.path(file.digest()), algorithms),
+        Hashes.of(sources.store().path(file.digest()), algorithms),
         sources.uploadTime(source),
         OptionalLong.of(file.digest().size()));
   }
@@ -82,9 +80,8 @@ public record LockEntries(
   /// Every file of the version that an index states a hash of, and the one that was installed.
   private static List<DistributionFile> files(
       PackageIndex index, BuildPin pin, ToolWheel installed) {
-    return index.project(pin.name()).stream()
-        .flatMap(project -> project.files().stream())
-        .filter(file -> file.version(pin.name()).filter(pin.version()::equals).isPresent())
+    return index.files(pin.name()).stream()
+        .filter(file -> file.isOf(pin.release()))
         .flatMap(file -> {
           boolean here = file.filename().equals(installed.fileName());
           Set<Hash> hashes = new TreeSet<>(file.hashes());

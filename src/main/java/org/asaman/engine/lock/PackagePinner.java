@@ -13,7 +13,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.engine.builder.BuildTools;
 import org.asaman.engine.builder.BuiltWheel;
-import org.asaman.engine.builder.PackageSources;
 import org.asaman.engine.builder.WheelBuilder;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.environment.BuildPin;
@@ -44,9 +43,7 @@ import org.asaman.formats.requirements.Release;
 /// gives both.
 public final class PackagePinner {
   private final Map<Release, LockedRequirement> requirements = new ConcurrentHashMap<>();
-  private final PackageSources sources;
   private final BuildTools tools;
-  private final Frontend frontend;
   private final WheelBuilder builder;
   private final Preparation preparation;
   private final LockEntries entries;
@@ -60,9 +57,7 @@ public final class PackagePinner {
       PinFile file,
       Listener listener) {
     this.file = file;
-    this.sources = builder.sources();
     this.tools = builder.tools();
-    this.frontend = builder.frontend();
     this.builder = builder;
     this.preparation = preparation;
     this.entries = entries;
@@ -93,7 +88,8 @@ public final class PackagePinner {
   List<Pinned> pin(List<PackagePlan> plans, Builds builds, Optional<Instant> newestKept, int atOnce)
       throws InterruptedException {
     Pass pass = new Pass(plans, builds, newestKept);
-    new Pipeline(sources, plans, Collections.nCopies(plans.size(), Set.of()), pass, listener)
+    new Pipeline(
+            builder.sources(), plans, Collections.nCopies(plans.size(), Set.of()), pass, listener)
         .run(atOnce);
     return IntStream.range(0, plans.size()).mapToObj(pass::result).toList();
   }
@@ -147,7 +143,7 @@ public final class PackagePinner {
         Repair repair = builds.wheels().request().settings().repair();
         outcomes.put(task, builds.output().wheel(build(task, source, from, repair)));
       } else {
-        keep(task, source, frontend.ask(source, from));
+        keep(task, source, builder.frontend().ask(source, from));
         listener.on(new Event.Finished(source.subject(), Event.Outcome.LOCKED, ""));
       }
     }
@@ -160,7 +156,7 @@ public final class PackagePinner {
       // Colleagues and verifiers will check these pins, so a lock that they would refuse fails
       // here.
       if (!source.pins().packages().isEmpty()) {
-        sources.system().checkPins(file, source, listener);
+        builder.sources().system().checkPins(file, source, listener);
       }
       BuiltWheel wheel;
       try {
@@ -168,7 +164,7 @@ public final class PackagePinner {
       } catch (AsamanException failure) {
         // A failed build does not say what it required. Without that, no lock could be written.
         if (!failure.problem().mayPass()) {
-          ValueOrProblem.of(source.subject(), _ -> {}, () -> frontend.ask(source, from))
+          ValueOrProblem.of(source.subject(), _ -> {}, () -> builder.frontend().ask(source, from))
               .value()
               .ifPresent(asked -> keep(task, source, asked));
         }
@@ -226,7 +222,7 @@ public final class PackagePinner {
         attempt.dynamic(),
         resolved.pins().stream().map(BuildPin::release).toList(),
         source.config().facts(),
-        PackageCrates.locked(attempt.crates(), entries.store()),
+        PackageCrates.locked(attempt.crates(), entries.sources().store()),
         source.pins(),
         source.installer());
   }

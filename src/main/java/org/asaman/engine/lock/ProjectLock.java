@@ -8,9 +8,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.asaman.engine.builder.BuildTools;
 import org.asaman.engine.builder.LockedTools;
-import org.asaman.engine.builder.PackageSources;
 import org.asaman.engine.builder.SourceTools;
 import org.asaman.engine.crates.LockedCrates;
 import org.asaman.engine.environment.AsOf;
@@ -20,7 +18,6 @@ import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.frontend.Frontend;
-import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockMaker;
 import org.asaman.engine.lockfile.LockedPackage;
@@ -29,7 +26,6 @@ import org.asaman.engine.plan.LockStatus;
 import org.asaman.engine.plan.ProjectPlan;
 import org.asaman.engine.project.ProjectBuild;
 import org.asaman.engine.project.ProjectSdist;
-import org.asaman.engine.request.Settings;
 import org.asaman.engine.source.BuildSystem;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.formats.problem.AsamanException;
@@ -41,14 +37,9 @@ import org.asaman.formats.requirements.Requirement;
 /// neither, so it holds for later commits.
 public record ProjectLock(
     TargetSystem target,
-    Settings settings,
     ProjectBuild build,
-    PackageSources sources,
-    BuildTools buildTools,
-    SourceTools sourceTools,
     Frontend frontend,
     LockEntries entries,
-    PackageIndex index,
     Listener listener) {
   /// What the backend needs for both steps.
   private record Needs(SourcePackage folder, SourcePackage sdist, List<String> dynamic) {}
@@ -57,7 +48,7 @@ public record ProjectLock(
   public BuildLock make(ProjectPlan plan) throws InterruptedException {
     Optional<BuildLock> old = plan.lock();
     ProjectBuild.Folder folder = build.read(plan.folder());
-    AsOf moment = settings.asOf().orElse(AsOf.today(Instant.now()));
+    AsOf moment = build.settings().asOf().orElse(AsOf.today(Instant.now()));
     if (old.isPresent() && holds(plan, folder, moment)) {
       return old.get().with(target.toolchain());
     }
@@ -66,13 +57,15 @@ public record ProjectLock(
 
     List<String> requires = LockedTools.requires(needs.sdist());
     BuildRequirements tools =
-        sourceTools.resolve(
-            needs.sdist(),
-            Stream.concat(requires.stream(), needs.dynamic().stream())
-                .map(Requirement::parse)
-                .toList(),
-            new SourceTools.Choice(() -> List.of(moment), plan.installer(), true));
-    tools.dateWarnings(index).forEach(text -> listener.on(new Event.Warning(text)));
+        entries
+            .sourceTools()
+            .resolve(
+                needs.sdist(),
+                Stream.concat(requires.stream(), needs.dynamic().stream())
+                    .map(Requirement::parse)
+                    .toList(),
+                new SourceTools.Choice(() -> List.of(moment), plan.installer(), true));
+    tools.dateWarnings(entries.sources().index()).forEach(listener::warn);
     SortedMap<Release, LockedRequirement> files = new TreeMap<>();
     for (BuildPin pin : tools.pins()) {
       LockedRequirement now = entries.requirement(needs.sdist(), pin);
@@ -114,7 +107,7 @@ public record ProjectLock(
     BuildLock lock = plan.lock().orElseThrow();
     // Other compilers need no other build tools.
     if (!lock.holdsWith(target.toolchain())
-        || LockStatus.of(plan, target.python(), settings).differences().stream()
+        || LockStatus.of(plan, target.python(), build.settings()).differences().stream()
             .anyMatch(one -> one.reason() != LockStatus.Reason.TOOLCHAIN)) {
       return false;
     }
@@ -130,8 +123,8 @@ public record ProjectLock(
   }
 
   private Needs ask(ProjectSdist made) throws InterruptedException {
-    SourcePackage sdist = sources.fetch(made.wheel());
-    Frontend.Attempt wheel = frontend.ask(sdist, buildTools.of(made.wheel(), sdist));
+    SourcePackage sdist = build.sources().fetch(made.wheel());
+    Frontend.Attempt wheel = frontend.ask(sdist, build.tools().of(made.wheel(), sdist));
     listener.on(new Event.Waiting(sdist.subject()));
     return new Needs(
         made.built().source(),

@@ -1,7 +1,6 @@
 package org.asaman.engine.lockfile;
 
 import java.util.HashSet;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -40,11 +39,7 @@ final class LockMerge {
     tools
         .values()
         .removeIf(tool ->
-            tool.files().stream()
-                .anyMatch(file ->
-                    file.isWheel()
-                        && !file.version(tool.release().name())
-                            .equals(Optional.of(tool.release().version()))));
+            tool.files().stream().anyMatch(file -> file.isWheel() && !file.isOf(tool.release())));
     SortedMap<Release, LockedPackage> packages = new TreeMap<>(theirs.packages());
     packages.putAll(ours.packages());
     // The entry of a package that both sides changed may mix their lines.

@@ -1,7 +1,5 @@
 package org.asaman.engine.output;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -13,6 +11,7 @@ import org.asaman.engine.environment.WheelChoice;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.frontend.BuildLogs;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Once;
 import org.asaman.engine.index.PackageIndex;
@@ -24,7 +23,6 @@ import org.asaman.engine.system.TargetSystem;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Hash;
@@ -76,27 +74,20 @@ public final class ReducedWheels {
               + " of the published wheel: "
               + Wording.some(lacks, MOST_SHOWN);
       if (ours.files().isEmpty()) {
-        throw new AsamanException(
-            new Problem.BuildFailed(
-                wheel.subject(),
-                "its wheel is empty, and " + what,
-                List.of(),
-                "",
-                advice(wheel, lacks)));
+        throw BuildLogs.withoutLog(
+            wheel.source(), "its wheel is empty, and " + what, advice(wheel, lacks));
       }
-      listener.on(new Event.Warning(wheel.subject() + ": " + what + "; " + advice(wheel, lacks)));
+      listener.warn(wheel.subject() + ": " + what + "; " + advice(wheel, lacks));
     }
     List<String> libraries = published.librariesNotIn(paths);
     if (!libraries.isEmpty()) {
-      listener.on(
-          new Event.Note(
-              wheel.subject()
-                  + ": only the published wheel bundles "
-                  + Wording.some(libraries, 3 * MOST_SHOWN)
-                  + (system.bundlesLibraries()
-                      ? "; if you miss a feature, set 'libraries' in "
-                          + wheel.source().settingsTable()
-                      : "; this one does without them, or takes them from your system")));
+      listener.note(
+          wheel.subject()
+              + ": only the published wheel bundles "
+              + Wording.some(libraries, 3 * MOST_SHOWN)
+              + (system.bundlesLibraries()
+                  ? "; if you miss a feature, set 'libraries' in " + wheel.source().settingsTable()
+                  : "; this one does without them, or takes them from your system"));
     }
     return new WheelChecks(Optional.of(lacks), libraries, wheel.copied(), Optional.empty());
   }
@@ -137,9 +128,9 @@ public final class ReducedWheels {
             system.python().cacheTag(),
             system.python().platform(),
             system.python().libc());
-    Optional<byte[]> known = store.cached(Digest.ofUtf8(question));
+    Optional<String> known = store.cachedText(Digest.ofUtf8(question));
     if (known.isPresent()) {
-      return List.of(new String(known.get(), UTF_8).split("\0"));
+      return List.of(known.get().split("\0"));
     }
     Digest none =
         Digest.ofUtf8(
@@ -159,9 +150,7 @@ public final class ReducedWheels {
       } else if (wheel.isEmpty() && sdistIndex.isOffline()) {
         notCompared("no index is used");
       } else if (!sdistIndex.isOffline()) {
-        store.cache(
-            wheel.isEmpty() ? none : Digest.ofUtf8(question),
-            String.join("\0", names).getBytes(UTF_8));
+        store.cache(wheel.isEmpty() ? none : Digest.ofUtf8(question), String.join("\0", names));
       }
       return names;
     } catch (AsamanException | SetupException _) {
@@ -176,31 +165,17 @@ public final class ReducedWheels {
   private Optional<DistributionFile> wheel(SourcePackage source) {
     PackageIndex index = sdistIndex.isOffline() ? sdistIndex : sdistIndex.withoutLinks();
     List<Hash> hash = List.of(new Hash("sha256", source.sdist().digest().hash()));
-    return index
-        .project(source.name())
-        .map(project -> project.files())
-        .filter(files ->
-            files.stream()
-                .anyMatch(file ->
-                    !file.isWheel()
-                        && file.mayHave(hash)
-                        && file.version(source.name()).equals(Optional.of(source.version()))))
-        .flatMap(files ->
-            choice.best(
-                source.release(),
-                files.stream()
-                    .filter(
-                        file -> file.version(source.name()).equals(Optional.of(source.version())))
-                    .toList()));
+    List<DistributionFile> files =
+        index.files(source.name()).stream().filter(file -> file.isOf(source.release())).toList();
+    return files.stream().anyMatch(file -> !file.isWheel() && file.mayHave(hash))
+        ? choice.best(source.release(), files)
+        : Optional.empty();
   }
 
   private void notCompared(String why) {
     if (!told.getAndSet(true)) {
-      listener.on(
-          new Event.Note(
-              "wheels are not compared with the published ones, as "
-                  + why
-                  + "; they may lack modules"));
+      listener.note(
+          "wheels are not compared with the published ones, as " + why + "; they may lack modules");
     }
   }
 }

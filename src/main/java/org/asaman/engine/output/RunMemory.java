@@ -64,14 +64,14 @@ public final class RunMemory implements Listener {
 
   @Override
   public void on(Event event) {
-    note(event);
+    remember(event);
     listener.on(event);
   }
 
-  private void note(Event event) {
+  private void remember(Event event) {
     switch (event) {
       case Event.Note(String text) -> messages.add("N" + text);
-      case Event.Remark(Event message) -> note(message);
+      case Event.Remark(Event message) -> remember(message);
       case Event.Warning(String text) -> messages.add("W" + text);
       case Event.Detail(String text) -> messages.add("D" + text);
       case Event.Provisional _ -> provisional = true;
@@ -81,8 +81,7 @@ public final class RunMemory implements Listener {
 
   /// The last answer, if it still holds and `reader` takes it. Then its messages are shown again.
   public <T> Optional<T> find(Function<String, Optional<T>> reader) {
-    String[] parts =
-        store.cached(key).map(bytes -> new String(bytes, UTF_8)).orElse("").split(END, -1);
+    String[] parts = store.cachedText(key).orElse("").split(END, -1);
     if (parts.length < 3
         || !parts[0].equals(
             digest(Stream.of(parts).skip(3).map(Path::of).map(HostFiles::stateOfTree).toList()))) {
@@ -111,8 +110,7 @@ public final class RunMemory implements Listener {
           Stream.concat(
                   Stream.of(digest(states.values()), answer, encoded),
                   states.keySet().stream().map(Path::toString))
-              .collect(Collectors.joining(END))
-              .getBytes(UTF_8));
+              .collect(Collectors.joining(END)));
     }
   }
 

@@ -61,10 +61,6 @@ public record WheelFolder(
   /// that is not there holds none.
   ///
   /// @param requirements what the wheels are for: they may belong to its owner too
-  public static WheelFolder in(Path folder, Path requirements) {
-    return in(folder, requirements, _ -> false);
-  }
-
   public static WheelFolder in(Path folder, Path requirements, Predicate<Path> fetched) {
     WheelFolder wheels =
         new WheelFolder(

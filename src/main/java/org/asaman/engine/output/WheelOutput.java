@@ -84,8 +84,7 @@ public record WheelOutput(
         loadTest.runPublished(
             WheelName.parse(String.valueOf(wheel.file().getFileName())), wheel.digest(), wheels);
       } catch (AsamanException e) {
-        listener.on(
-            new Event.Warning(wheel.subject() + ": not tried: " + Wording.oneLine(e.problem())));
+        listener.warn(wheel.subject() + ": not tried: " + Wording.oneLine(e.problem()));
       }
     }
     return taken;
@@ -214,10 +213,9 @@ public record WheelOutput(
 
   private void placeSdist(SourcePackage.SdistFile sdist) {
     if (layout == OutputLayout.RELEASE && output.hasOther(sdist.fileName(), sdist.digest())) {
-      listener.on(
-          new Event.Note(
-              sdist.fileName()
-                  + " had different content and is replaced; build all wheels of a release in one run, with --python for each Python"));
+      listener.note(
+          sdist.fileName()
+              + " had different content and is replaced; build all wheels of a release in one run, with --python for each Python");
     }
     Path _ = output.place(sdist.fileName(), sdist.digest());
   }

@@ -70,7 +70,7 @@ public record WheelWarnings(
             warnings.add(
                 "bundles code under the GPL, whose terms apply if you pass the wheel on: "
                     + names));
-    warnings.forEach(warning -> listener.on(new Event.Warning(made.subject() + ": " + warning)));
+    warnings.forEach(warning -> listener.warn(made.subject() + ": " + warning));
     bundled(made, Repaired.Bundled::lacksText)
         .map(names ->
             new Event.Warning(

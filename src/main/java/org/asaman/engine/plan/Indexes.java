@@ -4,7 +4,6 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.asaman.engine.environment.PublicIndex;
 import org.asaman.engine.environment.UvTool;
-import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptions;
@@ -53,7 +52,7 @@ public record Indexes(
                 host.environment(),
                 host.files())
             .with(options, new PublicIndex(host.uv(), host.files()));
-    found.notTaken().forEach(line -> listener.on(new Event.Note(line)));
+    found.notTaken().forEach(listener::note);
     return found;
   }
 }

@@ -37,8 +37,7 @@ record OtherPythons(Map<String, String> environment, HostFiles files, Optional<R
   /// its version, and often none is on PATH.
   Interpreter named(String python) {
     try {
-      return Interpreter.probe(
-          python, environment, root.<Site>map(system -> system).orElse(Site.HOST), files);
+      return probe(python);
     } catch (AsamanException e) {
       return Optional.of(python.replaceFirst("^python", ""))
           .filter(version -> OperatingSystem.isWindows() && version.matches("3(\\.\\d+t?)?"))
@@ -49,6 +48,17 @@ record OtherPythons(Map<String, String> environment, HostFiles files, Optional<R
                   .max(Comparator.comparing(found -> Version.parse(found.minorVersion()))))
           .orElseThrow(() -> e);
     }
+  }
+
+  private Interpreter probe(String python) {
+    return Interpreter.probe(
+        python, environment, root.<Site>map(system -> system).orElse(Site.HOST), files);
+  }
+
+  static Optional<Interpreter> newestStable(List<Interpreter> pythons) {
+    return pythons.stream()
+        .filter(Interpreter::isStable)
+        .max(Comparator.comparing(found -> Version.parse(found.minorVersion())));
   }
 
   static List<Interpreter> onePerMinor(List<Interpreter> all) {
@@ -62,13 +72,7 @@ record OtherPythons(Map<String, String> environment, HostFiles files, Optional<R
         .orElseGet(this::programs)
         .forEach(program -> {
           try {
-            Interpreter found =
-                Interpreter.probe(
-                    program.toString(),
-                    environment,
-                    root.<Site>map(system -> system).orElse(Site.HOST),
-                    files);
-            all.add(found);
+            all.add(probe(program.toString()));
           } catch (AsamanException _) {
             // It is too old, or a shim without a version behind it.
           }

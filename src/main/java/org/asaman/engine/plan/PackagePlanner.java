@@ -11,7 +11,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.environment.AsOf;
-import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.index.DistributionFile;
@@ -48,7 +47,7 @@ record PackagePlanner(
     boolean ignored = !request.settings().isolation();
     Optional<BuildLock> lock = ignored ? Optional.empty() : lock(file);
     if (ignored && Files.exists(file)) {
-      listener.on(new Event.Note(file + " is not used: --no-isolation installs nothing"));
+      listener.note(file + " is not used: --no-isolation installs nothing");
     }
     if (!request.packages().synced()) {
       nameIdle(lock, listener);
@@ -104,12 +103,10 @@ record PackagePlanner(
     }
     status.requireUsable(pinFile());
     if (!request.packages().synced()) {
-      listener.on(new Event.Note("using the build tools pinned in " + shown));
+      listener.note("using the build tools pinned in " + shown);
     }
-    lock.get()
-        .otherPython(interpreter)
-        .ifPresent(text -> listener.on(new Event.Warning(shown + " " + text)));
-    status.warnings(shown).forEach(text -> listener.on(new Event.Warning(text)));
+    lock.get().otherPython(interpreter).ifPresent(text -> listener.warn(shown + " " + text));
+    status.warnings(shown).forEach(listener::warn);
     lines.forEach(line ->
         built.add(
             plan(
@@ -174,7 +171,7 @@ record PackagePlanner(
         .filter(name -> !known.contains(name))
         .distinct()
         .map(name -> ": no package here is " + name + ", so its settings change nothing")
-        .forEach(text -> listener.on(new Event.Note(input.config().file() + text)));
+        .forEach(text -> listener.note(input.config().file() + text));
   }
 
   private String command() {

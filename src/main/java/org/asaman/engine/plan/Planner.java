@@ -13,7 +13,6 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.exec.SandboxChoice;
 import org.asaman.engine.fetch.SdistRequest;
@@ -244,9 +243,8 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
             locks.put(LockFile.ofProject(folder), request.only(List.of(), List.of(folder))));
     if (locks.size()
         < request.requirements().size() + request.projects().size() + request.sources().size()) {
-      listener.on(
-          new Event.Warning(
-              "an sdist or a pipe gets no lock, so others may build other wheels; list it in a requirements file"));
+      listener.warn(
+          "an sdist or a pipe gets no lock, so others may build other wheels; list it in a requirements file");
     }
     locks.keySet().removeIf(Files::exists);
     return locks;
@@ -257,7 +255,7 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
     warnOfUnusedSettings(request, lock);
     choice
         .unknownUpgrades(lock, files.locks(request).getFirst().file().path())
-        .forEach(text -> listener.on(new Event.Warning(text)));
+        .forEach(listener::warn);
   }
 
   /// An update can leave a setting behind, such as a patch for one version.
@@ -286,20 +284,18 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
                   .filter(name -> !others.contains(name) && !locked.contains(name))
                   .map(ProjectName::value))
           .forEach(what ->
-              listener.on(
-                  new Event.Warning(
-                      config.file()
-                          + ": the settings for "
-                          + what
-                          + " apply to no locked version; correct or remove them")));
+              listener.warn(
+                  config.file()
+                      + ": the settings for "
+                      + what
+                      + " apply to no locked version; correct or remove them"));
     }
   }
 
   /// A hermetic run gets an error instead.
   public static void warnOfNoSandbox(BuildRequest request, Listener listener) {
     if (request.sandbox() == SandboxChoice.NONE && !request.settings().toolchain().hermetic()) {
-      listener.on(
-          new Event.Warning("without a sandbox, builds can read and change all your files"));
+      listener.warn("without a sandbox, builds can read and change all your files");
     }
   }
 
@@ -330,14 +326,13 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
     List<InputReader.Parsed> parsed = request.requirements().stream().map(files::parsed).toList();
     files.requireSound(request);
     if (wanted.spec().rules() != BuildRules.NEWEST) {
-      listener.on(
-          new Event.Note(
-              "this lock keeps its wheels by asaman's older build rules; for hardened wheels with their licences and asaman's defaults, run asaman lock "
-                  + Stream.concat(request.requirements().stream(), request.projects().stream())
-                      .findFirst()
-                      .map(path -> path + " ")
-                      .orElse("")
-                  + "--upgrade"));
+      listener.note(
+          "this lock keeps its wheels by asaman's older build rules; for hardened wheels with their licences and asaman's defaults, run asaman lock "
+              + Stream.concat(request.requirements().stream(), request.projects().stream())
+                  .findFirst()
+                  .map(path -> path + " ")
+                  .orElse("")
+              + "--upgrade");
     }
     IndexOptions index =
         index(
@@ -405,24 +400,21 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
   private InstallerConfig installer(BuildPlan plan, Path folder) {
     InstallerConfig installer =
         InstallerReader.ofProject(folder, host.environment(), plan.python().markers());
-    installer.warnings().forEach(text -> listener.on(new Event.Warning(text)));
+    installer.warnings().forEach(listener::warn);
     return installer;
   }
 
   /// Names the packages and settings of the inputs that this run does not use.
   private void nameWhatIsLeftOut(BuildPlan plan) {
     List<RequirementsInput> inputs = plan.inputs();
-    inputs.forEach(input ->
-        input.installer().warnings().forEach(text -> listener.on(new Event.Warning(text))));
+    inputs.forEach(input -> input.installer().warnings().forEach(listener::warn));
     if (plan.request().packages().synced()) {
       return; // `asaman sync` names them when the choice is made
     }
-    inputs.forEach(input ->
-        input.omissions().notes(input.path()).forEach(text -> listener.on(new Event.Note(text))));
+    inputs.forEach(input -> input.omissions().notes(input.path()).forEach(listener::note));
     plan.request().packages().onlyBinary().stream()
         .filter(name ->
             inputs.stream().allMatch(input -> input.installer().line(name.name()).isEmpty()))
-        .forEach(name ->
-            listener.on(new Event.Warning("--only-binary " + name + ": no line has this project")));
+        .forEach(name -> listener.warn("--only-binary " + name + ": no line has this project"));
   }
 }

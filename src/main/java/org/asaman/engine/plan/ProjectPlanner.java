@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 import org.asaman.engine.environment.AsOf;
-import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.lockfile.BuildLock;
@@ -58,25 +57,21 @@ record ProjectPlanner(Settings settings, Interpreter python, Listener listener) 
             Optional.of(date.orElse(AsOf.today(Instant.now()))),
             strict);
     if (plan.lock().isPresent()) {
-      listener.on(new Event.Note("using the build tools pinned in " + file));
-      lock.otherPython(python).ifPresent(text -> warn(file + " " + text));
+      listener.note("using the build tools pinned in " + file);
+      lock.otherPython(python).ifPresent(text -> listener.warn(file + " " + text));
       LockStatus status = LockStatus.of(plan, python, settings);
       status.requireUsable(found.file());
-      status.warnings(file).forEach(this::warn);
+      status.warnings(file).forEach(listener::warn);
     } else if (lockedBy.isPresent() || lock.toolchain().isPresent()) {
       throw new AsamanException(
           new Problem.StaleLock(found.file(), "it is for " + lock.interpreter(), ""));
     } else {
-      warn(
+      listener.warn(
           file
               + " is for "
               + lock.interpreter()
               + "; this Python gets the build tools of its date, without its hashes");
     }
     return plan;
-  }
-
-  private void warn(String text) {
-    listener.on(new Event.Warning(text));
   }
 }

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.process.SearchPath;
@@ -70,10 +69,9 @@ public record ProjectPython(List<Path> inputs, Map<String, String> environment) 
         requests.stream()
             .filter(other -> !other.accepts(python))
             .forEach(other ->
-                listener.on(
-                    new Event.Warning(
-                        "%s asks for %s, and this run is for Python %s; choose with --python"
-                            .formatted(other.file(), other.name(), python.minorVersion())))));
+                listener.warn(
+                    "%s asks for %s, and this run is for Python %s; choose with --python"
+                        .formatted(other.file(), other.name(), python.minorVersion()))));
     return chosen;
   }
 
@@ -114,9 +112,8 @@ public record ProjectPython(List<Path> inputs, Map<String, String> environment) 
                 .ifPresentOrElse(
                     requests::add,
                     () ->
-                        listener.on(
-                            new Event.Warning(
-                                file + " names no version and is ignored; choose with --python"))));
+                        listener.warn(
+                            file + " names no version and is ignored; choose with --python")));
     return input.endsWith("uv.lock") ? requests.reversed() : requests;
   }
 

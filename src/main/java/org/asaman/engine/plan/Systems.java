@@ -37,7 +37,6 @@ import org.asaman.engine.toolchain.Rattler;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.requirements.Version;
 
 /// Finds the interpreters of a run, and opens its systems.
 public final class Systems {
@@ -244,10 +243,8 @@ public final class Systems {
     try {
       return pythons.named(python);
     } catch (AsamanException e) {
-      return root.filter(_ -> python.equals(BuildRequest.DEFAULT_PYTHON)).stream()
-          .flatMap(_ -> pythons.find().stream())
-          .filter(Interpreter::isStable)
-          .max(Comparator.comparing(found -> Version.parse(found.minorVersion())))
+      return root.filter(_ -> python.equals(BuildRequest.DEFAULT_PYTHON))
+          .flatMap(_ -> OtherPythons.newestStable(pythons.find()))
           .orElseThrow(() -> e);
     }
   }

@@ -2,7 +2,6 @@ package org.asaman.engine.plan;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,13 +51,12 @@ public record VerifyPythons(
                 : request.pythons().stream().map(name -> probe(name, trusted)).distinct().toList());
     Interpreter chosen = fitting(request.requirements(), all);
     if (!chosen.equals(all.getFirst())) {
-      listener.on(
-          new Event.Note(
-              "using Python %s, because %s does not support %s"
-                  .formatted(
-                      chosen.minorVersion(),
-                      request.requirements().getFirst(),
-                      all.getFirst().minorVersion())));
+      listener.note(
+          "using Python %s, because %s does not support %s"
+              .formatted(
+                  chosen.minorVersion(),
+                  request.requirements().getFirst(),
+                  all.getFirst().minorVersion()));
       all.remove(chosen);
       all.addFirst(chosen);
     }
@@ -91,10 +89,7 @@ public record VerifyPythons(
     try {
       return probe(program, trusted);
     } catch (AsamanException e) {
-      return others.stream()
-          .filter(Interpreter::isStable)
-          .max(Comparator.comparing(found -> Version.parse(found.minorVersion())))
-          .orElseThrow(() -> e);
+      return OtherPythons.newestStable(others).orElseThrow(() -> e);
     }
   }
 

@@ -176,9 +176,7 @@ public record SystemPackages(Optional<Distribution> distribution) {
 
   /// The rows of the table, each of as many columns.
   static List<List<String>> rows() {
-    return Resource.text(SystemPackages.class, "system-packages.tsv")
-        .lines()
-        .filter(line -> !line.startsWith("#"))
+    return Resource.lines(SystemPackages.class, "system-packages.tsv")
         .map(line -> List.of(line.split("\t", -1)))
         .toList();
   }

@@ -24,14 +24,10 @@ public final class WorkerPool {
   /// @param since keeps the timer of an earlier pause from ending this one
   private record Idle(Worker worker, long since) {}
 
-  private record Worker(Process process, Thread atExit) {
+  private record Worker(Process process, AtExit atExit) {
     void end() {
       ChildProcess.end(process);
-      try {
-        boolean _ = Runtime.getRuntime().removeShutdownHook(atExit);
-      } catch (IllegalStateException _) {
-        // asaman is ending.
-      }
+      atExit.close();
     }
 
     boolean run(String task) {
@@ -85,14 +81,12 @@ public final class WorkerPool {
       next.worker.end();
     }
     Process process = program.builder().redirectError(ProcessBuilder.Redirect.DISCARD).start();
-    Worker worker = new Worker(process, new Thread(() -> ChildProcess.end(process)));
     try {
-      Runtime.getRuntime().addShutdownHook(worker.atExit);
-    } catch (IllegalStateException _) {
-      worker.end();
+      return new Worker(process, new AtExit(() -> ChildProcess.end(process)));
+    } catch (CancellationException _) {
+      ChildProcess.end(process);
       throw interrupted();
     }
-    return worker;
   }
 
   private void keep(Worker worker) {

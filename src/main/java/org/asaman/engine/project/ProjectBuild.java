@@ -22,6 +22,7 @@ import org.asaman.engine.installer.InstallerReader;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.Pins;
 import org.asaman.engine.plan.ProjectPlan;
+import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.OutputLayout;
 import org.asaman.engine.request.Settings;
@@ -51,7 +52,13 @@ public record ProjectBuild(
   public Folder read(Path project) {
     Checkout checkout =
         Checkout.read(
-            project, settings.output(), isRelease(), host.store(), host.environment(), listener);
+            project,
+            settings.output(),
+            isRelease(),
+            host.store(),
+            host.environment(),
+            listener,
+            OperatingSystem.current());
     return new Folder(
         checkout,
         archives.get(
@@ -141,7 +148,7 @@ public record ProjectBuild(
     if (date.reason() == AsOf.Reason.TODAY
         && settings.isolation()
         && !folder.source().requires().isEmpty()) {
-      warn(
+      listener.warn(
           folder.source().subject()
               + " uses today's build tools; to pin them, run asaman lock "
               + plan.folder());
@@ -154,14 +161,14 @@ public record ProjectBuild(
         || !source.configSettings().isEmpty()
         || !source.config().wheel().facts().isEmpty()
         || !source.installer().extraRequires().isEmpty()) {
-      warn(
+      listener.warn(
           "asaman verify does not apply your build variables, config-settings, include, system-libraries, build-tag or extra build dependencies, so this release may not match; move them into the build backend's own settings");
     }
   }
 
   private void warnOfLocalFiles(Checkout checkout, BuiltWheel sdist) {
     if (checkout.commitTime().isEmpty()) {
-      warn(
+      listener.warn(
           sdist.subject()
               + " has no git commit, so nobody can compare this release with a repository");
       return;
@@ -176,7 +183,7 @@ public record ProjectBuild(
   private void name(String what, List<String> files, String remedy) {
     if (!files.isEmpty()) {
 
-      warn(
+      listener.warn(
           what
               + ": "
               + Wording.some(files, MOST_NAMED)
@@ -184,9 +191,5 @@ public record ProjectBuild(
               + remedy
               + ", or another clone may give other bytes");
     }
-  }
-
-  private void warn(String text) {
-    listener.on(new Event.Warning(text));
   }
 }

@@ -99,9 +99,8 @@ public record SdistMaker(
 
   /// A verifier needs the lock of a hermetic build, and few backends would include it.
   private Map<String, Path> pins(SourcePackage source) {
-    String directory = source.config().directory();
     return new Folders(store)
-        .file(source.tree(), (directory.isEmpty() ? "" : directory + "/") + LockFile.OF_PROJECT)
+        .file(source.tree(), source.inProject(LockFile.OF_PROJECT))
         .filter(_ -> system.locksLibraries())
         .map(lock -> Map.of(LockFile.OF_PROJECT, store.path(lock)))
         .orElse(Map.of());

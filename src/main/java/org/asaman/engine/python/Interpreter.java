@@ -9,6 +9,8 @@ import java.util.TreeMap;
 import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.process.Site;
 import org.asaman.engine.store.HostFiles;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.Tag;
 
 /// A Python interpreter, as it described itself when it was started once.
@@ -131,5 +133,10 @@ public record Interpreter(
   /// The tags of the wheels that can be installed for this interpreter here, best first.
   public List<Tag> tags() {
     return new SupportedTags(this).all();
+  }
+
+  /// The error for an interpreter that cannot do what a run needs.
+  public AsamanException refusal(String what, String hint) {
+    return new AsamanException(new Problem.BadInterpreter(executable.toString(), what, hint));
   }
 }

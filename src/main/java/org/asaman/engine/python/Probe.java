@@ -139,14 +139,9 @@ record Probe(String asked, Map<String, String> environment, Site site, LibraryPa
   }
 
   String installed() {
-    return told("installed.py", "cannot list its packages", HINT);
-  }
-
-  private String told(String script, String failure, String hint) {
-    ChildProcess.Ended ended = start(locate(), script);
+    ChildProcess.Ended ended = start(locate(), "installed.py");
     if (ended.exitCode() != 0) {
-      String what = failure + " (" + lastLine(ended.errors()) + ")";
-      throw new AsamanException(new Problem.BadInterpreter(asked, what, hint));
+      throw bad("cannot list its packages (" + lastLine(ended.errors()) + ")");
     }
     return ended.output();
   }

@@ -7,8 +7,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.asaman.engine.builder.BuiltFile;
 import org.asaman.engine.builder.BuiltWheel;
-import org.asaman.engine.builder.CanonicalForms;
-import org.asaman.engine.builder.RecordMaker;
 import org.asaman.engine.builder.WheelBuilder;
 import org.asaman.engine.environment.Environments.PreparedEnvironment;
 import org.asaman.engine.exec.Action;
@@ -21,7 +19,6 @@ import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.frontend.ActionRunner;
 import org.asaman.engine.frontend.Backend;
 import org.asaman.engine.frontend.BuildActions;
-import org.asaman.engine.frontend.BuildLogs;
 import org.asaman.engine.frontend.BuildVariant;
 import org.asaman.engine.frontend.Frontend;
 import org.asaman.engine.project.ProjectSdist;
@@ -46,10 +43,7 @@ public record Rebuilds(
     TargetSystem system,
     BuildActions actions,
     ActionRunner runner,
-    BuildLogs logs,
-    CanonicalForms forms,
     WheelBuilder builder,
-    RecordMaker records,
     SdistMaker sdists,
     List<ProjectSdist> projects,
     Supplier<Optional<String>> clockFault,
@@ -88,12 +82,14 @@ public record Rebuilds(
 
   /// The record that the wheel has where it is built here.
   public BuildRecord record(BuiltWheel wheel) {
-    return records.of(wheel);
+    return builder.record(wheel);
   }
 
   /// The record that the wheel has where it is built on other machines.
   public BuildRecord record(BuiltWheel wheel, Cluster cluster) {
-    return records.of(wheel, () -> cluster.toolchains(system.expected(wheel.source().pins())));
+    return builder
+        .records()
+        .of(wheel, () -> cluster.toolchains(system.expected(wheel.source().pins())));
   }
 
   /// Builds a wheel again. A result is remembered under the digest of its action.
@@ -198,7 +194,7 @@ public record Rebuilds(
           new Rebuilt.Nothing(
               "its backend asks for other build tools: " + Backend.shown(requirements));
       case Backend.Failed(String what) -> {
-        List<String> lines = logs.explain(before.source(), result).lines();
+        List<String> lines = builder.logs().explain(before.source(), result).lines();
         yield new Rebuilt.Nothing(lines.isEmpty() ? what : what + ": " + lines.getLast());
       }
     };
@@ -211,7 +207,9 @@ public record Rebuilds(
     try {
       Repair repair = before.repaired().map(Repaired::asked).orElse(Repair.NONE);
       Backend.Built handedOut =
-          builder.finish(source, built, forms.of(source, built), repair, variant, fresh).wheel();
+          builder
+              .finish(source, built, builder.forms().of(source, built), repair, variant, fresh)
+              .wheel();
       return new Rebuilt.Wheel(handedOut.fileName(), handedOut.wheel(), built.wheel());
     } catch (AsamanException e) {
       return new Rebuilt.Nothing(Wording.oneLine(e.problem()));

@@ -26,7 +26,6 @@ import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.fetch.Sources;
 import org.asaman.engine.frontend.Backend;
-import org.asaman.engine.frontend.BuildLogs;
 import org.asaman.engine.frontend.BuildVariables;
 import org.asaman.engine.frontend.BuildVariant;
 import org.asaman.engine.frontend.Frontend;
@@ -66,7 +65,6 @@ public record RecipeBuilds(
     Sources sources,
     BuildTools buildTools,
     Frontend frontend,
-    BuildLogs logs,
     WheelBuilder builder,
     SdistMaker maker,
     Supplier<Toolchains> toolchains,
@@ -133,7 +131,7 @@ public record RecipeBuilds(
 
   /// Where a build has its source.
   public static String sourceFolder(SourcePackage source) {
-    return "/" + BuildVariables.workingDirectory(source) + "/src";
+    return "/" + BuildVariables.workingDirectory(source.release(), BuildVariant.NONE) + "/src";
   }
 
   /// Fetches and reads an sdist.
@@ -220,7 +218,7 @@ public record RecipeBuilds(
       throws InterruptedException {
     SourcePackage source = with(original, tools);
     Frontend.Attempt attempt = frontend.build(source, requirements(source, tools), variant);
-    Backend.Built built = logs.built(source, attempt.result());
+    Backend.Built built = frontend.logs().built(source, attempt.result());
     Action action = frontend.remember(attempt, built.isForAnyPlatform());
     Made made = made(built, attempt, action, List.of());
     return source.buildSystem().canonical()

@@ -70,7 +70,7 @@ public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, boole
     LfsPointer.refuse(wheel);
     Path file = Path.of(wheel + BuildRecord.SUFFIX);
     if (!Files.isRegularFile(file)) {
-      throw refused(
+      throw AsamanException.badFile(
           wheel,
           "has no record beside it",
           "build it again, or rebuild its source with asaman stress");
@@ -78,21 +78,22 @@ public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, boole
     BuildRecord record = BuildRecord.read(file);
     Digest digest = digest(wheel);
     if (!record.wheel().filename().equals(String.valueOf(wheel.getFileName()))) {
-      throw refused(
+      throw AsamanException.badFile(
           wheel,
           "was renamed: its build record says " + record.wheel().filename(),
           "rename it back");
     }
 
     if (!record.wheel().canonical()) {
-      throw refused(
+      throw AsamanException.badFile(
           wheel, "has the backend's own bytes (--raw)", "rebuild its source with asaman stress");
     }
 
     try {
       RecordedWheel read = new RecordedWheel(wheel, digest, record, named);
       if (!read.name().release().isBuildOf(read.release())) {
-        throw refused(wheel, "has the build record of another release", "build it again");
+        throw AsamanException.badFile(
+            wheel, "has the build record of another release", "build it again");
       }
       // This parses every field that a rebuild can use.
       PackagePlan _ =
@@ -261,9 +262,5 @@ public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, boole
         ProjectName.of(installed.name()),
         Version.parse(installed.version()),
         List.of(new Hash("sha256", installed.sha256())));
-  }
-
-  private static AsamanException refused(Path file, String what, String hint) {
-    return AsamanException.badFile(file, what, hint);
   }
 }

@@ -1,19 +1,15 @@
 package org.asaman.engine.remote;
 
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.apache.commons.io.function.IOSupplier;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 
 /// Content that a server may need, with where it is to be had here.
-record Blob(Digest digest, Content content) {
-
-  interface Content {
-    InputStream open() throws IOException;
-  }
+record Blob(Digest digest, IOSupplier<InputStream> content) {
 
   static Blob of(byte[] bytes) {
     return new Blob(Digest.of(bytes), () -> new ByteArrayInputStream(bytes));

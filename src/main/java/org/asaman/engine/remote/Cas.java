@@ -110,7 +110,7 @@ record Cas(Connection connection, ServerFacts facts, Store store) {
   private Reapi.BatchUpdateBlobsRequest.Request request(Blob blob) {
     boolean compressed = facts.zstdBatches() && blob.digest().size() >= WORTH_COMPRESSING;
     ByteString.Output data = ByteString.newOutput();
-    try (InputStream in = blob.content().open();
+    try (InputStream in = blob.content().get();
         OutputStream out = compressed ? new ZstdOutputStream(data) : data) {
       in.transferTo(out);
     } catch (IOException e) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
+import org.asaman.engine.process.ValueOrProblem;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.problem.Problem;
@@ -47,16 +48,12 @@ final class Retry {
     return new Retry(server, other, secrets, reconnect);
   }
 
-  /// One attempt; what it throws as a status is looked at.
-  interface Call<T> {
-    T make() throws InterruptedException;
-  }
-
-  /// What the call gives, within the attempts that there are.
-  <T> T of(String what, Call<T> call) throws InterruptedException {
+  /// What the call gives, within the attempts that there are. The status that it throws decides
+  /// whether another attempt follows.
+  <T> T of(String what, ValueOrProblem.Step<T> call) throws InterruptedException {
     for (int failures = 1; ; failures++) {
       try {
-        T made = call.make();
+        T made = call.run();
         answered();
         return made;
       } catch (StatusRuntimeException e) {

@@ -22,6 +22,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.asaman.engine.store.ScratchFolder;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.archive.BulkInput;
 import org.asaman.formats.digest.Digest;
@@ -59,7 +60,7 @@ record Streams(Connection connection, ServerFacts facts, Store store) {
     String form = compressed ? "/compressed-blobs/zstd/" : "/blobs/";
     String resource = prefix() + "uploads/" + UUID.randomUUID() + form + blob.digest();
     WriteCall call = new WriteCall(connection, resource);
-    try (InputStream in = blob.content().open()) {
+    try (InputStream in = blob.content().get()) {
       OutputStream out = compressed ? new ZstdOutputStream(call) : call;
       in.transferTo(out);
       out.close();
@@ -79,10 +80,9 @@ record Streams(Connection connection, ServerFacts facts, Store store) {
   /// No call may last longer than a small answer does. One that brought enough by then is followed
   /// by the next, and any other has failed: so a server that sends next to nothing is left soon.
   void fetch(Digest digest) throws InterruptedException {
-    Path folder = store.temporaryFolder("download");
-    Path file = folder.resolve("content");
-    boolean compressed = facts.zstdStreams();
-    try {
+    try (ScratchFolder folder = store.scratchFolder("download")) {
+      Path file = folder.resolve("content");
+      boolean compressed = facts.zstdStreams();
       for (int failures = 0; ; ) {
         long before = Files.exists(file) ? Files.size(file) : 0;
         try {
@@ -107,8 +107,6 @@ record Streams(Connection connection, ServerFacts facts, Store store) {
       }
     } catch (IOException e) {
       throw Cas.unreadable(e);
-    } finally {
-      store.discard(folder);
     }
   }
 

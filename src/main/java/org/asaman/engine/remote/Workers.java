@@ -1,7 +1,6 @@
 package org.asaman.engine.remote;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -96,9 +95,9 @@ record Workers(Server server, Executor executor, Consumer<String> warnings) {
     Map<String, Object> request = new TreeMap<>();
     request.put("files", files.keySet());
     request.put("questions", expected.root().isPresent() ? List.of() : Toolchains.QUESTIONS);
-    byte[] script = Resource.text(Workers.class, "look.py").getBytes(StandardCharsets.UTF_8);
+    String script = Resource.text(Workers.class, "look.py");
     Tree root = new Tree();
-    root.file(WORK + "/look.py", server.store.put(script), false);
+    root.file(WORK + "/look.py", server.store.putText(script), false);
     root.symlink(WORK + "/python", expected.interpreter()); // as a build environment has it
     root.file(WORK + "/request.json", server.store.put(JSON.writeValueAsBytes(request)), false);
     Command command =
@@ -145,7 +144,7 @@ record Workers(Server server, Executor executor, Consumer<String> warnings) {
   }
 
   private String last(ActionResult result) {
-    String log = new String(server.store.read(result.log()), StandardCharsets.UTF_8).strip();
+    String log = server.store.readText(result.log()).strip();
     String last = log.lines().reduce("", (_, line) -> line);
     return last.isEmpty() ? "" : " (" + server.retry.quoted(last) + ")";
   }

@@ -1,6 +1,5 @@
 package org.asaman.engine.repair;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -91,8 +90,7 @@ public record RepairActions(
       request.put("include", included);
       request.put("system-libraries", system.leftToSystem(source));
     }
-    byte[] json = JSON.writeValueAsString(request).getBytes(StandardCharsets.UTF_8);
-    String work = BuildVariables.workingDirectory(source, variant);
+    String work = BuildVariables.workingDirectory(source.release(), variant);
     Tree root = new Tree();
     system.compilers().ifPresent(tools -> tools.get().addTo(root, work));
     root.file(work + "/" + wheel.fileName(), wheel.wheel(), false);
@@ -102,8 +100,10 @@ public record RepairActions(
             : system.bundlesLibraries()
                 ? List.of("repair.py", "portable.py")
                 : List.of("repair.py");
-    scripts.forEach(name -> root.file(work + "/" + name, store.put(script(name)), false));
-    root.file(work + "/request.json", store.put(json), false);
+    scripts.forEach(name ->
+        root.file(
+            work + "/" + name, store.putText(Resource.text(RepairActions.class, name)), false));
+    root.file(work + "/request.json", store.putText(JSON.writeValueAsString(request)), false);
     root.directory(work + "/env", environment.directory());
     SortedMap<String, String> variables = actions.fixed().usual(source.release(), variant);
     variables.put("PYTHONUTF8", "1"); // auditwheel reads RECORD as the locale says
@@ -122,14 +122,9 @@ public record RepairActions(
         timeout);
   }
 
-  private static byte[] script(String name) {
-    return Resource.text(RepairActions.class, name).getBytes(StandardCharsets.UTF_8);
-  }
-
   /// A repair that ended as none should.
   AsamanException failed(SourcePackage source, String what, ActionResult result) {
-    List<String> lines =
-        new String(store.read(result.log()), StandardCharsets.UTF_8).strip().lines().toList();
+    List<String> lines = store.readText(result.log()).strip().lines().toList();
     return new AsamanException(
         new Problem.BuildFailed(
             source.subject(),

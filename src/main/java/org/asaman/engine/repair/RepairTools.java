@@ -21,9 +21,7 @@ public record RepairTools(
   private record Tool(BuildPin pin, String fileName) {}
 
   private static final List<Tool> TOOLS =
-      Resource.text(RepairTools.class, "repair-tools.txt")
-          .lines()
-          .filter(line -> !line.startsWith("#"))
+      Resource.lines(RepairTools.class, "repair-tools.txt")
           .map(line -> line.split(" # ", 2))
           .map(parts -> new Tool(BuildPin.parse(parts[0]), parts[1]))
           .toList();
@@ -43,11 +41,9 @@ public record RepairTools(
     Interpreter interpreter = system.python();
     String subject = PINS.getFirst().name() + " " + PINS.getFirst().version();
     if (Version.parse(interpreter.version()).compareTo(OLDEST_PYTHON) < 0) {
-      throw new AsamanException(
-          new Problem.BadInterpreter(
-              interpreter.executable().toString(),
-              "is too old for --repair: " + subject + " needs Python " + OLDEST_PYTHON,
-              "build without --repair, or with a newer --python"));
+      throw interpreter.refusal(
+          "is too old for --repair: " + subject + " needs Python " + OLDEST_PYTHON,
+          "build without --repair, or with a newer --python");
     }
     List<ToolWheel> bundled =
         offline.isPresent() && system.bundlesLibraries()

@@ -14,14 +14,13 @@ import org.asaman.engine.exec.SystemLibraries;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.frontend.Backend;
 import org.asaman.engine.frontend.BuildActions;
+import org.asaman.engine.frontend.BuildLogs;
 import org.asaman.engine.frontend.BuildVariant;
-import org.asaman.engine.store.Store;
 import org.asaman.engine.system.Repair;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import tools.jackson.databind.JsonNode;
 
 /// Repairs and strips platform wheels, in an action of its own after the build's.
@@ -29,7 +28,6 @@ import tools.jackson.databind.JsonNode;
 /// A first action finds the libraries of the system that have to be grafted. They are inputs of the
 /// second one, by their digests and packages, so that no other library is ever taken for them.
 public record Repairs(
-    Store store,
     TargetSystem target,
     RepairTools tools,
     Environments environments,
@@ -158,16 +156,13 @@ public record Repairs(
             remembered -> isStillSo(remembered, system));
     JsonNode answer = given.answer();
     if (answer.has("refused")) {
-      throw new AsamanException(
-          new Problem.BuildFailed(
-              source.subject(),
-              "cannot be repaired"
-                  + (platform.equals(Repair.AUTO) ? "" : " to " + platform)
-                  + ": "
-                  + answer.path("refused").asString(""),
-              List.of(),
-              "",
-              answer.path("hint").asString("")));
+      throw BuildLogs.withoutLog(
+          source,
+          "cannot be repaired"
+              + (platform.equals(Repair.AUTO) ? "" : " to " + platform)
+              + ": "
+              + answer.path("refused").asString(""),
+          answer.path("hint").asString(""));
     }
     List<Library> libraries = new ArrayList<>();
     for (JsonNode library : answer.path("libraries")) {
@@ -195,7 +190,7 @@ public record Repairs(
 
   /// Whether the libraries that a remembered answer names would be found again as they were.
   private boolean isStillSo(ActionResult remembered, SystemLibraries system) {
-    return Backend.json(remembered, "found.json", store)
+    return Backend.json(remembered, "found.json", actions.store())
         .filter(answer -> !answer.has("refused"))
         .filter(answer ->
             answer.path("libraries").valueStream().allMatch(library -> isThere(library, system)))

@@ -97,7 +97,6 @@ public record Settings(
 
   /// The same, with another SOURCE_DATE_EPOCH.
   public Settings withEpoch(long other) {
-    return new Settings(
-        other, output, jobs, asOf, timeout, raw, isolation, buildDeps, layout, repair, toolchain);
+    return toRebuild(output, other, buildDeps, repair);
   }
 }

@@ -11,6 +11,7 @@ import org.asaman.engine.exec.RootFolder;
 import org.asaman.engine.index.ImageRegistry;
 import org.asaman.engine.store.FileTimes;
 import org.asaman.engine.store.HostFiles;
+import org.asaman.engine.store.ScratchFolder;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.archive.RootArchive;
 import org.asaman.formats.digest.Digest;
@@ -86,13 +87,10 @@ public record Roots(Store store) {
     if (remembered.isPresent()) {
       return remembered.get();
     }
-    Path folder = store.temporaryFolder("image");
-    try {
-      RootFolder root = making.in(folder);
+    try (ScratchFolder folder = store.scratchFolder("image")) {
+      RootFolder root = making.in(folder.path());
       store.cache(key, root.digest());
       return root;
-    } finally {
-      store.discard(folder);
     }
   }
 

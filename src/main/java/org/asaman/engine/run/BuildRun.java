@@ -12,9 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.engine.builder.BuildTools;
 import org.asaman.engine.builder.BuiltWheel;
-import org.asaman.engine.builder.PackageSources;
 import org.asaman.engine.builder.SourceTools;
 import org.asaman.engine.builder.WheelBuilder;
 import org.asaman.engine.environment.ToolWheel;
@@ -22,11 +20,10 @@ import org.asaman.engine.environment.ToolWheels;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.frontend.BuildLogs;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.request.Settings;
 import org.asaman.engine.system.Repair;
-import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 
 /// One run: builds so many packages at once, each after those that it needs. No failure stops
 /// another package that does not need the one that failed.
@@ -37,8 +34,6 @@ public final class BuildRun<T> implements Pipeline.Steps {
 
   private final Preparation preparation;
   private final Settings settings;
-  private final PackageSources sources;
-  private final BuildTools tools;
   private final WheelBuilder builder;
   private final WheelHandler<T> handler;
   private final Listener listener;
@@ -46,16 +41,12 @@ public final class BuildRun<T> implements Pipeline.Steps {
   public BuildRun(
       Preparation preparation,
       Settings settings,
-      PackageSources sources,
-      BuildTools tools,
       WheelBuilder builder,
       WheelHandler<T> handler,
       Listener listener,
       List<PackagePlan> packages) {
     this.preparation = preparation;
     this.settings = settings;
-    this.sources = sources;
-    this.tools = tools;
     this.builder = builder;
     this.handler = handler;
     this.listener = listener;
@@ -75,7 +66,7 @@ public final class BuildRun<T> implements Pipeline.Steps {
   /// after them come the build requirements that failed.
   public List<T> run(int atOnce) throws InterruptedException {
     int tasks = chain.plans().size();
-    new Pipeline(sources, chain.plans(), chain.before(), this, listener).run(atOnce);
+    new Pipeline(builder.sources(), chain.plans(), chain.before(), this, listener).run(atOnce);
 
     List<Ended<T>> all = IntStream.range(0, tasks).mapToObj(this::end).toList();
     if (settings.fromSource()) {
@@ -125,12 +116,11 @@ public final class BuildRun<T> implements Pipeline.Steps {
             .forEach(binaries::add);
       }
     }
-    listener.on(
-        new Event.Note(
-            "build tools built from source: "
-                + all.stream().skip(chain.asked()).filter(Ended.Built.class::isInstance).count()
-                + "; taken as wheels: "
-                + (binaries.isEmpty() ? "none" : String.join(", ", binaries))));
+    listener.note(
+        "build tools built from source: "
+            + all.stream().skip(chain.asked()).filter(Ended.Built.class::isInstance).count()
+            + "; taken as wheels: "
+            + (binaries.isEmpty() ? "none" : String.join(", ", binaries)));
   }
 
   @Override
@@ -143,7 +133,7 @@ public final class BuildRun<T> implements Pipeline.Steps {
     BuiltWheel wheel =
         builder.buildAlone(
             source,
-            tools.of(plan, source, newest, wheels(plan, source), true),
+            builder.tools().of(plan, source, newest, wheels(plan, source), true),
             forBuild ? Repair.NONE : settings.repair());
     if (forBuild) {
       Event.Outcome how = wheel.cached() ? Event.Outcome.CACHED : Event.Outcome.BUILT;
@@ -172,20 +162,15 @@ public final class BuildRun<T> implements Pipeline.Steps {
       }
     }
     if (!failed.isEmpty()) {
-      throw new AsamanException(
-          new Problem.BuildFailed(
-              source.subject(),
-              "was not built, because it needs " + String.join(", ", failed),
-              List.of(),
-              "",
-              "fix that first"));
+      throw BuildLogs.withoutLog(
+          source, "was not built, because it needs " + String.join(", ", failed), "fix that first");
     }
   }
 
   /// The wheels of a package's build requirements. In a chain from source they are those built
   /// before it, and from an index only what the lock names a seed or allows.
   private ToolWheels wheels(PackagePlan plan, SourcePackage source) {
-    ToolWheels index = tools.wheels(plan);
+    ToolWheels index = builder.tools().wheels(plan);
     return chain
         .graph(plan)
         .<ToolWheels>map(graph ->

@@ -6,7 +6,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.asaman.engine.builder.BuildTools;
-import org.asaman.engine.environment.Environments;
 import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.frontend.Frontend;
@@ -26,14 +25,11 @@ public final class Preparation implements AutoCloseable {
 
   private final BuildTools tools;
   private final Frontend frontend;
-  private final Environments environments;
   private final boolean unpacks;
 
-  public Preparation(
-      BuildTools tools, Frontend frontend, Environments environments, boolean unpacks) {
+  public Preparation(BuildTools tools, Frontend frontend, boolean unpacks) {
     this.tools = tools;
     this.frontend = frontend;
-    this.environments = environments;
     this.unpacks = unpacks;
   }
 
@@ -44,7 +40,9 @@ public final class Preparation implements AutoCloseable {
               frontend.firstTools(
                   source, tools.of(plan, source, Optional::empty, tools.wheels(plan), false));
           if (unpacks) {
-            Future<?> _ = unpacking.submit(() -> environments.layOutAhead(source.subject(), first));
+            Future<?> _ =
+                unpacking.submit(
+                    () -> frontend.environments().layOutAhead(source.subject(), first));
           }
         });
   }

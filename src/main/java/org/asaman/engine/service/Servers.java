@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.PipConfiguration;
 import org.asaman.engine.remote.Access;
@@ -53,16 +52,15 @@ final class Servers implements AutoCloseable {
               new Cluster.Use(server.executes(), anew, server.jobs()),
               host.program(),
               host.store(),
-              warning -> listener.on(new Event.Warning(warning))));
+              listener::warn));
       String what = server.executes() ? "builds run on " : "results are shared over ";
       String from = server.from().isEmpty() ? "" : " (" + server.from() + ")";
-      listener.on(new Event.Note(what + server.access() + from));
+      listener.note(what + server.access() + from);
     } catch (AsamanException e) {
       if (server.executes()) {
         throw e;
       }
-      listener.on(
-          new Event.Warning("building without shared results: " + Wording.oneLine(e.problem())));
+      listener.warn("building without shared results: " + Wording.oneLine(e.problem()));
     }
   }
 
@@ -93,7 +91,7 @@ final class Servers implements AutoCloseable {
               server.name(),
               server.sent() / 1e6,
               server.received() / 1e6);
-      listener.on(new Event.Note(moved));
+      listener.note(moved);
     }
     disconnect();
   }

@@ -43,7 +43,6 @@ import org.asaman.engine.lock.LockRun;
 import org.asaman.engine.lock.PackagePinner;
 import org.asaman.engine.lock.ProjectLock;
 import org.asaman.engine.lock.TargetResult;
-import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.output.EarlierWheels;
 import org.asaman.engine.output.OutputFolder;
 import org.asaman.engine.output.ReducedWheels;
@@ -160,7 +159,6 @@ final class Wiring {
             resolver,
             archives,
             indexes.tools(),
-            new PublishedWheels(archives, listedSdists, python, listener),
             listedSdists,
             listedTools,
             new ToolBuilder(),
@@ -168,8 +166,7 @@ final class Wiring {
             listener);
     tools = new BuildTools(system, settings, archives, offered, listedTools, sourceTools);
     GitDependency commits =
-        new GitDependency(
-            store, archives, host.environment(), offline, system, tools, frontend, logs);
+        new GitDependency(store, archives, host.environment(), offline, system, tools, frontend);
     sources =
         new PackageSources(archives, commits, system, listedSdists, listedTools, refresh, listener);
     builder =
@@ -179,9 +176,9 @@ final class Wiring {
             tools,
             frontend,
             logs,
-            forms(),
+            new CanonicalForms(store, settings.epoch()),
             repairs(),
-            records(),
+            new RecordMaker(host, system, settings, actions.fixed(), runner::toolchains),
             system,
             settings.raw(),
             listener);
@@ -218,26 +215,17 @@ final class Wiring {
                 .map(Supplier::get));
   }
 
-  private CanonicalForms forms() {
-    return new CanonicalForms(store, settings.epoch());
-  }
-
   private RepairTools repairTools() {
     return new RepairTools(store, system, offered, plan.request().offline());
   }
 
   private Repairs repairs() {
     return new Repairs(
-        store,
         system,
         repairTools(),
         environments,
         new RepairActions(store, system, actions, runner, settings.timeout()),
         listener);
-  }
-
-  private RecordMaker records() {
-    return new RecordMaker(host, system, settings, actions.fixed(), runner::toolchains);
   }
 
   ProjectBuild projects() {
@@ -255,14 +243,12 @@ final class Wiring {
       indexes.configuration().begin(); // asking pip takes as long as all else where nothing changed
     }
     try (Preparation preparation = preparation(atOnce)) {
-      return new BuildRun<>(preparation, settings, sources, tools, builder, handler, listener, all)
-          .run(atOnce);
+      return new BuildRun<>(preparation, settings, builder, handler, listener, all).run(atOnce);
     }
   }
 
   private Preparation preparation(int atOnce) {
-    return new Preparation(
-        tools, frontend, environments, server.isEmpty() && settings.isolation() && atOnce > 1);
+    return new Preparation(tools, frontend, server.isEmpty() && settings.isolation() && atOnce > 1);
   }
 
   /// Pins and builds what a target asks for.
@@ -326,10 +312,7 @@ final class Wiring {
         system,
         actions,
         runner,
-        logs,
-        forms(),
         builder,
-        records(),
         sdists,
         projects,
         new Lazy<>(() -> system.root().map(RootSystem::noClock).orElseGet(FakeTime::missing)),
@@ -344,7 +327,6 @@ final class Wiring {
         archives,
         tools,
         frontend,
-        logs,
         builder,
         sdists,
         runner::toolchains,
@@ -355,7 +337,8 @@ final class Wiring {
   private TargetResult lock(LockPlan wanted, PackagePinner.Builds builds, int jobs)
       throws InterruptedException {
     if (!plan.projects().isEmpty()) {
-      return new TargetResult(Optional.of(lockProject(wanted)), List.of());
+      ProjectLock lock = new ProjectLock(system, projects(), frontend, entries(wanted), listener);
+      return new TargetResult(Optional.of(lock.make(plan.projects().getFirst())), List.of());
     }
     try (Preparation preparation = preparation(jobs)) {
       PackagePinner pinner =
@@ -364,25 +347,9 @@ final class Wiring {
     }
   }
 
-  private BuildLock lockProject(LockPlan wanted) throws InterruptedException {
-    return new ProjectLock(
-            system,
-            settings,
-            projects(),
-            sources,
-            tools,
-            sourceTools,
-            frontend,
-            entries(wanted),
-            indexes.sdists(),
-            listener)
-        .make(plan.projects().getFirst());
-  }
-
   private LockEntries entries(LockPlan wanted) {
     return new LockEntries(
         wanted.file().path().toAbsolutePath().resolveSibling(""),
-        store,
         archives,
         indexes.tools(),
         offered,
@@ -391,8 +358,7 @@ final class Wiring {
   }
 
   BundleRun bundle() {
-    return new BundleRun(
-        plan, archives, sources, tools, published, repairTools(), crates, listener);
+    return new BundleRun(plan, sources, tools, published, repairTools(), crates, listener);
   }
 
   /// All that decides what a source gives, beside the source.

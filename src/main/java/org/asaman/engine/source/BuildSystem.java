@@ -24,7 +24,7 @@ public record BuildSystem(
   /// Of a source without a `[build-system]` table.
   static final BuildSystem LEGACY =
       new BuildSystem(
-          List.of("setuptools >= 40.8.0"), "setuptools.build_meta:__legacy__", List.of());
+          List.of("setuptools >= 40.8.0"), "setuptools.build_meta:__legacy__", List.of(), false);
 
   private static final String FILE = "pyproject.toml";
 
@@ -34,10 +34,6 @@ public record BuildSystem(
   private static final ProjectName OWN_NAME = ProjectName.of("asaman");
   private static final long LIMIT = 1L << 20;
   private static final String KEYS = "requires build-backend backend-path";
-
-  public BuildSystem(List<String> requires, String backend, List<String> backendPath) {
-    this(requires, backend, backendPath, false);
-  }
 
   /// Also refuses what another version of this program remembered without them.
   public BuildSystem {
@@ -111,12 +107,12 @@ public record BuildSystem(
       if (!backendPath.isEmpty()) {
         throw table.refuse("backend-path", "backend-path needs a build-backend", "");
       }
-      return new BuildSystem(requires, LEGACY.backend(), List.of());
+      return new BuildSystem(requires, LEGACY.backend(), List.of(), false);
     }
     String backend = backend(table, "build-backend");
     return backend.equals(OWN_BACKEND) && backendPath.isEmpty()
         ? behindOwn(requires, toml)
-        : new BuildSystem(requires, backend, backendPath);
+        : new BuildSystem(requires, backend, backendPath, false);
   }
 
   /// The backend that `asaman.backend` calls: what that adds is done here with every wheel, so the

@@ -20,10 +20,6 @@ public record CargoFiles(List<String> manifests, List<String> locks, List<String
     configurations = List.copyOf(configurations);
   }
 
-  public static CargoFiles of(SourceTree tree) {
-    return of(tree, "");
-  }
-
   /// Only those in and above one folder of the tree.
   public static CargoFiles of(SourceTree tree, String directory) {
     SortedSet<String> folders = new TreeSet<>(); // with a slash at their end, but for the top

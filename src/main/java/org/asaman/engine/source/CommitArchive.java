@@ -12,6 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.asaman.engine.store.Permissions;
+import org.asaman.engine.store.ScratchFolder;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.archive.CanonicalTarGz;
 import org.asaman.formats.archive.CanonicalTarGz.Item;
@@ -35,17 +36,14 @@ public record CommitArchive(long epoch, Predicate<Path> leftOut) {
   /// Checks out a commit, and packs it into the store.
   public static <T> Packed<T> ofCommit(
       Store store, long epoch, boolean withGitFolder, Writer<T> writer) {
-    Path work = store.temporaryFolder("commit");
-    try {
+    try (ScratchFolder work = store.scratchFolder("commit")) {
       Path tree = Files.createDirectory(work.resolve("tree"));
       T result = writer.checkOut(tree);
       CommitArchive packer =
           new CommitArchive(epoch, folder -> !withGitFolder && folder.equals(tree.resolve(".git")));
-      return new Packed<>(store.putFile(packer.pack(tree, work, "commit.tar.gz")), result);
+      return new Packed<>(store.putFile(packer.pack(tree, work.path(), "commit.tar.gz")), result);
     } catch (IOException e) {
       throw store.failed(e);
-    } finally {
-      store.discard(work);
     }
   }
 

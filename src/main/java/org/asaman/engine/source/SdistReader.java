@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.source.SourceTree.Entry;
+import org.asaman.engine.store.ScratchFolder;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.archive.Limits;
 import org.asaman.formats.archive.MemberSink;
@@ -88,9 +89,8 @@ public final class SdistReader implements MemberSink {
 
   private static void open(
       String fileName, String shown, Digest content, Store store, Consumer<Path> read) {
-    Path folder = store.temporaryFolder("sdist");
-    Path archive = folder.resolve(ArchiveName.plain(fileName));
-    try {
+    try (ScratchFolder folder = store.scratchFolder("sdist")) {
+      Path archive = folder.resolve(ArchiveName.plain(fileName));
       store.place(content, archive, false);
       read.accept(archive);
     } catch (AsamanException e) {
@@ -99,8 +99,6 @@ public final class SdistReader implements MemberSink {
           : e;
     } catch (IOException e) {
       throw AsamanException.unreadable(shown, e);
-    } finally {
-      store.discard(folder);
     }
   }
 

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.commons.io.function.IORunnable;
 import org.asaman.engine.process.Backoff;
 import org.asaman.engine.process.OperatingSystem;
 
@@ -20,10 +21,6 @@ public final class BusyFiles {
   private static final Backoff PAUSE = new Backoff(Duration.ofMillis(20), Duration.ofSeconds(3));
 
   private BusyFiles() {}
-
-  private interface Step {
-    void run() throws IOException;
-  }
 
   /// Gives a finished file or folder its name, in one step.
   static void move(Path from, Path to) throws IOException {
@@ -45,7 +42,7 @@ public final class BusyFiles {
         () -> Files.copy(from, to, LinkOption.NOFOLLOW_LINKS, StandardCopyOption.COPY_ATTRIBUTES));
   }
 
-  private static void retry(Step step) throws IOException {
+  private static void retry(IORunnable step) throws IOException {
     for (int tries = 1; ; tries++) {
       try {
         step.run();

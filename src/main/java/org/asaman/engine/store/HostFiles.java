@@ -82,8 +82,7 @@ public record HostFiles(Optional<Store> memory) {
       return program.get().text();
     }
     Digest key = Digest.ofUtf8("answer 1\n" + question);
-    String[] known =
-        memory.get().cached(key).map(bytes -> new String(bytes, UTF_8)).orElse("").split("\0", 3);
+    String[] known = memory.get().cachedText(key).orElse("").split("\0", 3);
     if (known.length == 3
         && state(known[1].lines().map(Path::of).toList()).filter(known[0]::equals).isPresent()) {
       return known[2];
@@ -93,7 +92,7 @@ public record HostFiles(Optional<Store> memory) {
     state(files)
         .ifPresent(state -> {
           String names = files.stream().map(Path::toString).collect(Collectors.joining("\n"));
-          memory.get().cache(key, String.join("\0", state, names, answer.text()).getBytes(UTF_8));
+          memory.get().cache(key, String.join("\0", state, names, answer.text()));
         });
     return answer.text();
   }

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /// Text files that are part of the program.
 public final class Resource {
@@ -17,5 +18,10 @@ public final class Resource {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /// The lines of a resource, without those that are comments.
+  public static Stream<String> lines(Class<?> beside, String name) {
+    return text(beside, name).lines().filter(line -> !line.startsWith("#"));
   }
 }

@@ -59,7 +59,7 @@ public final class Store implements AutoCloseable {
     this.root = access.root();
     this.exposed = access.exposed();
     this.workspace = workspace;
-    this.usage = new Usage(root);
+    this.usage = new Usage(root.resolve("lock"));
   }
 
   /// Opens the store at `root`, making it where nothing or an empty folder is.
@@ -94,6 +94,11 @@ public final class Store implements AutoCloseable {
     }
   }
 
+  /// A [#temporaryFolder] for one `try` statement.
+  public ScratchFolder scratchFolder(String prefix) {
+    return new ScratchFolder(this, temporaryFolder(prefix));
+  }
+
   /// Removes a temporary folder with all that is in it.
   public void discard(Path temporaryFolder) {
     workspace.delete(temporaryFolder);
@@ -104,7 +109,7 @@ public final class Store implements AutoCloseable {
     if (!has(digest)) {
       Path temporary = workspace.newFile();
       try {
-        keep(Files.write(temporary, content), digest);
+        keep(Files.write(temporary, content), digest, false);
       } catch (IOException e) {
         workspace.delete(temporary);
         throw failed(e);
@@ -113,27 +118,26 @@ public final class Store implements AutoCloseable {
     return digest;
   }
 
+  public Digest putText(String text) {
+    return put(text.getBytes(StandardCharsets.UTF_8));
+  }
+
   /// Stores what the stream gives, read to its end.
   public Digest put(InputStream content) {
     return write(content::transferTo);
   }
 
-  /// Produces content.
-  public interface Writer {
-    void write(OutputStream out) throws IOException;
-  }
-
   /// Stores what a writer produces.
-  public Digest write(Writer writer) {
+  public Digest write(WholeFile.Content content) {
     Path temporary = workspace.newFile();
     try {
       MessageDigest sha256 = Digest.sha256();
       try (OutputStream out = new DigestOutputStream(Files.newOutputStream(temporary), sha256)) {
-        writer.write(out);
+        content.writeTo(out);
       }
       Digest digest = Digest.of(sha256, Files.size(temporary));
       if (!has(digest)) {
-        keep(temporary, digest);
+        keep(temporary, digest, false);
       }
       return digest;
     } catch (IOException e) {
@@ -147,7 +151,7 @@ public final class Store implements AutoCloseable {
   public void moveIn(Path file, Digest digest) {
     try {
       if (!has(digest)) {
-        keep(file, digest);
+        keep(file, digest, false);
       }
     } catch (IOException e) {
       throw failed(e);
@@ -163,10 +167,6 @@ public final class Store implements AutoCloseable {
       hashed.add(digest);
     }
     return digest;
-  }
-
-  private void keep(Path temporary, Digest digest) throws IOException {
-    keep(temporary, digest, false);
   }
 
   private void keep(Path temporary, Digest digest, boolean executable) throws IOException {
@@ -276,6 +276,10 @@ public final class Store implements AutoCloseable {
     }
   }
 
+  public String readText(Digest digest) {
+    return new String(read(digest), StandardCharsets.UTF_8);
+  }
+
   /// The folder of that name in a part of the store, such as `trees`, if it is there.
   public Optional<Path> folder(String part, String name) {
     Path folder = root.resolve(part).resolve(name);
@@ -316,9 +320,13 @@ public final class Store implements AutoCloseable {
     }
   }
 
+  public Optional<String> cachedText(Digest key) {
+    return cached(key).map(value -> new String(value, StandardCharsets.UTF_8));
+  }
+
   /// The digest that was remembered under a key, if any; what it names need not be there.
   public Optional<Digest> cachedDigest(Digest key) {
-    return cached(key).flatMap(value -> Digest.tryParse(new String(value, StandardCharsets.UTF_8)));
+    return cachedText(key).flatMap(Digest::tryParse);
   }
 
   /// Has content be found by its SHA-256 alone: what was fetched, not what came about here.
@@ -339,7 +347,11 @@ public final class Store implements AutoCloseable {
 
   /// Remembers a digest under a key, in place of an earlier one.
   public void cache(Digest key, Digest value) {
-    cache(key, value.toString().getBytes(StandardCharsets.UTF_8));
+    cache(key, value.toString());
+  }
+
+  public void cache(Digest key, String text) {
+    cache(key, text.getBytes(StandardCharsets.UTF_8));
   }
 
   /// Remembers a value under a key, in place of an earlier one.

@@ -16,23 +16,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
+import org.apache.commons.io.function.IORunnable;
 
 /// When the files and folders of a store were used last.
 ///
 /// On Unix, that is the time at which the system says that an entry itself was changed. Setting the
 /// permissions that it has sets this time, and nothing that a build could read. On Windows builds
 /// get copies, so the time of modification serves.
-final class Usage {
+record Usage(Path lockFile) {
   /// Uses are noted so often at most: what was used later than that may look as old as this.
   static final Duration NOTED = Duration.ofHours(1);
 
   private static final String FACTS = "unix:size,ctime,mode,nlink";
-
-  private final Path lockFile;
-
-  Usage(Path root) {
-    this.lockFile = root.resolve("lock");
-  }
 
   /// What is known of an entry.
   record Facts(long size, Instant used, int mode, int links) {
@@ -79,13 +74,9 @@ final class Usage {
     return path.getFileSystem().supportedFileAttributeViews().contains("unix");
   }
 
-  interface Step {
-    void run() throws IOException;
-  }
-
   /// Does a short step while nobody, in no process, notes a use, takes something away or begins a
   /// run.
-  void alone(Step step) throws IOException {
+  void alone(IORunnable step) throws IOException {
     synchronized (Usage.class) {
       try (FileChannel channel =
               FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE);

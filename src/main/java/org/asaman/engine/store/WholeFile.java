@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import org.apache.commons.io.function.IORunnable;
 
 /// A file that is written as a whole or not at all: beside its place, then renamed.
 ///
@@ -128,12 +129,8 @@ public final class WholeFile {
     }
   }
 
-  private interface Removal {
-    void run() throws IOException;
-  }
-
   /// Never more than one file or empty folder: others may have put a folder full of files there.
-  private static void remove(Removal removal) {
+  private static void remove(IORunnable removal) {
     try {
       removal.run();
     } catch (IOException _) {

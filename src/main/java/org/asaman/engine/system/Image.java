@@ -3,7 +3,6 @@ package org.asaman.engine.system;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.asaman.engine.exec.RootSystem;
-import org.asaman.engine.index.Lazy;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -11,10 +10,6 @@ import org.asaman.formats.buildrecord.BuildRecord;
 /// The container image or other root file system of `--root`.
 record Image(Interpreter python, RootSystem image, Supplier<BuildRecord.Root> facts)
     implements TargetSystem {
-  Image(Interpreter python, RootSystem image) {
-    this(python, image, new Lazy<>(new RootFacts(image.root())::read));
-  }
-
   @Override
   public Optional<RootSystem> root(PackagePins pins) {
     return Optional.of(image);

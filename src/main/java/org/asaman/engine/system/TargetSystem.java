@@ -41,7 +41,7 @@ public sealed interface TargetSystem permits Host, Image, PinnedCompilers, Herme
   /// The system that an interpreter is part of: this machine, or an image.
   static TargetSystem of(Interpreter python, BuildHost host, SandboxChoice sandbox) {
     return python.site() instanceof RootSystem image
-        ? new Image(python, image)
+        ? new Image(python, image, new Lazy<>(new RootFacts(image.root())::read))
         : new Host(
             python,
             sandbox,

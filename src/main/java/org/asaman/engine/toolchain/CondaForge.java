@@ -1,6 +1,5 @@
 package org.asaman.engine.toolchain;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -59,12 +58,10 @@ public final class CondaForge {
       Optional<String> offline,
       Supplier<Optional<Instant>> cutoff,
       Listener listener) {
-    if (!Platform.BUILDER.isThisMachine()) {
-      throw new AsamanException(
-          new Problem.Usage(
-              "pinned toolchains and hermetic builds work on x86-64 Linux only",
-              "use the compilers of this machine, or --root"));
-    }
+    AsamanException.refuseIf(
+        !Platform.BUILDER.isThisMachine(),
+        "pinned toolchains and hermetic builds work on x86-64 Linux only",
+        "use the compilers of this machine, or --root");
     this.store = store;
     this.client = client;
     this.offline = offline;
@@ -362,15 +359,15 @@ public final class CondaForge {
                 task.name(),
                 items.toString(),
                 day));
-    Optional<byte[]> known = refresh ? Optional.empty() : store.cached(key);
+    Optional<String> known = refresh ? Optional.empty() : store.cachedText(key);
     if (known.isPresent()) {
-      return reader.apply(new String(known.get(), StandardCharsets.UTF_8).lines().toList());
+      return reader.apply(known.get().lines().toList());
     }
     supply.requireNetwork("the toolchain");
     try {
       List<String> lines = client.ask(task, items);
       T answer = usable(() -> reader.apply(lines));
-      store.cache(key, String.join("\n", lines).getBytes(StandardCharsets.UTF_8));
+      store.cache(key, String.join("\n", lines));
       return answer;
     } catch (AsamanException e) {
       if (e.problem() instanceof Problem.NotFound(String what, String where, String hint, _)

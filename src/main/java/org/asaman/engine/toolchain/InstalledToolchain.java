@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.asaman.engine.exec.Executor;
 import org.asaman.engine.exec.Folders;
 import org.asaman.engine.exec.InputFolder;
 import org.asaman.engine.exec.Tree;
 import org.asaman.engine.index.Lazy;
+import org.asaman.engine.store.ScratchFolder;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -39,11 +39,6 @@ public final class InstalledToolchain implements InputFolder {
     inputs.directory(work + FOLDER, directory);
   }
 
-  /// Lets all actions share one copy on disk.
-  public void offer(Executor executor) {
-    executor.offer(this);
-  }
-
   @Override
   public void storeFiles() { // Installing stored them.
   }
@@ -60,15 +55,17 @@ public final class InstalledToolchain implements InputFolder {
       return there.get();
     }
     there.ifPresent(store::removeFolder);
-    Path work = store.temporaryFolder("toolchain");
-    try {
-      folders.write(directory, work.resolve("tree"));
-      return store.keepFolder(work.resolve("tree"), "trees", directory.hash());
+    return keep(store, directory, "trees", store::place);
+  }
+
+  /// Writes the files of a toolchain into a part of the store, and returns their folder.
+  static Path keep(Store store, Digest directory, String part, Folders.Placer files) {
+    try (ScratchFolder work = store.scratchFolder("toolchain")) {
+      new Folders(store).write(directory, work.resolve("tree"), files);
+      return store.keepFolder(work.resolve("tree"), part, directory.hash());
     } catch (IOException e) {
       throw AsamanException.badFile(
           store.root(), "cannot hold the toolchain", e, "choose another folder with --cache-dir");
-    } finally {
-      store.discard(work);
     }
   }
 }

@@ -1,7 +1,5 @@
 package org.asaman.engine.toolchain;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -42,7 +40,7 @@ public record PackageContents(
                 found.pkgConfig.put(
                     name.replaceFirst("\\.pc$", ""),
                     node instanceof Node.File file && file.content().size() < 1 << 20
-                        ? requires(new String(store.read(file.content()), UTF_8))
+                        ? requires(store.readText(file.content()))
                         : List.of()));
       }
     }

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -15,6 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.exec.Tree;
 import org.asaman.engine.store.Permissions;
+import org.asaman.engine.store.ScratchFolder;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -50,8 +50,7 @@ record PackageTrees(Store store, Rattler client, boolean forRoot) {
 
   /// @param size counts what the toolchain has unpacked
   Digest unpack(CondaPackage one, UnpackedSize size) {
-    Path work = store.temporaryFolder("toolchain");
-    try {
+    try (ScratchFolder work = store.scratchFolder("toolchain")) {
       Path files = work.resolve("files");
       store.place(one.content(), work.resolve(one.fileName()), false);
       client.unpack(work.resolve(one.fileName()), files, () -> size.check(one, files));
@@ -61,8 +60,6 @@ record PackageTrees(Store store, Rattler client, boolean forRoot) {
       return tree;
     } catch (IOException e) {
       throw AsamanException.badFile(one.fileName(), "cannot be unpacked", e, "check the disk");
-    } finally {
-      store.discard(work);
     }
   }
 
@@ -133,10 +130,7 @@ record PackageTrees(Store store, Rattler client, boolean forRoot) {
 
   /// Conda's GCC makes every library search the conda environment at run time. A wheel must not.
   private Digest withoutRunPath(Path specs) throws IOException {
-    return store.put(
-        Files.readString(specs)
-            .replaceAll("-rpath /[^\\s}]*", "")
-            .getBytes(StandardCharsets.UTF_8));
+    return store.putText(Files.readString(specs).replaceAll("-rpath /[^\\s}]*", ""));
   }
 
   private Digest key(CondaPackage one) {

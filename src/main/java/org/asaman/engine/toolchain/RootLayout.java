@@ -1,8 +1,5 @@
 package org.asaman.engine.toolchain;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,7 +17,6 @@ import org.asaman.engine.platform.Platform;
 import org.asaman.engine.store.Resource;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.AsamanException;
 
 /// Makes a Linux system of conda's packages: they lie in `/usr`, and glibc comes from the sysroot.
 /// A change here can change the bytes of hermetic wheels.
@@ -97,8 +93,10 @@ record RootLayout(Store store) {
           "usr/" + spec.platform().sysroot() + "/usr/local/" + folder, "../../../../" + folder);
     }
     added.file(
-        "usr/lib/python" + spec.python() + "/sitecustomize.py", put(siteCustomize(spec)), false);
-    added.file(RootFolder.LIBRARIES, put(libraries(ofTarget)), false);
+        "usr/lib/python" + spec.python() + "/sitecustomize.py",
+        store.putText(siteCustomize(spec)),
+        false);
+    added.file(RootFolder.LIBRARIES, store.putText(libraries(ofTarget)), false);
     return folders.merge(root.store(store), added.store(store));
   }
 
@@ -110,13 +108,10 @@ record RootLayout(Store store) {
       boolean forTarget =
           spec.platform() == Platform.BUILDER || path.startsWith(spec.platform().machine());
       if (forTarget && path.endsWith("/specs")) {
-        String specs =
-            new String(
-                store.read(folders.file(usr, "lib/gcc/" + path).orElseThrow()),
-                StandardCharsets.UTF_8);
+        String specs = store.readText(folders.file(usr, "lib/gcc/" + path).orElseThrow());
         added.file(
             "usr/lib/gcc/" + path,
-            put(specs.stripTrailing() + "\n\n" + text(spec, "hardening.specs")),
+            store.putText(specs.stripTrailing() + "\n\n" + text(spec, "hardening.specs")),
             false);
       }
     }
@@ -124,7 +119,7 @@ record RootLayout(Store store) {
         .file(usr, "bin/rustc")
         .ifPresent(rustc -> {
           added.file("usr/bin/rustc.real", rustc, true);
-          added.file("usr/bin/rustc", put(text(spec, "rustc.sh")), true);
+          added.file("usr/bin/rustc", store.putText(text(spec, "rustc.sh")), true);
         });
   }
 
@@ -147,21 +142,8 @@ record RootLayout(Store store) {
     return String.join("", lines.values());
   }
 
-  private Digest put(String text) {
-    return store.put(text.getBytes(StandardCharsets.UTF_8));
-  }
-
   /// Lays a root out as `roots/DIGEST`. Roots share their files as hard links.
   RootFolder write(Digest root) {
-    Path work = store.temporaryFolder("root");
-    try {
-      new Folders(store).write(root, work.resolve("tree"), store::share);
-      return new RootFolder(store.keepFolder(work.resolve("tree"), "roots", root.hash()), root);
-    } catch (IOException e) {
-      throw AsamanException.badFile(
-          store.root(), "cannot hold the toolchain", e, "choose another folder with --cache-dir");
-    } finally {
-      store.discard(work);
-    }
+    return new RootFolder(InstalledToolchain.keep(store, root, "roots", store::share), root);
   }
 }

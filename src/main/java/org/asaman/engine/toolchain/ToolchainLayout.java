@@ -1,6 +1,5 @@
 package org.asaman.engine.toolchain;
 
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.asaman.engine.exec.Directory.Node;
 import org.asaman.engine.exec.Folders;
@@ -37,7 +36,7 @@ record ToolchainLayout(Store store) {
       }
     }
     Digest script =
-        put(
+        store.putText(
             Resource.text(ToolchainLayout.class, "compiler.sh")
                 .replace("@TRIPLE@", Platform.BUILDER.triple("conda"))
                 .replace("@MULTIARCH@", Platform.BUILDER.multiarch()));
@@ -48,12 +47,11 @@ record ToolchainLayout(Store store) {
     for (int minor = 8; minor < 30; minor++) {
       String header =
           "/usr/include/" + Platform.BUILDER.multiarch() + "/python3." + minor + "/pyconfig.h";
-      added.file(Platform.BUILDER.sysroot() + header, put("#include \"" + header + "\"\n"), false);
+      added.file(
+          Platform.BUILDER.sysroot() + header,
+          store.putText("#include \"" + header + "\"\n"),
+          false);
     }
     return folders.merge(merged, added.store(store));
-  }
-
-  private Digest put(String text) {
-    return store.put(text.getBytes(StandardCharsets.UTF_8));
   }
 }

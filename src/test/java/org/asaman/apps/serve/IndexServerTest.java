@@ -30,8 +30,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.UsualIndex;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.digest.Digest;
@@ -125,7 +125,7 @@ final class IndexServerTest {
     behind.add("tool", BAD, "other".getBytes(StandardCharsets.US_ASCII));
     behind.add("tool", SDIST, new byte[] {3}, Map.of("requires-python", ">=3.8"));
     PackageIndex index =
-        new PackageIndex(IndexOptions.NONE, () -> IndexConfiguration.of(behind.index()), Map.of());
+        new PackageIndex(UsualIndex.OPTIONS, () -> IndexConfiguration.of(behind.index()), Map.of());
     wheels = Wheels.open(folder.resolve("asaman.db").toString());
     server =
         new IndexServer(

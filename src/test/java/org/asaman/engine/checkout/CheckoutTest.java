@@ -52,7 +52,15 @@ final class CheckoutTest {
   private Path seen(Path project, Map<String, String> environment) throws IOException {
     try (Store store = Store.open(folder.resolve("store"))) {
       return written(
-          Checkout.read(project, folder.resolve("out"), false, store, environment, _ -> {}).files(),
+          Checkout.read(
+                  project,
+                  folder.resolve("out"),
+                  false,
+                  store,
+                  environment,
+                  _ -> {},
+                  OperatingSystem.current())
+              .files(),
           store);
     }
   }
@@ -114,7 +122,15 @@ final class CheckoutTest {
     try (Store store = Store.open(folder.resolve("store"))) {
       Path out = folder.resolve("out");
       SourceTree expected =
-          Checkout.read(folder.resolve("linux"), out, false, store, WITH_GIT, _ -> {}).files();
+          Checkout.read(
+                  folder.resolve("linux"),
+                  out,
+                  false,
+                  store,
+                  WITH_GIT,
+                  _ -> {},
+                  OperatingSystem.current())
+              .files();
       Checkout read =
           Checkout.read(windows, out, false, store, WITH_GIT, _ -> {}, OperatingSystem.WINDOWS);
       assertThat(read.uncommitted()).isEmpty();
@@ -221,7 +237,10 @@ final class CheckoutTest {
             new TreeMap<>(Map.of("module.py", empty, "new.py", empty, "PKG-INFO", empty)),
             Set.of("link.py"));
     try (Store store = Store.open(folder.resolve("store"))) {
-      assertThat(Checkout.read(project, folder, true, store, WITH_GIT, _ -> {}).untrackedIn(sdist))
+      assertThat(
+              Checkout.read(
+                      project, folder, true, store, WITH_GIT, _ -> {}, OperatingSystem.current())
+                  .untrackedIn(sdist))
           .containsExactly("link.py", "new.py");
     }
   }
@@ -237,7 +256,9 @@ final class CheckoutTest {
     Files.createSymbolicLink(data, Path.of("Data"));
     assertThat(seen(project, WITH_GIT).resolve("Data/a")).exists();
     try (Store store = Store.open(folder.resolve("store"))) {
-      assertThatThrownBy(() -> Checkout.read(project, folder, true, store, WITH_GIT, _ -> {}))
+      assertThatThrownBy(() ->
+              Checkout.read(
+                  project, folder, true, store, WITH_GIT, _ -> {}, OperatingSystem.current()))
           .hasMessageContaining("is spelled data in git");
     }
   }

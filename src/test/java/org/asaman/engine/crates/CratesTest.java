@@ -354,7 +354,7 @@ class CratesTest {
             "tool 1.0",
             "tool-1.0.tar.gz",
             Sources.store(tree, store),
-            CargoFiles.of(tree),
+            CargoFiles.of(tree, ""),
             new TreeMap<>(),
             wanted,
             List.of()));

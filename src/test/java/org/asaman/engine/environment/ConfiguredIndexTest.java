@@ -59,7 +59,11 @@ class ConfiguredIndexTest {
       UvTool uv = LockFixture.uv(store, () -> indexes);
       resolved =
           LockFixture.resolver(uv, InstantSource.system())
-              .resolve("foo 1.0", requirements("setuptools>=61", "hatchling"), () -> NEW_YEAR);
+              .resolve(
+                  "foo 1.0",
+                  requirements("setuptools>=61", "hatchling"),
+                  () -> NEW_YEAR,
+                  LockFixture.NO_LIMITS);
       one =
           new Environments(uv, PYTHON)
               .create("foo 1.0", LockFixture.wheels(store, indexes, resolved.pins()));

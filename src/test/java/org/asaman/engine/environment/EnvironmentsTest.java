@@ -54,7 +54,7 @@ class EnvironmentsTest {
   private List<BuildPin> pins(Store store) {
     IndexConfiguration indexes = LockFixture.folder(links);
     return LockFixture.resolver(LockFixture.uv(store, () -> indexes), InstantSource.fixed(NOW))
-        .resolve("foo 1.0", requirements("back"), () -> NEW)
+        .resolve("foo 1.0", requirements("back"), () -> NEW, LockFixture.NO_LIMITS)
         .pins();
   }
 

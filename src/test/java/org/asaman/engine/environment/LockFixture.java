@@ -21,9 +21,13 @@ import org.asaman.engine.index.CaCertificates;
 import org.asaman.engine.index.Index;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptions;
+import org.asaman.engine.index.IndexRoutes;
+import org.asaman.engine.index.Keyring;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.UsualIndex;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.Store;
+import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.testing.Needed;
 
@@ -71,14 +75,21 @@ final class LockFixture {
         0,
         indexes.isEmpty(),
         findLinks,
-        List.of());
+        List.of(),
+        IndexRoutes.NONE,
+        Keyring.NONE);
   }
 
   /// The wheels that stand for pins, fetched into the store.
   static List<ToolWheel> wheels(Store store, IndexConfiguration indexes, List<BuildPin> pins) {
     IndexOptions options =
         new IndexOptions(
-            Optional.empty(), List.of(), List.of(), indexes.noIndex(), indexes.findLinks());
+            Optional.empty(),
+            List.of(),
+            List.of(),
+            indexes.noIndex(),
+            indexes.findLinks(),
+            List.of());
     PackageIndex index = new PackageIndex(options, () -> indexes, System.getenv());
     return new IndexWheels(store, index, PYTHON).of("foo 1.0", pins);
   }
@@ -137,7 +148,10 @@ final class LockFixture {
 
   /// A resolver with an index client of its own.
   static Resolver resolver(UvTool uv, InstantSource clock) {
-    PackageIndex index = new PackageIndex(IndexOptions.NONE, uv.indexes(), uv.environment());
+    PackageIndex index = new PackageIndex(UsualIndex.OPTIONS, uv.indexes(), uv.environment());
     return new Resolver(uv, index, PYTHON, clock, false);
   }
+
+  static final ToolLimits NO_LIMITS =
+      new ToolLimits(InstallerSettings.NONE, List.of(), List.of(), List.of());
 }

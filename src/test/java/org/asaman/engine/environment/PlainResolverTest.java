@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.UsualIndex;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.testing.FakeIndex;
@@ -62,7 +63,7 @@ class PlainResolverTest {
         IndexConfiguration indexes = IndexConfiguration.of(served.index());
         PlainResolver plain =
             new PlainResolver(
-                new PackageIndex(IndexOptions.NONE, () -> indexes, Map.of()),
+                new PackageIndex(UsualIndex.OPTIONS, () -> indexes, Map.of()),
                 own,
                 LockFixture.PYTHON);
         Resolver uv =
@@ -83,7 +84,11 @@ class PlainResolverTest {
           if (pins.isPresent()) {
             answered++;
             var expected =
-                uv.resolve("seed " + seed, asked, () -> List.of(new AsOf(asOf, AsOf.Reason.ASKED)));
+                uv.resolve(
+                    "seed " + seed,
+                    asked,
+                    () -> List.of(new AsOf(asOf, AsOf.Reason.ASKED)),
+                    LockFixture.NO_LIMITS);
             assertThat(pins.get())
                 .as("seed %d: %s as of %s", seed, asked, asOf)
                 .hasToString(expected.pins().toString());
@@ -102,7 +107,7 @@ class PlainResolverTest {
       served.add(LockFixture.wheel(folder, "low", "1.0"), START.toString());
       served.add(LockFixture.wheel(folder, "low", "2.0"), START.toString());
       IndexConfiguration indexes = LockFixture.index(served.url("", "dated"));
-      PackageIndex index = new PackageIndex(IndexOptions.NONE, () -> indexes, Map.of());
+      PackageIndex index = new PackageIndex(UsualIndex.OPTIONS, () -> indexes, Map.of());
       Resolver resolver =
           new Resolver(
               LockFixture.noUv(store, () -> indexes),
@@ -113,7 +118,11 @@ class PlainResolverTest {
 
       for (String asked : List.of("back", "back>=1")) {
         var resolved =
-            resolver.resolve("foo", LockFixture.requirements(asked), () -> LockFixture.NEW);
+            resolver.resolve(
+                "foo",
+                LockFixture.requirements(asked),
+                () -> LockFixture.NEW,
+                LockFixture.NO_LIMITS);
         assertThat(new IndexWheels(store, index, LockFixture.PYTHON).of("foo", resolved.pins()))
             .extracting(ToolWheel::fileName)
             .containsExactly("back-1.0-py3-none-any.whl", "low-1.0-py3-none-any.whl");
@@ -129,7 +138,8 @@ class PlainResolverTest {
       served.add(LockFixture.wheel(folder, "low", "1.0"), START.toString());
       Path links = LockFixture.wheel(folder.resolve("links"), "low", "2.0").getParent();
       IndexOptions options =
-          new IndexOptions(Optional.empty(), List.of(), List.of(), false, List.of(links.toUri()));
+          new IndexOptions(
+              Optional.empty(), List.of(), List.of(), false, List.of(links.toUri()), List.of());
       PackageIndex index =
           new PackageIndex(
               options, () -> LockFixture.index(served.url("", "dated")).with(options), Map.of());

@@ -69,7 +69,9 @@ class ResolverTest {
     AsamanException e =
         catchThrowableOfType(
             AsamanException.class,
-            () -> resolver.resolve("foo 1.0", requirements(asked), () -> choices));
+            () ->
+                resolver.resolve(
+                    "foo 1.0", requirements(asked), () -> choices, LockFixture.NO_LIMITS));
     return (Problem.Unresolved) e.problem();
   }
 
@@ -91,7 +93,7 @@ class ResolverTest {
 
     var resolved =
         resolver(LockFixture.folder(links))
-            .resolve("foo 1.0", requirements("back[more]<2"), () -> NEW);
+            .resolve("foo 1.0", requirements("back[more]<2"), () -> NEW, LockFixture.NO_LIMITS);
 
     assertThat(names(resolved)).containsExactly("back 1.5", "low 3", "opt 4");
     assertThat(resolved.pins().getFirst().hashes())
@@ -117,7 +119,8 @@ class ResolverTest {
             requirements("gone; python_version < '3'"),
             () -> {
               throw new AssertionError("asked for");
-            });
+            },
+            LockFixture.NO_LIMITS);
 
     assertThat(resolved).isEqualTo(BuildRequirements.NONE);
   }
@@ -126,14 +129,20 @@ class ResolverTest {
   void whatWasResolvedIsRememberedUntilSomethingThatWentInIsOther() throws IOException {
     wheel(links, "back", "1.0");
     IndexConfiguration indexes = LockFixture.folder(links);
-    var first = resolver(indexes).resolve("foo 1.0", requirements("back"), () -> NEW);
+    var first =
+        resolver(indexes)
+            .resolve("foo 1.0", requirements("back"), () -> NEW, LockFixture.NO_LIMITS);
     Resolver later =
         LockFixture.resolver(LockFixture.noUv(store, () -> indexes), InstantSource.fixed(NOW));
 
-    assertThat(later.resolve("bar 2.0", requirements("back"), () -> NEW)).isEqualTo(first);
+    assertThat(later.resolve("bar 2.0", requirements("back"), () -> NEW, LockFixture.NO_LIMITS))
+        .isEqualTo(first);
 
     wheel(links, "back", "1.1");
-    assertThat(names(resolver(indexes).resolve("foo 1.0", requirements("back"), () -> NEW)))
+    assertThat(
+            names(
+                resolver(indexes)
+                    .resolve("foo 1.0", requirements("back"), () -> NEW, LockFixture.NO_LIMITS)))
         .containsExactly("back 1.1");
   }
 
@@ -149,14 +158,16 @@ class ResolverTest {
                   resolver.resolve(
                       "foo 1.0",
                       requirements("back"),
-                      () -> List.of(at("2024-06-01T11:59:59.5Z", AsOf.Reason.UPLOAD_TIME)))))
+                      () -> List.of(at("2024-06-01T11:59:59.5Z", AsOf.Reason.UPLOAD_TIME)),
+                      LockFixture.NO_LIMITS)))
           .containsExactly("back 1.0");
       assertThat(
               names(
                   resolver.resolve(
                       "foo 1.0",
                       requirements("back"),
-                      () -> List.of(at("2024-06-01T12:00:01Z", AsOf.Reason.UPLOAD_TIME)))))
+                      () -> List.of(at("2024-06-01T12:00:01Z", AsOf.Reason.UPLOAD_TIME)),
+                      LockFixture.NO_LIMITS)))
           .containsExactly("back 2.0");
     }
   }
@@ -170,7 +181,8 @@ class ResolverTest {
       Resolver resolver = resolver(LockFixture.index(index.url("", "dated")));
 
       var resolved =
-          resolver.resolve("foo 1.0", requirements("back"), () -> List.of(early, newest));
+          resolver.resolve(
+              "foo 1.0", requirements("back"), () -> List.of(early, newest), LockFixture.NO_LIMITS);
 
       assertThat(resolved.asOf()).contains(newest);
       Problem.Unresolved refused = refusal(resolver, List.of(early), "back");
@@ -189,13 +201,17 @@ class ResolverTest {
       index.add(wheel(links, "back", "1.0", "Requires-Dist: low"), "");
       index.add(wheel(links, "low", "2.0"), "");
       IndexConfiguration indexes = LockFixture.index(index.url("", "undated"));
-      var resolved = resolver(indexes).resolve("foo 1.0", requirements("back"), () -> NEW);
+      var resolved =
+          resolver(indexes)
+              .resolve("foo 1.0", requirements("back"), () -> NEW, LockFixture.NO_LIMITS);
 
       assertThat(names(resolved)).containsExactly("back 1.0", "low 2.0");
       assertThat(resolved.undated()).extracting(Object::toString).containsExactly("back", "low");
 
       int asked = index.requests().size();
-      assertThat(resolver(indexes).resolve("foo 1.0", requirements("back"), () -> NEW))
+      assertThat(
+              resolver(indexes)
+                  .resolve("foo 1.0", requirements("back"), () -> NEW, LockFixture.NO_LIMITS))
           .isEqualTo(resolved);
       assertThat(index.requests()).hasSize(asked);
       InstantSource tomorrow = InstantSource.fixed(NOW.plus(Duration.ofDays(1)));
@@ -205,7 +221,7 @@ class ResolverTest {
               AsamanException.class,
               () ->
                   LockFixture.resolver(none, tomorrow)
-                      .resolve("foo", requirements("back"), () -> NEW));
+                      .resolve("foo", requirements("back"), () -> NEW, LockFixture.NO_LIMITS));
       assertThat(e.problem()).isInstanceOf(Problem.BadTool.class);
     }
   }
@@ -220,7 +236,9 @@ class ResolverTest {
       IndexConfiguration indexes =
           LockFixture.index(first.url("", "dated"), first.url("", "no"), second.url("", "dated"));
 
-      var resolved = resolver(indexes).resolve("foo 1.0", requirements("back", "low"), () -> NEW);
+      var resolved =
+          resolver(indexes)
+              .resolve("foo 1.0", requirements("back", "low"), () -> NEW, LockFixture.NO_LIMITS);
 
       assertThat(names(resolved)).containsExactly("back 1.0", "low 2.0");
       assertThat(second.requests()).noneMatch(request -> request.contains("/back/"));
@@ -248,7 +266,9 @@ class ResolverTest {
       AsamanException error =
           catchThrowableOfType(
                   SetupException.class,
-                  () -> resolver.resolve("foo 1.0", requirements("back"), () -> NEW))
+                  () ->
+                      resolver.resolve(
+                          "foo 1.0", requirements("back"), () -> NEW, LockFixture.NO_LIMITS))
               .fault();
       Problem.IndexFailed refused = (Problem.IndexFailed) error.problem();
 
@@ -264,7 +284,7 @@ class ResolverTest {
       index.add(wheel(links, "back", "1.0"), "2020-01-01T00:00:00Z");
       IndexConfiguration indexes = LockFixture.index(index.url("me:hunter2@", "dated"));
 
-      resolver(indexes).resolve("foo 1.0", requirements("back"), () -> NEW);
+      resolver(indexes).resolve("foo 1.0", requirements("back"), () -> NEW, LockFixture.NO_LIMITS);
 
       assertThat(index.requests()).anyMatch(request -> request.contains(" Basic "));
       index.close();
@@ -306,8 +326,9 @@ class ResolverTest {
       List<Future<BuildRequirements>> results =
           IntStream.range(0, 20)
               .mapToObj(i ->
-                  threads.submit(
-                      () -> resolver.resolve("foo " + i, requirements("back"), () -> NEW)))
+                  threads.submit(() ->
+                      resolver.resolve(
+                          "foo " + i, requirements("back"), () -> NEW, LockFixture.NO_LIMITS)))
               .toList();
       for (Future<BuildRequirements> result : results) {
         assertThat(names(result.get())).containsExactly("back 1.0");
@@ -332,9 +353,12 @@ class ResolverTest {
       }
       Resolver resolver = resolver(LockFixture.index(index.url("", "undated")));
       List<AsOf> date = List.of(AsOf.parse("2020-01-01"));
-      assertThat(names(resolver.resolve("foo", requirements("back"), () -> date)))
+      assertThat(
+              names(
+                  resolver.resolve("foo", requirements("back"), () -> date, LockFixture.NO_LIMITS)))
           .containsExactly("back 2019.0");
-      var newer = resolver.resolve("foo", requirements("back>2021"), () -> date);
+      var newer =
+          resolver.resolve("foo", requirements("back>2021"), () -> date, LockFixture.NO_LIMITS);
       assertThat(newer.dateWarning().orElseThrow())
           .contains("back 2022.0", "--exclude-newer 2020-01-01");
     }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
 import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.UsualIndex;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.testing.FakeIndex;
 import org.junit.jupiter.api.Test;
@@ -19,7 +19,7 @@ class UvRefusalTest {
           "b", "b-1-py3-none-any.whl", new byte[2], Map.of("upload-time", "2024-03-01T00:00:00Z"));
       PackageIndex index =
           new PackageIndex(
-              IndexOptions.NONE, () -> IndexConfiguration.of(served.index()), Map.of());
+              UsualIndex.OPTIONS, () -> IndexConfiguration.of(served.index()), Map.of());
       assertThat(
               new UvRefusal("new words on a-1-py3-none-any.whl, 'b-1-py3-none-any.whl'", 1)
                   .undated(index))

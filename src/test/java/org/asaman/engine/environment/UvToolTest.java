@@ -19,6 +19,8 @@ import java.util.stream.Stream;
 import org.asaman.engine.index.CaCertificates;
 import org.asaman.engine.index.Index;
 import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.index.IndexRoutes;
+import org.asaman.engine.index.Keyring;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -40,7 +42,9 @@ class UvToolTest {
         5,
         false,
         List.of(),
-        List.of());
+        List.of(),
+        IndexRoutes.NONE,
+        Keyring.NONE);
   }
 
   private Map<String, String> variables(
@@ -113,10 +117,18 @@ class UvToolTest {
       Resolver resolver = LockFixture.resolver(uv, InstantSource.system());
 
       BuildRequirements resolved =
-          resolver.resolve("x 1.0", LockFixture.requirements("foo"), () -> LockFixture.NEW);
+          resolver.resolve(
+              "x 1.0",
+              LockFixture.requirements("foo"),
+              () -> LockFixture.NEW,
+              LockFixture.NO_LIMITS);
       assertThat(resolved.pins()).hasSize(1);
       assertThatThrownBy(() ->
-              resolver.resolve("x 1.0", LockFixture.requirements("bar"), () -> LockFixture.NEW))
+              resolver.resolve(
+                  "x 1.0",
+                  LockFixture.requirements("bar"),
+                  () -> LockFixture.NEW,
+                  LockFixture.NO_LIMITS))
           .isInstanceOf(AsamanException.class);
 
       assertThat(stranger.requests())

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.exec.Folders;
 import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.UsualIndex;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.PackageConfig;
@@ -76,7 +76,7 @@ class SourcesTest {
         new Sources(
             store,
             new PackageIndex(
-                IndexOptions.NONE, () -> IndexConfiguration.of(index.index()), Map.of()),
+                UsualIndex.OPTIONS, () -> IndexConfiguration.of(index.index()), Map.of()),
             _ -> false,
             Version.parse("3.12"));
     return sources.uploadTime(

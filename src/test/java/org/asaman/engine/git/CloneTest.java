@@ -64,7 +64,13 @@ class CloneTest {
     new Random(1).nextBytes(noise);
     host.commit("o/demo", Map.of("a/b.py", "small", "large", HexFormat.of().formatHex(noise)));
     GitCache small =
-        new GitCache(store, host.environment(""), HOSTS, Duration.ofMinutes(1), 50_000);
+        new GitCache(
+            store,
+            host.environment(""),
+            HOSTS,
+            Duration.ofMinutes(1),
+            50_000,
+            new Contacts(new Tokens(host.environment(""))));
     for (Remote remote : List.of(REMOTE, new Remote(folder.resolve("o/demo").toString(), true))) {
       try (Clone copy = small.open(remote)) {
         CommitTree tree = tip(copy);
@@ -160,7 +166,13 @@ url = %s
     host.status = 0;
     cache("").open(REMOTE).close();
     try (Clone copy =
-        new GitCache(store, host.environment(""), HOSTS, Duration.ofMillis(100), 1 << 20)
+        new GitCache(
+                store,
+                host.environment(""),
+                HOSTS,
+                Duration.ofMillis(100),
+                1 << 20,
+                new Contacts(new Tokens(host.environment(""))))
             .open(REMOTE)) {
       assertThatThrownBy(copy::refs).hasMessageContaining("no end within");
     }

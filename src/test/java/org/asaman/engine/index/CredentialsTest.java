@@ -50,7 +50,8 @@ class CredentialsTest {
                     List.of(),
                     List.of(),
                     false,
-                    List.of(URI.create("https://own:4@links.example/"), folder.toUri())));
+                    List.of(URI.create("https://own:4@links.example/"), folder.toUri()),
+                    List.of()));
 
     assertThat(
             new Credentials(configuration, Map.of("NETRC", netrc.toString()))

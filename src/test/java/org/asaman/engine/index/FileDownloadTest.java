@@ -48,7 +48,7 @@ class FileDownloadTest {
 
   private PackageIndex index() {
     return new PackageIndex(
-        IndexOptions.NONE,
+        UsualIndex.OPTIONS,
         () -> IndexConfiguration.of(fake.index()),
         Map.of(),
         new Backoff(Duration.ofMillis(1), Duration.ofMillis(2)),

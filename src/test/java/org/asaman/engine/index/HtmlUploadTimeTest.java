@@ -21,7 +21,7 @@ class HtmlUploadTimeTest {
             + "<a href='a-2.tar.gz' data-upload-time='soon'>a-2.tar.gz</a>");
     var index =
         new PackageIndex(
-            IndexOptions.NONE, () -> IndexConfiguration.of(new Index(folder.toUri())), Map.of());
+            UsualIndex.OPTIONS, () -> IndexConfiguration.of(new Index(folder.toUri())), Map.of());
     assertThat(index.project(ProjectName.of("a")).orElseThrow().files())
         .extracting(DistributionFile::uploadTime)
         .containsExactly(Optional.of(Instant.parse("2024-01-02T03:04:05.678Z")), Optional.empty());

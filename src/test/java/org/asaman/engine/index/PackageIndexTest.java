@@ -36,7 +36,7 @@ class PackageIndexTest {
   }
 
   private PackageIndex index(Index... indexes) {
-    return new PackageIndex(IndexOptions.NONE, () -> IndexConfiguration.of(indexes), Map.of());
+    return new PackageIndex(UsualIndex.OPTIONS, () -> IndexConfiguration.of(indexes), Map.of());
   }
 
   private List<DistributionFile> files() {
@@ -142,7 +142,8 @@ class PackageIndexTest {
   @Test
   void nothingIsAskedBeforeItIsNeeded() {
     IndexOptions options =
-        new IndexOptions(Optional.empty(), List.of(), List.of(), true, List.of(folder.toUri()));
+        new IndexOptions(
+            Optional.empty(), List.of(), List.of(), true, List.of(folder.toUri()), List.of());
     PackageIndex index =
         new PackageIndex(
             options,
@@ -209,7 +210,12 @@ class PackageIndexTest {
   private List<DistributionFile> linked(String location) {
     IndexOptions options =
         new IndexOptions(
-            Optional.empty(), List.of(), List.of(), true, List.of(IndexOptions.location(location)));
+            Optional.empty(),
+            List.of(),
+            List.of(),
+            true,
+            List.of(IndexOptions.location(location)),
+            List.of());
     return new PackageIndex(options, () -> IndexConfiguration.of().with(options), Map.of())
         .project(FOO)
         .orElseThrow()

@@ -37,7 +37,7 @@ class PipConfigurationTest {
   }
 
   private IndexConfiguration ask(Map<String, String> more) {
-    return ask(PYTHON, environment(more), IndexOptions.NONE);
+    return ask(PYTHON, environment(more), UsualIndex.OPTIONS);
   }
 
   private static IndexConfiguration ask(
@@ -155,7 +155,7 @@ class PipConfigurationTest {
     Files.writeString(active.resolve("pip.conf"), "[global]\nindex-url = http://venv.example/\n");
     Map<String, String> environment =
         environment(Map.of("PATH", active + "/bin", "PIP_CONFIG_FILE", ""));
-    assertThat(ask(debian.resolve("bin/python3"), environment, IndexOptions.NONE).indexes())
+    assertThat(ask(debian.resolve("bin/python3"), environment, UsualIndex.OPTIONS).indexes())
         .hasSizeGreaterThan(0)
         .doesNotContain(Index.of("http://venv.example/"));
   }
@@ -195,7 +195,8 @@ class PipConfigurationTest {
             List.of(Index.of("http://extra.example/")),
             List.of("mine.example"),
             false,
-            List.of(IndexOptions.location(folder.toString())));
+            List.of(IndexOptions.location(folder.toString())),
+            List.of());
     IndexConfiguration configuration =
         ask(
             PYTHON,
@@ -239,7 +240,7 @@ class PipConfigurationTest {
     Files.setPosixFilePermissions(python, PosixFilePermissions.fromString("rwxr-xr-x"));
 
     for (String path : List.of(":/nowhere", "/nowhere::/elsewhere", ".", "./:/nowhere")) {
-      assertThat(ask(python, environment(Map.of("PYTHONPATH", path)), IndexOptions.NONE).indexes())
+      assertThat(ask(python, environment(Map.of("PYTHONPATH", path)), UsualIndex.OPTIONS).indexes())
           .as(path)
           .hasSize(1);
     }
@@ -252,7 +253,7 @@ class PipConfigurationTest {
     Map<String, String> environment =
         environment(Map.of("PATH", venv + "/bin", "PIP_CONFIG_FILE", ""));
     Files.writeString(venv.resolve("pip.conf"), "[global]\nindex-url = http://venv.example/\n");
-    assertThat(ask(PYTHON, environment, IndexOptions.NONE).indexes())
+    assertThat(ask(PYTHON, environment, UsualIndex.OPTIONS).indexes())
         .startsWith(Index.of("http://venv.example/"));
   }
 
@@ -279,7 +280,7 @@ class PipConfigurationTest {
       Path file = folder.resolve(files.get(i));
       Files.createDirectories(file.getParent());
       Files.writeString(file, forms.get(i).formatted("http://h.example/" + i));
-      assertThat(ask(PYTHON, environment, IndexOptions.NONE).indexes())
+      assertThat(ask(PYTHON, environment, UsualIndex.OPTIONS).indexes())
           .as(files.get(i))
           .startsWith(indexOfPip(environment));
     }

@@ -29,7 +29,7 @@ class RealIndexTest {
   void fetchesSixAsPipIsConfigured() {
     Map<String, String> environment = System.getenv();
     PackageIndex index =
-        new PackageIndex(IndexOptions.NONE, () -> Needed.configuredIndex(), environment);
+        new PackageIndex(UsualIndex.OPTIONS, () -> Needed.configuredIndex(), environment);
     SdistFinder finder = new SdistFinder(index);
 
     SdistFinder.Fetched six = fetch(finder);

@@ -56,7 +56,8 @@ class SdistFinderTest {
             List.of(),
             List.of(),
             false,
-            List.of(findLinks).stream().map(Path::toUri).toList());
+            List.of(findLinks).stream().map(Path::toUri).toList(),
+            List.of());
     return new SdistFinder(
         new PackageIndex(
             options,

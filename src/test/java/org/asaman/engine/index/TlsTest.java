@@ -84,10 +84,12 @@ class TlsTest {
             5,
             false,
             List.of(),
-            List.of());
+            List.of(),
+            IndexRoutes.NONE,
+            Keyring.NONE);
     Backoff atOnce = new Backoff(Duration.ofMillis(1), Duration.ofMillis(1));
     return new PackageIndex(
-            IndexOptions.NONE, () -> configuration, environment, atOnce, Optional.empty())
+            UsualIndex.OPTIONS, () -> configuration, environment, atOnce, Optional.empty())
         .project(FOO)
         .isPresent();
   }

@@ -52,7 +52,7 @@ class TransportTest {
   private static PackageIndex index(
       IndexConfiguration configuration, Map<String, String> environment) {
     return new PackageIndex(
-        IndexOptions.NONE, () -> configuration, environment, AT_ONCE, Optional.empty());
+        UsualIndex.OPTIONS, () -> configuration, environment, AT_ONCE, Optional.empty());
   }
 
   private static URI withLogin(URI url) {
@@ -171,7 +171,9 @@ class TransportTest {
         retries,
         false,
         List.of(),
-        List.of());
+        List.of(),
+        IndexRoutes.NONE,
+        Keyring.NONE);
   }
 
   @ParameterizedTest
@@ -323,6 +325,7 @@ class TransportTest {
                     List.of(),
                     List.of("packages.example.invalid"),
                     false,
+                    List.of(),
                     List.of()));
     PackageIndex index = index(trusting, Map.of("http_proxy", proxy));
 

@@ -37,6 +37,6 @@ class CargoFilesTest {
     SortedMap<String, SourceTree.Entry> entries = new TreeMap<>();
     List.of(paths)
         .forEach(path -> entries.put(path, new SourceTree.Entry.File(Digest.ofUtf8(path), false)));
-    return CargoFiles.of(new SourceTree(entries));
+    return CargoFiles.of(new SourceTree(entries), "");
   }
 }

@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.UsualIndex;
 import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.records.ExpectedInputs;
 import org.asaman.formats.config.TrustConfig;
@@ -246,7 +246,7 @@ final class WitnessesTest {
   }
 
   private Witnesses witnesses(int quorum, TrustConfig.Builder... builders) {
-    PackageIndex index = new PackageIndex(IndexOptions.NONE, IndexConfiguration::of, Map.of());
+    PackageIndex index = new PackageIndex(UsualIndex.OPTIONS, IndexConfiguration::of, Map.of());
     return new Witnesses(
         new TrustConfig(quorum, List.of(builders)), Result.COMPILED, index, _ -> {}, events::add);
   }

@@ -281,7 +281,10 @@ class GeneratorTest {
     Files.writeString(verified, "what was there");
     VerifiedFile file =
         new Generator(
-                WheelFolder.in(other.resolve("wheels"), input), Set.of(), Map::of, events::add)
+                WheelFolder.in(other.resolve("wheels"), input, _ -> false),
+                Set.of(),
+                Map::of,
+                events::add)
             .generate(Requirements.read(input, Map.of(), other), verified);
     OutputFormat.write(verified, OutputFormat.REQUIREMENTS.text(file, verified));
     Path pylock = other.resolve("pylock.toml");
@@ -310,7 +313,7 @@ class GeneratorTest {
   private VerifiedFile generate(String... skipped) {
     Set<ProjectName> names = Set.copyOf(List.of(skipped).stream().map(ProjectName::of).toList());
     return new Generator(
-            WheelFolder.in(folder.resolve("wheels"), folder.resolve("r.txt")),
+            WheelFolder.in(folder.resolve("wheels"), folder.resolve("r.txt"), _ -> false),
             names,
             () -> Map.of("os_name", "posix"),
             events::add)

@@ -26,7 +26,9 @@ class GeneratorTest {
   })
   void theGeneratorNamesTheToolsToPin(String name, String version, String backend, String pins) {
     List<String> expected = pins.isEmpty() ? List.of() : List.of(pins.split(" "));
-    assertThat(new Generator(name, version).pins(new BuildSystem(List.of(), backend, List.of())))
+    assertThat(
+            new Generator(name, version)
+                .pins(new BuildSystem(List.of(), backend, List.of(), false)))
         .isEqualTo(expected);
   }
 }

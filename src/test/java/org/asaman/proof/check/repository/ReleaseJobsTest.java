@@ -18,9 +18,9 @@ import java.util.zip.ZipFile;
 import org.asaman.engine.git.Git;
 import org.asaman.engine.git.Repositories;
 import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.index.Project;
+import org.asaman.engine.index.UsualIndex;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.config.RepositoryConfig;
@@ -480,7 +480,8 @@ class ReleaseJobsTest {
     try (FakeIndex pages = new FakeIndex()) {
       pages.add("demo", "demo-1.0.zip", Files.readAllBytes(archive), listed);
       PackageIndex index =
-          new PackageIndex(IndexOptions.NONE, () -> IndexConfiguration.of(pages.index()), Map.of());
+          new PackageIndex(
+              UsualIndex.OPTIONS, () -> IndexConfiguration.of(pages.index()), Map.of());
       Project project = index.project(release.name()).orElseThrow();
       RepositoryConfig config =
           new RepositoryConfig(

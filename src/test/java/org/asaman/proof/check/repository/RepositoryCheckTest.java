@@ -19,8 +19,8 @@ import org.asaman.engine.event.Event;
 import org.asaman.engine.git.GitHost;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.UsualIndex;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.config.RepositoryConfig;
 import org.asaman.formats.digest.Digest;
@@ -106,7 +106,7 @@ class RepositoryCheckTest {
   private RepositoryOutcome check(String version) throws Exception {
     Release release = Release.parse("demo==" + version);
     PackageIndex index =
-        new PackageIndex(IndexOptions.NONE, () -> IndexConfiguration.of(served.index()), Map.of());
+        new PackageIndex(UsualIndex.OPTIONS, () -> IndexConfiguration.of(served.index()), Map.of());
     DistributionFile file =
         index.project(release.name()).orElseThrow().files().stream()
             .filter(one -> one.filename().equals("demo-" + version + ".tar.gz"))
