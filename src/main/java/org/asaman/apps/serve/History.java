@@ -2,11 +2,11 @@ package org.asaman.apps.serve;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.asaman.proof.model.Result;
-import org.jdbi.v3.core.Jdbi;
 
 /// Results that passed under older rules. They are kept here, and their wheels are verified again.
-record History(Jdbi database, ResultView view) {
+record History(Database database, ResultView view) {
   private static final String OUTDATED =
       " where rules < :rules and result not in ('', 'differs', 'unknown')";
 
@@ -15,54 +15,41 @@ record History(Jdbi database, ResultView view) {
 
   /// Queues the outdated results. Equal bytes depend on no rule, so a match counts in the meantime.
   void retireBefore(int rules) {
-    database.useTransaction(handle -> {
+    Map<String, Integer> values = Map.of("rules", rules);
+    database.transaction(() -> {
       // A server with `--repository` queues whatever lacks that outcome.
-      int _ =
-          handle
-              .createUpdate(
-                  "update wheel set repository = '' where rules < :rules and repository like '%\"result\":\"verified\"%'")
-              .bind("rules", rules)
-              .execute();
-      int _ =
-          handle
-              .createUpdate(
-                  "insert into history select sha256, rules, result, summary, changed, report, noted from wheel"
-                      + OUTDATED
-                      + " on conflict (sha256, rules) do nothing")
-              .bind("rules", rules)
-              .execute();
-      int _ =
-          handle
-              .createUpdate(
-                  "update wheel set state = 'queued', attempts = 0, due = 0"
-                      + OUTDATED
-                      + " and state = 'done'")
-              .bind("rules", rules)
-              .execute();
-      int _ =
-          handle
-              .createUpdate(
-                  "update wheel set result = '', summary = '', report = ''"
-                      + OUTDATED
-                      + " and result <> 'match'")
-              .bind("rules", rules)
-              .execute();
+      database.update(
+          "update wheel set repository = '' where rules < :rules and repository like '%\"result\":\"verified\"%'",
+          values);
+      database.update(
+          "insert into history select sha256, rules, result, summary, changed, report, noted from wheel"
+              + OUTDATED
+              + " on conflict (sha256, rules) do nothing",
+          values);
+      database.update(
+          "update wheel set state = 'queued', attempts = 0, due = 0"
+              + OUTDATED
+              + " and state = 'done'",
+          values);
+      database.update(
+          "update wheel set result = '', summary = '', report = ''"
+              + OUTDATED
+              + " and result <> 'match'",
+          values);
     });
   }
 
   /// The oldest first.
   List<Entry> of(String sha256) {
-    return database.withHandle(handle ->
-        handle
-            .createQuery("select * from history where sha256 = :sha256 order by rules")
-            .bind("sha256", sha256)
-            .map((row, _) ->
-                new Entry(
-                    row.getInt("rules"),
-                    view.result(row.getString("result")),
-                    view.summary(row),
-                    Instant.ofEpochSecond(row.getLong("changed")),
-                    view.report(row)))
-            .list());
+    return database.list(
+        "select * from history where sha256 = :sha256 order by rules",
+        Map.of("sha256", sha256),
+        (row, _) ->
+            new Entry(
+                row.getInt("rules"),
+                view.result(row.getString("result")),
+                view.summary(row),
+                Instant.ofEpochSecond(row.getLong("changed")),
+                view.report(row)));
   }
 }

@@ -2,39 +2,33 @@ package org.asaman.apps.serve;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.verify.RepositoryJson;
-import org.jdbi.v3.core.Jdbi;
 
 /// The comparisons with repositories in the server's database.
-record RepositoryResults(Jdbi database) {
+record RepositoryResults(Database database) {
   private static final Duration PAUSE = Duration.ofMinutes(10);
   private static final String QUEUE =
-      "update wheel set state = 'queued', attempts = 0, due = ? where state in ('done', 'built') and ";
+      "update wheel set state = 'queued', attempts = 0, due = :due where state in ('done', 'built') and ";
 
   /// Replaces the outcome of a file, if it is still this worker's.
   void keep(Wheel wheel, String worker, Optional<RepositoryOutcome> outcome) {
-    execute(
-        "update wheel set repository = ? where sha256 = ? and worker = ?",
-        outcome.map(RepositoryJson::brief).orElse(""),
-        wheel.sha256(),
-        worker);
+    String json = outcome.map(RepositoryJson::brief).orElse("");
+    database.update(
+        "update wheel set repository = :json where sha256 = :sha256 and worker = :worker",
+        Map.of("json", json, "sha256", wheel.sha256(), "worker", worker));
   }
 
   /// Queues the files that were verified without their repository. Their results stay.
   void queueUnchecked() {
-    execute(QUEUE + "repository = ''", 0);
+    database.update(QUEUE + "repository = ''", Map.of("due", 0));
   }
 
   /// Queues a file whose code host did not answer.
   void retry(Wheel wheel) {
-    execute(QUEUE + "sha256 = ?", Instant.now().plus(PAUSE).getEpochSecond(), wheel.sha256());
-  }
-
-  private void execute(String sql, Object... values) {
-    database.useHandle(handle -> {
-      int _ = handle.execute(sql, values);
-    });
+    long due = Instant.now().plus(PAUSE).getEpochSecond();
+    database.update(QUEUE + "sha256 = :sha256", Map.of("due", due, "sha256", wheel.sha256()));
   }
 }

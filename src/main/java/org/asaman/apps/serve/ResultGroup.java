@@ -1,27 +1,15 @@
 package org.asaman.apps.serve;
 
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import org.asaman.proof.model.Result;
-import org.jdbi.v3.core.Jdbi;
 
 /// The results of the wheels that somebody asked for, or of all others.
-record ResultGroup(Jdbi database, ResultView view, boolean requested) {
-  private static final String FROM = " from wheel where (priority > 0) = :requested and ";
+record ResultGroup(Wheels wheels, boolean requested) {
+  private static final String GROUP = "(priority > 0) = :requested and ";
 
   Map<Result, Long> results() {
-    Map<Result, Long> counts = new EnumMap<>(Result.class);
-    database.useHandle(handle ->
-        handle
-            .createQuery(
-                "select result, count(*) as wheels" + FROM + "result <> '' group by result")
-            .bind("requested", requested)
-            .map((row, _) ->
-                counts.merge(
-                    view.result(row.getString("result")), row.getLong("wheels"), Long::sum))
-            .list());
-    return counts;
+    return wheels.results(GROUP + "result <> ''", Map.of("requested", requested));
   }
 
   /// Those that do not match their source or their repository, the worst first.
@@ -36,11 +24,6 @@ record ResultGroup(Jdbi database, ResultView view, boolean requested) {
   }
 
   private List<Wheel> select(String condition) {
-    return database.withHandle(handle ->
-        handle
-            .createQuery("select " + Wheels.COLUMNS + FROM + condition)
-            .bind("requested", requested)
-            .map(view::wheel)
-            .list());
+    return wheels.select(GROUP + condition, Map.of("requested", requested));
   }
 }

@@ -36,7 +36,7 @@ public final class Wheels implements AutoCloseable {
   /// Of a wheel that is kept in the database.
   private static final long LARGEST = 256 << 20;
 
-  static final String COLUMNS =
+  private static final String COLUMNS =
       "sha256, project, version, filename, state, attempts, result, summary, changed,"
           + " priority, unexplained, repository, noted, other_instructions";
 
@@ -46,8 +46,8 @@ public final class Wheels implements AutoCloseable {
 
   private final HikariDataSource source;
   private final HikariDataSource writers;
-  private final Jdbi database;
-  private final Jdbi writing;
+  private final Database database;
+  private final Database writing;
   private final boolean shared;
   private final ResultView view;
 
@@ -58,8 +58,8 @@ public final class Wheels implements AutoCloseable {
     this.view = view;
     this.source = source;
     this.writers = writers;
-    this.database = Jdbi.create(source);
-    this.writing = Jdbi.create(writers);
+    this.database = new Database(Jdbi.create(source));
+    this.writing = new Database(Jdbi.create(writers));
     this.shared = shared;
   }
 
@@ -93,9 +93,7 @@ public final class Wheels implements AutoCloseable {
               source, shared ? source : connections(place, 1), shared, new ResultView(machineCode));
       if (!shared) {
         // The file has one server, and this one has no workers yet.
-        wheels.writing.useHandle(handle -> {
-          int _ = handle.execute("update wheel set alive = 0");
-        });
+        wheels.writing.update("update wheel set alive = 0", Map.of());
       }
       new History(wheels.writing, wheels.view).retireBefore(Rule.VERSION);
       if (machineCode) {
@@ -113,15 +111,13 @@ public final class Wheels implements AutoCloseable {
   }
 
   private void queueForProof() {
-    writing.useHandle(handle -> {
-      int _ =
-          handle.execute(
+    writing.update(
 """
 update wheel set state = 'queued', attempts = 0, due = 0
 where state = 'done' and report not like '%"not-proven"%'
   and (result = 'compiled' or report like '%"rule":"machine-code"%')
-""");
-    });
+""",
+        Map.of());
   }
 
   private static HikariDataSource connections(String place, int most) {
@@ -153,58 +149,48 @@ where state = 'done' and report not like '%"not-proven"%'
   /// @param priority the highest come first; a later question may only raise it. It is 0 for a
   ///   wheel that is only verified in advance
   public void ask(String sha256, String project, String version, String filename, int priority) {
-    writing.useHandle(handle ->
-        handle
-            .createUpdate(
-                """
-                insert into wheel (sha256, project, version, filename, state, priority, attempts,
-                  due, worker, alive, result, summary, changed, report)
-                values (:sha256, :project, :version, :filename, 'queued', :priority, 0,
-                  0, '', 0, '', '', :now, '')
-                on conflict (project, sha256) do update set priority = excluded.priority
-                  where wheel.priority < excluded.priority
-                """)
-            .bind("sha256", sha256)
-            .bind("project", project)
-            .bind("version", version)
-            .bind("filename", filename)
-            .bind("priority", priority)
-            .bind("now", now())
-            .execute());
+    writing.update(
+        """
+        insert into wheel (sha256, project, version, filename, state, priority, attempts,
+          due, worker, alive, result, summary, changed, report)
+        values (:sha256, :project, :version, :filename, 'queued', :priority, 0,
+          0, '', 0, '', '', :now, '')
+        on conflict (project, sha256) do update set priority = excluded.priority
+          where wheel.priority < excluded.priority
+        """,
+        Map.of(
+            "sha256", sha256,
+            "project", project,
+            "version", version,
+            "filename", filename,
+            "priority", priority,
+            "now", now()));
   }
 
   /// Gives a worker the next wheel, and no other worker the same. One that it has already is one
   /// that it lost: it asks only when it has nothing to do.
   public Optional<Wheel> take(String worker) {
-    return writing.inTransaction(handle ->
-        handle
-            .createQuery(
-                """
-                update wheel set state = 'running', worker = :worker, alive = :now, changed = :now,
-                  attempts = attempts + 1
-                where (project, sha256) = (
-                  select project, sha256 from wheel
-                  where (state = 'queued' and due <= :now)
-                    or (state = 'running' and (alive < :gone or worker = :worker))
-                  order by priority desc, due, changed, filename limit 1 %s)
-                returning %s
-                """
-                    .formatted(shared ? "for update skip locked" : "", COLUMNS))
-            .bind("worker", worker)
-            .bind("now", now())
-            .bind("gone", now() - PATIENCE.toSeconds())
-            .map(view::wheel)
-            .findOne());
+    return writing.first(
+        """
+        update wheel set state = 'running', worker = :worker, alive = :now, changed = :now,
+          attempts = attempts + 1
+        where (project, sha256) = (
+          select project, sha256 from wheel
+          where (state = 'queued' and due <= :now)
+            or (state = 'running' and (alive < :gone or worker = :worker))
+          order by priority desc, due, changed, filename limit 1 %s)
+        returning %s
+        """
+            .formatted(shared ? "for update skip locked" : "", COLUMNS),
+        Map.of("worker", worker, "now", now(), "gone", now() - PATIENCE.toSeconds()),
+        view::wheel);
   }
 
   /// Says that a worker still lives.
   public void alive(String worker) {
-    writing.useHandle(handle ->
-        handle
-            .createUpdate("update wheel set alive = :now where worker = :worker")
-            .bind("now", now())
-            .bind("worker", worker)
-            .execute());
+    writing.update(
+        "update wheel set alive = :now where worker = :worker",
+        Map.of("now", now(), "worker", worker));
   }
 
   /// Ends the work on a wheel, if it is still this worker's.
@@ -215,25 +201,23 @@ where state = 'done' and report not like '%"not-proven"%'
       String summary,
       boolean unexplained,
       String report) {
-    writing.useHandle(handle ->
-        handle
-            .createUpdate(
-                """
-                update wheel set state = 'done', result = :result, summary = :summary,
-                  report = :report, unexplained = :unexplained, noted = :noted, other_instructions = :weaker, rules = :rules, changed = :now, worker = ''
-                where sha256 = :sha256 and worker = :worker
-                """)
-            .bind("result", outcome.result().toString())
-            .bind("noted", outcome.noted())
-            .bind("weaker", outcome.causes().contains(Cause.OTHER_INSTRUCTIONS))
-            .bind("summary", cut(summary))
-            .bind("unexplained", unexplained)
-            .bind("report", report)
-            .bind("rules", Rule.VERSION)
-            .bind("now", now())
-            .bind("sha256", wheel.sha256())
-            .bind("worker", worker)
-            .execute());
+    writing.update(
+        """
+        update wheel set state = 'done', result = :result, summary = :summary,
+          report = :report, unexplained = :unexplained, noted = :noted, other_instructions = :weaker, rules = :rules, changed = :now, worker = ''
+        where sha256 = :sha256 and worker = :worker
+        """,
+        Map.of(
+            "result", outcome.result().toString(),
+            "noted", outcome.noted(),
+            "weaker", outcome.causes().contains(Cause.OTHER_INSTRUCTIONS),
+            "summary", cut(summary),
+            "unexplained", unexplained,
+            "report", report,
+            "rules", Rule.VERSION,
+            "now", now(),
+            "sha256", wheel.sha256(),
+            "worker", worker));
   }
 
   /// What every database takes.
@@ -252,21 +236,21 @@ where state = 'done' and report not like '%"not-proven"%'
   }
 
   private void requeue(Wheel wheel, String worker, Duration pause, String why, int uncounted) {
-    writing.useHandle(handle ->
-        handle
-            .createUpdate(
-                """
-                update wheel set state = 'queued', due = :due, summary = :why, changed = :now,
-                  worker = '', attempts = attempts - :uncounted
-                where sha256 = :sha256 and worker = :worker
-                """)
-            .bind("uncounted", uncounted)
-            .bind("due", now() + pause.toSeconds())
-            .bind("why", cut(why))
-            .bind("now", now())
-            .bind("sha256", wheel.sha256())
-            .bind("worker", worker)
-            .execute());
+    long now = now();
+    long due = now + pause.toSeconds();
+    writing.update(
+        """
+        update wheel set state = 'queued', due = :due, summary = :why, changed = :now,
+          worker = '', attempts = attempts - :uncounted
+        where sha256 = :sha256 and worker = :worker
+        """,
+        Map.of(
+            "uncounted", uncounted,
+            "due", due,
+            "why", cut(why),
+            "now", now,
+            "sha256", wheel.sha256(),
+            "worker", worker));
   }
 
   /// What is kept of a wheel that was built here.
@@ -284,34 +268,29 @@ where state = 'done' and report not like '%"not-proven"%'
 
   /// Keeps the wheel of a source distribution.
   void built(Wheel source, String worker, String filename, byte[] content) {
-    writing.useTransaction(handle -> {
+    String sha256 = source.sha256();
+    writing.transaction(() -> {
       int own =
-          handle
-              .createUpdate(
-                  """
-                  update wheel set state = 'built', summary = '', rules = :rules, changed = :now, worker = ''
-                  where sha256 = :sha256 and worker = :worker
-                  """)
-              .bind("rules", Rule.VERSION)
-              .bind("now", now())
-              .bind("sha256", source.sha256())
-              .bind("worker", worker)
-              .execute();
+          writing.update(
+              """
+              update wheel set state = 'built', summary = '', rules = :rules, changed = :now, worker = ''
+              where sha256 = :sha256 and worker = :worker
+              """,
+              Map.of("rules", Rule.VERSION, "now", now(), "sha256", sha256, "worker", worker));
       if (own > 0) {
-        handle
-            .createUpdate(
-                """
-                insert into built (source, project, filename, sha256, content)
-                values (:source, :project, :filename, :sha256, :content)
-                on conflict (source) do update set filename = excluded.filename,
-                  sha256 = excluded.sha256, content = excluded.content
-                """)
-            .bind("source", source.sha256())
-            .bind("project", source.project())
-            .bind("filename", filename)
-            .bind("sha256", Digest.of(content).hash())
-            .bind("content", content)
-            .execute();
+        writing.update(
+            """
+            insert into built (source, project, filename, sha256, content)
+            values (:source, :project, :filename, :sha256, :content)
+            on conflict (source) do update set filename = excluded.filename,
+              sha256 = excluded.sha256, content = excluded.content
+            """,
+            Map.of(
+                "source", source.sha256(),
+                "project", source.project(),
+                "filename", filename,
+                "sha256", Digest.of(content).hash(),
+                "content", content));
       }
     });
   }
@@ -340,53 +319,40 @@ where state = 'done' and report not like '%"not-proven"%'
 
   /// A source distribution whose wheel was built here.
   public Optional<Wheel> builtSource(String sha256) {
-    return database.withHandle(handle ->
-        handle
-            .createQuery(
-                "select " + COLUMNS + " from wheel where sha256 = :sha256 and state = 'built'")
-            .bind("sha256", sha256)
-            .map(view::wheel)
-            .findFirst());
+    return select("sha256 = :sha256 and state = 'built'", Map.of("sha256", sha256)).stream()
+        .findFirst();
   }
 
   List<Built> builtOf(String project) {
-    return database.withHandle(handle ->
-        handle
-            .createQuery(
-                """
-                select source, filename, sha256, length(content) as size from built
-                where project = :project
-                """)
-            .bind("project", project)
-            .map((row, _) ->
-                new Built(
-                    row.getString("source"),
-                    row.getString("filename"),
-                    row.getString("sha256"),
-                    row.getLong("size")))
-            .list());
+    return database.list(
+        """
+        select source, filename, sha256, length(content) as size from built
+        where project = :project
+        """,
+        Map.of("project", project),
+        (row, _) ->
+            new Built(
+                row.getString("source"),
+                row.getString("filename"),
+                row.getString("sha256"),
+                row.getLong("size")));
   }
 
   Optional<byte[]> content(String sha256) {
-    return database.withHandle(handle ->
-        handle
-            .createQuery("select content from built where sha256 = :sha256")
-            .bind("sha256", sha256)
-            .map((row, _) -> row.getBytes("content"))
-            .findFirst());
+    return database.first(
+        "select content from built where sha256 = :sha256",
+        Map.of("sha256", sha256),
+        (row, _) -> row.getBytes("content"));
   }
 
   /// Gives back what a worker has not done.
   void release(String worker) {
-    writing.useHandle(handle ->
-        handle
-            .createUpdate(
-                """
-                update wheel set state = 'queued', attempts = attempts - 1, worker = ''
-                where state = 'running' and worker = :worker
-                """)
-            .bind("worker", worker)
-            .execute());
+    writing.update(
+        """
+        update wheel set state = 'queued', attempts = attempts - 1, worker = ''
+        where state = 'running' and worker = :worker
+        """,
+        Map.of("worker", worker));
   }
 
   /// Puts a wheel back into the queue that was taken out of it.
@@ -411,45 +377,38 @@ where state = 'done' and report not like '%"not-proven"%'
   }
 
   private boolean change(String sql, String sha256) {
-    return writing.withHandle(
-        handle -> handle.createUpdate(sql).bind("now", now()).bind("sha256", sha256).execute() > 0);
+    return writing.update(sql, Map.of("now", now(), "sha256", sha256)) > 0;
   }
 
   /// Remembers the hash of a token, and no other.
   public void setToken(String sha256) {
-    writing.useTransaction(handle -> {
-      int _ = handle.execute("delete from token");
-      int _ = handle.execute("insert into token (sha256) values (?)", sha256);
+    writing.transaction(() -> {
+      writing.update("delete from token", Map.of());
+      writing.update("insert into token (sha256) values (:sha256)", Map.of("sha256", sha256));
     });
   }
 
   boolean knowsToken(String sha256) {
-    return database.withHandle(handle ->
-        handle
-                .createQuery("select count(*) from token where sha256 = :sha256")
-                .bind("sha256", sha256)
-                .mapTo(Long.class)
-                .one()
-            > 0);
+    return database.count(
+            "select count(*) from token where sha256 = :sha256", Map.of("sha256", sha256))
+        > 0;
   }
 
   /// How many wheels were done up to each day, and how many of them match: the latest days.
   List<Overview.Day> days(int most) {
     List<Overview.Day> days =
-        database.withHandle(handle ->
-            handle
-                .createQuery(
-                    """
-                    select changed / 86400 as day, count(*) as wheels,
-                      sum(case when result = 'match' then 1 else 0 end) as matching
-                    from wheel where result <> '' group by changed / 86400 order by day
-                    """)
-                .map((row, _) ->
-                    new Overview.Day(
-                        LocalDate.ofEpochDay(row.getLong("day")),
-                        row.getLong("wheels"),
-                        row.getLong("matching")))
-                .list());
+        database.list(
+            """
+            select changed / 86400 as day, count(*) as wheels,
+              sum(case when result = 'match' then 1 else 0 end) as matching
+            from wheel where result <> '' group by changed / 86400 order by day
+            """,
+            Map.of(),
+            (row, _) ->
+                new Overview.Day(
+                    LocalDate.ofEpochDay(row.getLong("day")),
+                    row.getLong("wheels"),
+                    row.getLong("matching")));
     List<Overview.Day> sums = new ArrayList<>();
     long all = 0;
     long matching = 0;
@@ -463,105 +422,71 @@ where state = 'done' and report not like '%"not-proven"%'
 
   /// Whether a wheel is worked on, or may be at once.
   public boolean isWaiting(String sha256) {
-    return database.withHandle(handle ->
-        handle
-                .createQuery(
-                    """
-                    select count(*) from wheel where sha256 = :sha256
-                      and (state = 'running' or (state = 'queued' and due <= :now))
-                    """)
-                .bind("sha256", sha256)
-                .bind("now", now())
-                .mapTo(Long.class)
-                .one()
-            > 0);
+    return database.count(
+            """
+            select count(*) from wheel where sha256 = :sha256
+              and (state = 'running' or (state = 'queued' and due <= :now))
+            """,
+            Map.of("sha256", sha256, "now", now()))
+        > 0;
   }
 
   public List<Wheel> of(String project) {
-    return database.withHandle(handle ->
-        handle
-            .createQuery("select " + COLUMNS + " from wheel where project = :project")
-            .bind("project", project)
-            .map(view::wheel)
-            .list());
+    return select("project = :project", Map.of("project", project));
   }
 
   /// The latest changes first.
   public List<Wheel> latest(int most) {
-    return database.withHandle(handle ->
-        handle
-            .createQuery(
-                "select "
-                    + COLUMNS
-                    + " from wheel where state in ('done', 'built')"
-                    + " order by changed desc, filename limit :most")
-            .bind("most", most)
-            .map(view::wheel)
-            .list());
+    return select(
+        "state in ('done', 'built') order by changed desc, filename limit :most",
+        Map.of("most", most));
   }
 
   /// Those with this result, the latest first.
   public List<Wheel> with(Result result, int most) {
-    return database.withHandle(handle ->
-        handle
-            .createQuery(
-                "select "
-                    + COLUMNS
-                    + " from wheel where "
-                    + view.column()
-                    + " = :result"
-                    + " order by changed desc, filename limit :most")
-            .bind("result", result.toString())
-            .bind("most", most)
-            .map(view::wheel)
-            .list());
+    return select(
+        view.column() + " = :result order by changed desc, filename limit :most",
+        Map.of("result", result.toString(), "most", most));
   }
 
   /// Those that are not done, in the order of their turn.
   public List<Wheel> queue(int most) {
-    return database.withHandle(handle ->
-        handle
-            .createQuery(
-                "select "
-                    + COLUMNS
-                    + " from wheel where state in ('queued', 'running')"
-                    + " order by state desc, priority desc, due, changed, filename limit :most")
-            .bind("most", most)
-            .map(view::wheel)
-            .list());
+    return select(
+        "state in ('queued', 'running')"
+            + " order by state desc, priority desc, due, changed, filename limit :most",
+        Map.of("most", most));
+  }
+
+  List<Wheel> select(String condition, Map<String, ?> values) {
+    return database.list(
+        "select " + COLUMNS + " from wheel where " + condition, values, view::wheel);
   }
 
   /// The names of known projects that contain a text.
   public List<String> projects(String part, int most) {
-    return database.withHandle(handle ->
-        handle
-            .createQuery(
-                """
-                select distinct project from wheel where project like :part escape '!'
-                order by project limit :most
-                """)
-            .bind("part", "%" + part.replaceAll("([!%_])", "!$1") + "%")
-            .bind("most", most)
-            .mapTo(String.class)
-            .list());
+    return database.list(
+        """
+        select distinct project from wheel where project like :part escape '!'
+        order by project limit :most
+        """,
+        Map.of("part", "%" + part.replaceAll("([!%_])", "!$1") + "%", "most", most),
+        (row, _) -> row.getString("project"));
   }
 
   /// All that was found out about a wheel, as JSON; empty if there is nothing.
   public Optional<String> report(String sha256) {
-    return database.withHandle(handle ->
-        handle
-            .createQuery("select result, report from wheel where sha256 = :sha256 and report <> ''")
-            .bind("sha256", sha256)
-            .map((row, _) -> view.report(row))
-            .findFirst());
+    return database.first(
+        "select result, report from wheel where sha256 = :sha256 and report <> ''",
+        Map.of("sha256", sha256),
+        (row, _) -> view.report(row));
   }
 
   ResultGroup requested() {
-    return new ResultGroup(database, view, true);
+    return new ResultGroup(this, true);
   }
 
   ResultGroup verifiedInAdvance() {
-    return new ResultGroup(database, view, false);
+    return new ResultGroup(this, false);
   }
 
   RepositoryResults repositories() {
@@ -574,25 +499,23 @@ where state = 'done' and report not like '%"not-proven"%'
 
   /// How many wheels came to each result.
   public Map<Result, Long> results() {
+    return results("result <> ''", Map.of());
+  }
+
+  Map<Result, Long> results(String condition, Map<String, ?> values) {
     Map<Result, Long> counts = new EnumMap<>(Result.class);
-    database.useHandle(handle ->
-        handle
-            .createQuery(
-                "select result, count(*) as wheels from wheel where result <> '' group by result")
-            .map((row, _) ->
-                counts.merge(
-                    view.result(row.getString("result")), row.getLong("wheels"), Long::sum))
-            .list());
+    database.list(
+        "select result, count(*) as wheels from wheel where " + condition + " group by result",
+        values,
+        (row, _) ->
+            counts.merge(view.result(row.getString("result")), row.getLong("wheels"), Long::sum));
     return counts;
   }
 
   /// How many wheels are not done.
   public long waiting() {
-    return database.withHandle(handle ->
-        handle
-            .createQuery("select count(*) from wheel where state in ('queued', 'running')")
-            .mapTo(Long.class)
-            .one());
+    return database.count(
+        "select count(*) from wheel where state in ('queued', 'running')", Map.of());
   }
 
   private static long now() {
