@@ -17,13 +17,13 @@
 @template.wheels(wheels = page.alarms())
 @endif
 <div class="strip">
-@for(var share : page.shares())
-<span class="${share.result().toString()}" style="flex-grow: ${share.wheels()}"></span>
+@for(var share : page.results().entrySet())
+<span class="${share.getKey().toString()}" style="flex-grow: ${share.getValue()}"></span>
 @endfor
 </div>
 <dl class="totals">
-@for(var share : page.shares())
-<div class="${share.result().toString()}"><dt>${share.result().toString()}</dt><dd>${share.wheels()}</dd></div>
+@for(var share : page.results().entrySet())
+<div class="${share.getKey().toString()}"><dt>${share.getKey().toString()}</dt><dd>${share.getValue()}</dd></div>
 @endfor
 @if(page.waiting() > 0)
 <div class="why"><dt><a href="/queue">in the queue</a></dt><dd>${page.waiting()}</dd></div>

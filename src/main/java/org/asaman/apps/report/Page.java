@@ -11,6 +11,7 @@ import org.asaman.proof.evidence.PageStyle;
 
 /// One HTML file that needs nothing else: it holds a report's JSON, and `page.js` shows it.
 public final class Page {
+  /// The characters of JSON that could end the element around it, or depend on an encoding.
   private static final Pattern UNSAFE = Pattern.compile("[^\\x00-~]|[<>&]");
 
   /// The parts of the script. Each builds on those before it.
@@ -44,15 +45,8 @@ public final class Page {
                 Collectors.joining(
                     "\n", "\"use strict\";\nconst RULES = " + RuleGuide.json() + ";\n", ""));
     return Resource.text(Page.class, "page.html")
-        .formatted(hash(style), hash(script), formAction, style, ascii(json), script);
-  }
-
-  /// The same JSON without any character that could end the element around it.
-  private static String ascii(String json) {
-    return UNSAFE
-        .matcher(json)
-        .replaceAll(found ->
-            found.group().chars().mapToObj("\\\\u%04x"::formatted).collect(Collectors.joining()));
+        .formatted(
+            hash(style), hash(script), formAction, style, ReportJson.escaped(json, UNSAFE), script);
   }
 
   /// As a content security policy names an inline text.

@@ -74,14 +74,6 @@ public record Report(
         .filter(_ -> names.size() > 1);
   }
 
-  boolean passes() {
-    return run.passes();
-  }
-
-  Coverage coverage() {
-    return run.coverage();
-  }
-
   /// Whether its release has other wheels in the run, so that a report must name the file.
   boolean hasSiblings(Artifact wheel) {
     return !wheel.filename().isEmpty() && counts.byRelease().getOrDefault(wheel.subject(), 0L) > 1;

@@ -3,6 +3,8 @@ package org.asaman.apps.report;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Wording;
 import org.asaman.proof.compare.Comparison;
@@ -36,8 +38,16 @@ public final class ReportJson {
     return document;
   }
 
-  static String text(Map<String, Object> document) {
+  public static String text(Object document) {
     return JSON.writeValueAsString(document) + "\n";
+  }
+
+  /// The same JSON, with escapes in place of the characters that a pattern matches.
+  public static String escaped(String json, Pattern characters) {
+    return characters
+        .matcher(json)
+        .replaceAll(found ->
+            found.group().chars().mapToObj("\\\\u%04x"::formatted).collect(Collectors.joining()));
   }
 
   /// A comparison, and the inputs in which the two builds differ.

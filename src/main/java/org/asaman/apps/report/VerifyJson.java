@@ -36,7 +36,7 @@ public final class VerifyJson {
 
   public static String of(String program, Report report) {
     Verification run = report.run();
-    Coverage coverage = report.coverage();
+    Coverage coverage = run.coverage();
     IdentityHashMap<DecidedWheel, Integer> places = new IdentityHashMap<>();
     List<DecidedJson> worstFirst = new ArrayList<>();
     Map<String, String> meanings = new TreeMap<>();
@@ -52,7 +52,7 @@ public final class VerifyJson {
           .forEach(one -> meanings.put(one.toString(), one.sentence()));
     }
     Map<String, Object> document = ReportJson.document("asaman/verify/1", program);
-    document.put("verdict", report.passes() ? "pass" : "fail");
+    document.put("verdict", run.passes() ? "pass" : "fail");
     document.put("summary", report.summary());
     document.put("counts", report.counts());
     document.put(

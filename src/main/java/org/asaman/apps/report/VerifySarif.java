@@ -1,7 +1,5 @@
 package org.asaman.apps.report;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,7 +20,6 @@ import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.SettingChange;
-import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -37,8 +34,6 @@ public final class VerifySarif {
   /// GitHub shows this many, and refuses a file with five times as many.
   private static final int MAX_RESULTS = 5_000;
 
-  private static final JsonMapper JSON =
-      JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
   private final List<Alert> alerts = new ArrayList<>();
   private final Map<String, Integer> fingerprints = new HashMap<>();
   private final SarifPlaces places;
@@ -61,9 +56,10 @@ public final class VerifySarif {
   public static String of(String program, Report report, Path folder) {
     VerifySarif sarif = new VerifySarif(SarifPlaces.around(folder));
     report.failures().forEach(sarif::add);
-    report.coverage().since().ifPresent(since -> since.settings().forEach(sarif::review));
+    report.run().coverage().since().ifPresent(since -> since.settings().forEach(sarif::review));
     ObjectNode log =
-        JSON.createObjectNode()
+        JsonMapper.shared()
+            .createObjectNode()
             .put("$schema", "https://json.schemastore.org/sarif-2.1.0.json")
             .put("version", "2.1.0");
     ObjectNode run = log.putArray("runs").addObject();
@@ -93,7 +89,7 @@ public final class VerifySarif {
           List.of("left out: " + Wording.count(omitted, "result") + "; --json FILE has all"));
     }
     run.putArray("results").addAll(shown.stream().map(Alert::result).toList());
-    return JSON.writeValueAsString(log) + "\n";
+    return ReportJson.text(log);
   }
 
   /// GitHub reads a severity only from the rule, so that has the one of its worst result.
@@ -122,7 +118,8 @@ public final class VerifySarif {
   }
 
   private void review(SettingChange change) {
-    ObjectNode result = JSON.createObjectNode().put("ruleId", SarifRule.LOOSENED.id());
+    ObjectNode result =
+        JsonMapper.shared().createObjectNode().put("ruleId", SarifRule.LOOSENED.id());
     Optional<SarifPlaces.Place> place = places.of(new Origin(change.file(), 1));
     String where = place.isPresent() ? "" : " in " + change.file();
     message(result, "warning", List.of(change.sentence() + where));
@@ -183,7 +180,7 @@ public final class VerifySarif {
     Artifact artifact = group.artifact();
     Optional<Origin> listedAt = group.listedAt();
     Optional<SarifPlaces.Place> place = listedAt.flatMap(places::of);
-    ObjectNode result = JSON.createObjectNode().put("ruleId", rule.id());
+    ObjectNode result = JsonMapper.shared().createObjectNode().put("ruleId", rule.id());
     List<String> lines = new ArrayList<>();
     lines.add(artifact.subject() + " (" + group.word() + "): " + item.what());
     if (!group.names().isEmpty()) {
@@ -220,7 +217,7 @@ public final class VerifySarif {
   }
 
   private static String hash(String... parts) {
-    return Digest.of(String.join("\n", parts).getBytes(UTF_8)).hash();
+    return Digest.ofUtf8(String.join("\n", parts)).hash();
   }
 
   private void place(ObjectNode location, Optional<SarifPlaces.Place> own) {

@@ -36,6 +36,10 @@ final class Answers {
     answer.send(text);
   }
 
+  static void redirect(ServerResponse answer, Status status, String location) {
+    answer.status(status).header(HeaderNames.LOCATION, location).send();
+  }
+
   /// Whether a client says that it has this already; then that is the answer.
   static boolean isKnown(ServerRequest request, ServerResponse answer, String tag) {
     answer.header(HeaderNames.ETAG, tag);

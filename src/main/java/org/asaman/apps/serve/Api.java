@@ -9,11 +9,13 @@ import io.helidon.webserver.http.ServerResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.asaman.engine.store.Resource;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Dependency;
 import org.asaman.proof.model.Result;
@@ -44,21 +46,14 @@ record Api(Wheels wheels, Catalogue catalogue) {
         rules,
         "/api/projects",
         (request, answer) -> {
-          ArrayNode names = JsonMapper.shared().createArrayNode();
-          wheels.projects(request.query().first("q").orElse(""), MOST).forEach(names::add);
-          send(answer, names.toString());
+          List<String> names = wheels.projects(request.query().first("q").orElse(""), MOST);
+          send(answer, JsonMapper.shared().writeValueAsString(names));
         });
     IndexServer.get(rules, "/api/projects/{name}", this::project);
     rules
         .post("/api/queue", allowed(this::add))
-        .post(
-            "/api/wheels/{sha256}/again",
-            allowed((request, answer) ->
-                changed(answer, wheels.again(request.path().pathParameters().get("sha256")))))
-        .delete(
-            "/api/queue/{sha256}",
-            allowed((request, answer) ->
-                changed(answer, wheels.cancel(request.path().pathParameters().get("sha256")))))
+        .post("/api/wheels/{sha256}/again", allowed(changing(wheels::again)))
+        .delete("/api/queue/{sha256}", allowed(changing(wheels::cancel)))
         .any(
             "/api/*",
             (_, answer) -> refuse(answer, Status.NOT_FOUND_404, "the API has no such route"));
@@ -97,7 +92,7 @@ record Api(Wheels wheels, Catalogue catalogue) {
 
   private void project(ServerRequest request, ServerResponse answer) {
     List<Wheel> known =
-        Simple.name(request.path().pathParameters().get("name"))
+        ProjectName.tryParse(request.path().pathParameters().get("name"))
             .map(name -> wheels.of(name.value()))
             .orElse(List.of());
     if (known.isEmpty()) {
@@ -133,12 +128,15 @@ record Api(Wheels wheels, Catalogue catalogue) {
     }
   }
 
-  private static void changed(ServerResponse answer, boolean found) {
-    if (found) {
-      answer.status(Status.NO_CONTENT_204).send();
-    } else {
-      refuse(answer, Status.NOT_FOUND_404, "there is no such wheel in this state");
-    }
+  /// @param change takes the hash of a wheel, and says whether it found that wheel
+  private static Handler changing(Predicate<String> change) {
+    return (request, answer) -> {
+      if (change.test(request.path().pathParameters().get("sha256"))) {
+        answer.status(Status.NO_CONTENT_204).send();
+      } else {
+        refuse(answer, Status.NOT_FOUND_404, "there is no such wheel in this state");
+      }
+    };
   }
 
   private void add(ServerRequest request, ServerResponse answer) throws IOException {

@@ -76,19 +76,13 @@ final class Catalogue {
     volatile Answer answer = new Answer(Optional.empty(), Instant.MIN, Instant.EPOCH);
   }
 
-  Catalogue(
-      PackageIndex index,
-      Wheels wheels,
-      Jobs verifier,
-      UnprovenFiles unproven,
-      ServePolicy policy,
-      InstantSource clock) {
-    this.index = index;
-    this.wheels = wheels;
-    this.verifier = verifier;
+  Catalogue(IndexServer.Parts parts, UnprovenFiles unproven, ServePolicy policy) {
+    this.index = parts.index();
+    this.wheels = parts.wheels();
+    this.verifier = parts.verifier();
     this.unproven = unproven;
     this.policy = policy;
-    this.clock = clock;
+    this.clock = parts.clock();
   }
 
   /// A project, if there is one. While one request brings it up to date, others get what was known.

@@ -35,7 +35,7 @@ record Downloads(
 
   void send(ServerRequest request, ServerResponse answer) throws IOException {
     Optional<Catalogue.Offer> offer =
-        Simple.name(request.path().pathParameters().get("name")).flatMap(catalogue::of);
+        ProjectName.tryParse(request.path().pathParameters().get("name")).flatMap(catalogue::of);
     String wanted = request.path().pathParameters().get("file");
     Optional<DistributionFile> file = offer.flatMap(found -> file(found, wanted));
     if (file.isPresent()) {

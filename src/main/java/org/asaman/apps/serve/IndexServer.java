@@ -37,6 +37,7 @@ import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.proof.model.Dependency;
 import org.asaman.proof.model.Result;
@@ -94,9 +95,7 @@ public final class IndexServer implements AutoCloseable {
       parts.wheels().repositories().queueUnchecked();
     }
     this.wheels = parts.wheels();
-    this.catalogue =
-        new Catalogue(
-            parts.index(), wheels, parts.verifier(), unproven, rules.policy(), parts.clock());
+    this.catalogue = new Catalogue(parts, unproven, rules.policy());
     Simple simple = new Simple(catalogue, rules.policy(), wheels);
     Downloads downloads =
         new Downloads(
@@ -257,7 +256,7 @@ public final class IndexServer implements AutoCloseable {
         store.keepLimit(false);
         for (String name : wheels.projects("", Integer.MAX_VALUE)) {
           try {
-            Optional<Catalogue.Offer> _ = Simple.name(name).flatMap(catalogue::of);
+            Optional<Catalogue.Offer> _ = ProjectName.tryParse(name).flatMap(catalogue::of);
           } catch (AsamanException e) {
             log.failed(name, e);
           }
@@ -292,10 +291,7 @@ public final class IndexServer implements AutoCloseable {
       Path file = root.resolve(wanted).normalize();
       boolean folder = Files.isDirectory(file);
       if (folder && !wanted.isEmpty() && !wanted.endsWith("/")) {
-        answer
-            .status(Status.MOVED_PERMANENTLY_301)
-            .header(HeaderNames.LOCATION, request.path().rawPath() + "/")
-            .send();
+        Answers.redirect(answer, Status.MOVED_PERMANENTLY_301, request.path().rawPath() + "/");
         return;
       }
       Path named = folder ? file.resolve("index.html") : file;

@@ -14,17 +14,12 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /// What happens, as a line of JSON each, and how often.
-final class Log {
-  private final Consumer<String> lines;
-  private final Map<Integer, AtomicLong> answers = new ConcurrentSkipListMap<>();
+///
+/// @param answers how many requests were answered, by status
+record Log(Consumer<String> lines, Map<Integer, AtomicLong> answers) {
 
   Log(Consumer<String> lines) {
-    this.lines = lines;
-  }
-
-  /// How many requests were answered, by status.
-  Map<Integer, AtomicLong> answers() {
-    return answers;
+    this(lines, new ConcurrentSkipListMap<>());
   }
 
   private static ObjectNode line(String event) {

@@ -49,19 +49,11 @@ public record Overview(
     return 100 * day.matching() / Math.max(1, day.wheels()) + " %";
   }
 
-  public record Share(Result result, long wheels) {}
-
   public long matching() {
     return results.getOrDefault(Result.MATCH, 0L);
   }
 
   public long done() {
     return results.values().stream().mapToLong(Long::longValue).sum();
-  }
-
-  public List<Share> shares() {
-    return results.entrySet().stream()
-        .map(entry -> new Share(entry.getKey(), entry.getValue()))
-        .toList();
   }
 }

@@ -130,10 +130,10 @@ record Pages(
     String part = ProjectName.normalise(request.query().first("q").orElse("").strip());
     List<String> found = wheels.projects(part, MOST);
     if (found.size() == 1 || found.contains(part)) {
-      answer
-          .status(Status.SEE_OTHER_303)
-          .header(HeaderNames.LOCATION, "/project/" + (found.size() == 1 ? found.getFirst() : part))
-          .send();
+      Answers.redirect(
+          answer,
+          Status.SEE_OTHER_303,
+          "/project/" + (found.size() == 1 ? found.getFirst() : part));
       return;
     }
     page(answer, out -> JtesearchGenerated.render(out, PLAIN, part, found));

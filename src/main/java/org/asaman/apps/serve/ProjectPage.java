@@ -26,25 +26,25 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /// A page of the simple repository API, in one of its two forms.
-final class ProjectPage {
+///
+/// @param packed what nearly everybody takes, as gzip has it
+/// @param tag tells whether a client has it already
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record ProjectPage(byte[] packed, String tag) {
   static final String JSON = "application/vnd.pypi.simple.v1+json";
   static final String HTML = "application/vnd.pypi.simple.v1+html";
   static final String OLD_HTML = "text/html; charset=utf-8";
 
   private static final String VERSION = "1.4";
 
-  private final byte[] packed;
-  private final String tag;
-
-  private ProjectPage(String text) {
+  private static ProjectPage ofText(String text) {
     byte[] plain = text.getBytes(StandardCharsets.UTF_8);
-    this.packed = packed(plain);
-    this.tag = "\"" + Digest.of(plain).hash().substring(0, 32) + "\"";
+    return new ProjectPage(packed(plain), "\"" + Digest.of(plain).hash().substring(0, 32) + "\"");
   }
 
   /// @param yanked why files shall be left alone
   static ProjectPage of(Project project, Map<DistributionFile, String> yanked, String type) {
-    return new ProjectPage(type.equals(JSON) ? json(project, yanked) : html(project, yanked));
+    return ofText(type.equals(JSON) ? json(project, yanked) : html(project, yanked));
   }
 
   /// The page that lists projects.
@@ -53,18 +53,13 @@ final class ProjectPage {
       ObjectNode page = page();
       ArrayNode all = page.putArray("projects");
       projects.forEach(name -> all.addObject().put("name", name));
-      return new ProjectPage(page.toString());
+      return ofText(page.toString());
     }
-    return new ProjectPage(
+    return ofText(
         html(
             "Projects",
             "",
             projects.stream().map(name -> "<a href=\"%1$s/\">%1$s</a><br>\n".formatted(name))));
-  }
-
-  /// What nearly everybody takes, as gzip has it.
-  byte[] packed() {
-    return packed;
   }
 
   byte[] plain() {
@@ -73,11 +68,6 @@ final class ProjectPage {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  /// Tells whether a client has it already.
-  String tag() {
-    return tag;
   }
 
   private static byte[] packed(byte[] plain) {

@@ -18,15 +18,6 @@ record Simple(Catalogue catalogue, ServePolicy policy, Wheels wheels) {
   /// Clients may call this server by any name.
   private static final int MOST_FORMS = 8;
 
-  /// Empty for what is no name.
-  static Optional<ProjectName> name(String text) {
-    try {
-      return Optional.of(ProjectName.of(text));
-    } catch (IllegalArgumentException _) {
-      return Optional.empty();
-    }
-  }
-
   /// The projects that are known here: the index behind may have more.
   void projects(ServerRequest request, ServerResponse answer) {
     String type = type(request);
@@ -35,13 +26,10 @@ record Simple(Catalogue catalogue, ServePolicy policy, Wheels wheels) {
 
   void project(ServerRequest request, ServerResponse answer) {
     String text = request.path().pathParameters().get("name");
-    Optional<ProjectName> name = name(text);
+    Optional<ProjectName> name = ProjectName.tryParse(text);
     if (name.isPresent()
         && !(text.equals(name.get().value()) && request.path().rawPath().endsWith("/"))) {
-      answer
-          .status(Status.MOVED_PERMANENTLY_301)
-          .header(HeaderNames.LOCATION, "/simple/" + name.get() + "/")
-          .send();
+      Answers.redirect(answer, Status.MOVED_PERMANENTLY_301, "/simple/" + name.get() + "/");
       return;
     }
     Optional<Catalogue.Offer> offer = name.flatMap(catalogue::of);

@@ -9,7 +9,6 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -197,13 +196,10 @@ public final class AcceptedFile {
               table.parsed("sha256", text -> digest(text, MISSING)),
               table.parsed("source", text -> digest(text, NOTHING)));
     }
-    List<String> checks = Stream.of(Accepted.Check.values()).map(Object::toString).toList();
+
     return new Accepted(
         name,
-        Accepted.Check.valueOf(
-            table
-                .parsed("check", text -> ConfigReader.oneOf(text, checks))
-                .toUpperCase(Locale.ROOT)),
+        table.parsed("check", text -> ConfigReader.oneOf(text, List.of(Accepted.Check.values()))),
         subject,
         table.textIfAny("seen-in").orElse(""),
         table.parsed("reason", VerifyConfigReader::reason));

@@ -293,11 +293,13 @@ public record ConfigReader(Path folder) {
     return text;
   }
 
-  static String oneOf(String text, List<String> words) {
+  /// The choice that is spelled like the text.
+  static <T> T oneOf(String text, List<T> choices) {
+    List<String> words = choices.stream().map(Object::toString).toList();
     if (!words.contains(text)) {
       throw new IllegalArgumentException("'" + text + "' is none of " + String.join(", ", words));
     }
-    return text;
+    return choices.get(words.indexOf(text));
   }
 
   private RemoteConfig remote(Table table) {
@@ -318,10 +320,7 @@ public record ConfigReader(Path folder) {
   }
 
   private static SortedMap<String, String> texts(Table table, String key) {
-    Table values = table.tableOrEmpty(key);
-    SortedMap<String, String> texts = new TreeMap<>();
-    values.keys().forEach(name -> texts.put(name, values.text(name)));
-    return texts;
+    return new TreeMap<>(table.tableOrEmpty(key).pairs());
   }
 
   /// Reads the table of one package, which may have only these keys.

@@ -36,41 +36,29 @@ public record VerifyConfig(
       Optional<String> sha256,
       String reason,
       List<PathPattern> paths) {
-    public Allowed(
-        ProjectName name,
-        Optional<Version> version,
-        ResultWord result,
-        Optional<String> sha256,
-        String reason) {
-      this(name, version, result, sha256, reason, List.of());
-    }
 
     /// Such as `six==1.16.0`.
     public String requirement() {
       return name + version.map(one -> "==" + one).orElse("");
     }
-
-    private boolean covers(
-        ProjectName name, Optional<Version> version, ResultWord result, String sha256) {
-      return this.name.equals(name)
-          && this.version.equals(version)
-          && this.result.equals(result)
-          && this.sha256.filter(hash -> !hash.equals(sha256)).isEmpty();
-    }
   }
 
   /// The exception that accepts the result of a wheel.
   public Optional<Allowed> exception(Release release, ResultWord result, String sha256) {
+    return exception(release.name(), Optional.of(release.version()), result, sha256);
+  }
+
+  private Optional<Allowed> exception(
+      ProjectName name, Optional<Version> version, ResultWord result, String sha256) {
     return allow.stream()
-        .filter(one -> one.covers(release.name(), Optional.of(release.version()), result, sha256))
+        .filter(one -> one.name.equals(name) && one.version.equals(version) && one.result == result)
+        .filter(one -> one.sha256.map(sha256::equals).orElse(true))
         .findFirst();
   }
 
   /// The exception that accepts any version of a dependency from a repository, a URL or a path.
   public Optional<Allowed> exceptionWithoutVersion(ProjectName name) {
-    return allow.stream()
-        .filter(one -> one.covers(name, Optional.empty(), ResultWord.UNKNOWN, ""))
-        .findFirst();
+    return exception(name, Optional.empty(), ResultWord.UNKNOWN, "");
   }
 
   /// These settings, with what the command line turns on.

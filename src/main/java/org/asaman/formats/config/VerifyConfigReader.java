@@ -23,7 +23,7 @@ record VerifyConfigReader(Path folder) {
             .collect(Collectors.joining(" ", "require allow ", " repositories repository-hosts")),
         "");
     return new VerifyConfig(
-        table.parsedIfAny("require", text -> oneOf(text, ResultWord.requirable())),
+        table.parsedIfAny("require", text -> ConfigReader.oneOf(text, ResultWord.requirable())),
         Stream.of(VerifySwitch.values())
             .filter(one -> table.isTrue(one.toString()))
             .collect(Collectors.toSet()),
@@ -46,9 +46,10 @@ record VerifyConfigReader(Path folder) {
     return new VerifyConfig.Allowed(
         release.map(Release::name).orElseGet(() -> table.parsed("package", ProjectName::of)),
         release.map(Release::version),
-        table.parsed("result", text -> oneOf(text, ResultWord.allowable())),
+        table.parsed("result", text -> ConfigReader.oneOf(text, ResultWord.allowable())),
         table.textIfAny("sha256"),
-        table.parsed("reason", VerifyConfigReader::reason));
+        table.parsed("reason", VerifyConfigReader::reason),
+        List.of());
   }
 
   private static VerifyConfig.Allowed generated(Table table) {
@@ -104,10 +105,5 @@ record VerifyConfigReader(Path folder) {
       throw new IllegalArgumentException("say why you accept it");
     }
     return text;
-  }
-
-  private static ResultWord oneOf(String text, List<ResultWord> words) {
-    List<String> spelled = words.stream().map(ResultWord::toString).toList();
-    return words.get(spelled.indexOf(ConfigReader.oneOf(text, spelled)));
   }
 }

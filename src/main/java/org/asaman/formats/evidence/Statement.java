@@ -118,16 +118,8 @@ public record Statement(String file, String sha256, String predicateType, JsonNo
     allowOnly(subject.at("/0/digest"), "sha256");
     String file = text(subject, "/0/name");
     String sha256 = text(subject, "/0/digest/sha256");
-    unless(isWheel(file) && sha256.matches("[0-9a-f]{64}"), Refusal.SUBJECT);
+    unless(WheelName.tryParse(file).isPresent() && sha256.matches("[0-9a-f]{64}"), Refusal.SUBJECT);
     return new Statement(file, sha256, text(json, "/predicateType"), json.path("predicate"));
-  }
-
-  private static boolean isWheel(String name) {
-    try {
-      return WheelName.parse(name).fileName().equals(name);
-    } catch (IllegalArgumentException _) {
-      return false;
-    }
   }
 
   static JsonNode json(byte[] content) throws RefusedException {

@@ -61,12 +61,7 @@ record DeclaredProject(Table root) {
     List<DependencyEdge> edges =
         new ArrayList<>(DependencyEdge.parseAll(project(), "dependencies"));
     edges.addAll(DependencyEdge.ofPoetry(tool("poetry").tableOrEmpty("dependencies")));
-    edges.addAll(
-        DependencyEdge.ofPoetry(
-            tool("poetry")
-                .tableOrEmpty("group")
-                .tableOrEmpty("main")
-                .tableOrEmpty("dependencies")));
+    edges.addAll(DependencyEdge.ofPoetry(tool("poetry").at("group.main.dependencies")));
     return edges;
   }
 

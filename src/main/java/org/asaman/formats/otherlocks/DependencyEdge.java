@@ -56,7 +56,7 @@ record DependencyEdge(
     List<DependencyEdge> edges = new ArrayList<>();
     for (String key : table.keys()) {
       ProjectName name =
-          LockedLines.nameIfValid(key)
+          ProjectName.tryParse(key)
               .orElseThrow(() -> table.refuse(key, "'" + key + "' is not a project name", ""));
       if (name.value().equals("python")) {
         continue;

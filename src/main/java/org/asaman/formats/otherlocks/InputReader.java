@@ -165,15 +165,9 @@ public record InputReader(
         .flatMap(_ -> PipfileLock.read(file).python());
   }
 
-  /// Every package of a lock, for all platforms, groups and extras. It needs no interpreter.
-  ///
-  /// @return empty if the file is no lock
-  public static Optional<List<RequirementLine>> allPackages(Path file) {
-    return ParsedLock.Format.of(file).map(format -> ParsedLock.packages(format.read(file).all()));
-  }
-
-  /// Like [#allPackages], with the user's own projects, and for a requirements file too. There, a
-  /// constraint on a listed package counts as another line.
+  /// Every entry of a lock or requirements file, for all platforms, groups and extras, with the
+  /// user's own projects. It needs no interpreter. In a requirements file, a constraint on a listed
+  /// package counts as another line.
   public static List<RequirementLine> allEntries(Path file) {
     Optional<ParsedLock.Format> format = ParsedLock.Format.of(file);
     if (format.isPresent()) {

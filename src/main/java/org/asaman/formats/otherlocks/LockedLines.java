@@ -1,7 +1,5 @@
 package org.asaman.formats.otherlocks;
 
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -17,6 +15,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ArchiveName;
+import org.asaman.formats.requirements.DirectReference;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LocalFolder;
 import org.asaman.formats.requirements.LockedFile;
@@ -59,15 +58,7 @@ final class LockedLines {
   }
 
   static Optional<ProjectName> nameIfValid(Table entry) {
-    return entry.isText("name") ? nameIfValid(entry.text("name")) : Optional.empty();
-  }
-
-  static Optional<ProjectName> nameIfValid(String text) {
-    try {
-      return Optional.of(ProjectName.of(text));
-    } catch (IllegalArgumentException _) {
-      return Optional.empty();
-    }
+    return entry.isText("name") ? ProjectName.tryParse(entry.text("name")) : Optional.empty();
   }
 
   static Optional<Version> versionIfValid(Table entry) {
@@ -223,9 +214,7 @@ final class LockedLines {
 
   private static String fileName(String place) {
     String path = place.replaceFirst("[?#].*", "");
-    String last = path.substring(path.lastIndexOf('/') + 1);
-    return URLDecoder.decode(
-        last.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"), StandardCharsets.UTF_8);
+    return DirectReference.decoded(path.substring(path.lastIndexOf('/') + 1));
   }
 
   static RequirementLine line(Table table, Target target, List<Hash> hashes) {

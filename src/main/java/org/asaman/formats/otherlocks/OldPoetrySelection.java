@@ -40,7 +40,7 @@ record OldPoetrySelection(Map<ProjectName, List<Table>> packages, Selection sele
         LockedLines.names(
                 packages.getOrDefault(name, List.of()),
                 entry -> entry.tableOrEmpty("dependencies").keys())
-            .forEach(key -> LockedLines.nameIfValid(key).ifPresent(open::add));
+            .forEach(key -> ProjectName.tryParse(key).ifPresent(open::add));
       }
     }
     return names;
@@ -57,7 +57,7 @@ record OldPoetrySelection(Map<ProjectName, List<Table>> packages, Selection sele
   private static List<ProjectName> listed(Table extras, String extra) {
     return DeclaredProject.spellings(extras, extra).stream()
         .flatMap(key -> extras.texts(key).stream())
-        .flatMap(text -> LockedLines.nameIfValid(text.split("[^\\w.-]", 2)[0]).stream())
+        .flatMap(text -> ProjectName.tryParse(text.split("[^\\w.-]", 2)[0]).stream())
         .toList();
   }
 }

@@ -85,8 +85,7 @@ final class PipfileLock implements LockContents {
     }
 
     RequirementLine odd(String what, String hint) {
-      return as(
-          new Target.Odd(LockedLines.nameIfValid(name), version(), origin.problem(what, hint)));
+      return as(new Target.Odd(ProjectName.tryParse(name), version(), origin.problem(what, hint)));
     }
   }
 

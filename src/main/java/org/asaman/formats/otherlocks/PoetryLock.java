@@ -175,8 +175,7 @@ record PoetryLock(
             .flatMap(version -> Stream.of("-", ".tar", ".zip").map(end -> "-" + version + end))
             .toList();
     return root
-        .table("metadata")
-        .tableOrEmpty("files")
+        .at("metadata.files")
         .tables(fileKeys.getOrDefault(name.value(), name.value()))
         .stream()
         .filter(file ->

@@ -87,17 +87,15 @@ public record Selection(
 
   /// The selected ones among these groups, with normalized names.
   Set<String> groupsOf(Collection<String> known) {
-    return known.stream()
-        .filter(this::hasGroup)
-        .map(ProjectName::normalise)
-        .collect(Collectors.toCollection(TreeSet::new));
+    return normalised(known.stream().filter(this::hasGroup));
   }
 
   Set<String> extrasOf(Collection<String> known) {
-    return known.stream()
-        .filter(this::hasExtra)
-        .map(ProjectName::normalise)
-        .collect(Collectors.toCollection(TreeSet::new));
+    return normalised(known.stream().filter(this::hasExtra));
+  }
+
+  private static Set<String> normalised(Stream<String> names) {
+    return names.map(ProjectName::normalise).collect(Collectors.toCollection(TreeSet::new));
   }
 
   /// Refuses groups and extras that a lock does not have.

@@ -200,8 +200,7 @@ record UvLock(
     List<String> defaults =
         Optional.of(project)
             .filter(Files::isRegularFile)
-            .map(file ->
-                Table.readSettings(file, Table.LOCK_LIMIT).tableOrEmpty("tool").tableOrEmpty("uv"))
+            .map(file -> Table.readSettings(file, Table.LOCK_LIMIT).at("tool.uv"))
             .filter(uv -> uv.has("default-groups"))
             .map(uv ->
                 uv.textOrTexts("default-groups").stream().map(ProjectName::normalise).toList())

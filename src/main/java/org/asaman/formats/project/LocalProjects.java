@@ -116,8 +116,7 @@ public final class LocalProjects {
     return fromPyproject(
             root,
             file ->
-                file.tableOrEmpty("tool")
-                    .tableOrEmpty("uv")
+                file.at("tool.uv")
                     .tableIfAny("workspace")
                     .filter(workspace ->
                         matches(workspace.texts("members"), root.relativize(folder))
@@ -145,8 +144,7 @@ public final class LocalProjects {
         file ->
             file.tableOrEmpty("project")
                 .parsedIfAny(key, parser)
-                .or(() ->
-                    file.tableOrEmpty("tool").tableOrEmpty("poetry").parsedIfAny(key, parser)));
+                .or(() -> file.at("tool.poetry").parsedIfAny(key, parser)));
   }
 
   /// A file that is missing or invalid declares nothing.

@@ -40,8 +40,8 @@ public record DirectReference(
     return Optional.of(
         new DirectReference(
             hasName
-                ? validName(named.group(1))
-                : egg.find() ? validName(egg.group(1)) : Optional.empty(),
+                ? ProjectName.tryParse(named.group(1))
+                : egg.find() ? ProjectName.tryParse(egg.group(1)) : Optional.empty(),
             place.replaceFirst("#.*", "").replaceFirst("\\[[^\\[\\]]*+]$", ""),
             editable,
             parts.length < 2 || parts[1].isBlank()
@@ -84,23 +84,15 @@ public record DirectReference(
     Matcher archive = ARCHIVE.matcher(last);
     boolean versioned = last.length() <= 255 && archive.matches();
     return new Target.Elsewhere(
-        name.or(() -> validName(versioned ? archive.group(1) : last))
+        name.or(() -> ProjectName.tryParse(versioned ? archive.group(1) : last))
             .orElseThrow(() -> new IllegalArgumentException("names no project; write NAME @ URL")),
         versioned ? Version.tryParse(archive.group(2)) : Optional.empty(),
         marker,
         new Whence(place));
   }
 
-  static String decoded(String text) {
+  public static String decoded(String text) {
     return URLDecoder.decode(
         text.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"), UTF_8);
-  }
-
-  static Optional<ProjectName> validName(String text) {
-    try {
-      return Optional.of(ProjectName.of(text));
-    } catch (IllegalArgumentException _) {
-      return Optional.empty();
-    }
   }
 }

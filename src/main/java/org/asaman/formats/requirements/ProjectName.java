@@ -1,6 +1,7 @@
 package org.asaman.formats.requirements;
 
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.asaman.formats.problem.Printable;
 
@@ -25,6 +26,15 @@ public record ProjectName(String value) implements Comparable<ProjectName> {
 
   public static ProjectName of(String name) {
     return new ProjectName(name);
+  }
+
+  /// Empty if the text is no name.
+  public static Optional<ProjectName> tryParse(String text) {
+    try {
+      return Optional.of(of(text));
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
   }
 
   /// The PEP 503 form of any text, valid name or not: also that of an extra.

@@ -60,7 +60,7 @@ public record RequirementLine(
             target
                 .fileName()
                 .map(name -> name.replaceFirst("-\\d[^-]*(-.*\\.whl)?$", ""))
-                .flatMap(DirectReference::validName));
+                .flatMap(ProjectName::tryParse));
   }
 
   /// Whether a line to build says which file is its sdist. Among several hashes without names, most

@@ -157,7 +157,7 @@ public record RequirementsReader(
       }
       Matcher pinned = PINNED.matcher(line.written());
       Optional<ProjectName> name =
-          pinned.lookingAt() ? DirectReference.validName(pinned.group(1)) : Optional.empty();
+          pinned.lookingAt() ? ProjectName.tryParse(pinned.group(1)) : Optional.empty();
       lines.add(
           new RequirementLine(
               origin, new Target.Odd(name, Optional.empty(), problem), List.of(), Map.of()));

@@ -12,7 +12,9 @@ public sealed interface Target {
   /// The project, if the line states it.
   Optional<ProjectName> name();
 
-  SortedSet<String> extras();
+  default SortedSet<String> extras() {
+    return new TreeSet<>();
+  }
 
   Optional<Marker> marker();
 
@@ -95,11 +97,6 @@ public sealed interface Target {
     }
 
     @Override
-    public SortedSet<String> extras() {
-      return new TreeSet<>();
-    }
-
-    @Override
     public boolean allows(Version other) {
       return version.map(other::equals).orElse(true);
     }
@@ -112,10 +109,6 @@ public sealed interface Target {
 
   /// An entry that leads to no archive that asaman can fetch.
   sealed interface NoArchive extends Target {
-    @Override
-    default SortedSet<String> extras() {
-      return new TreeSet<>();
-    }
 
     /// Why it cannot be built.
     default Problem refusal(Origin origin) {

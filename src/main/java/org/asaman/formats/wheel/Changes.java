@@ -204,8 +204,6 @@ final class Changes {
   }
 
   static String shown(List<String> names) {
-    String told = names.stream().limit(MOST_NAMES).collect(Collectors.joining(", ", ": ", ""));
-    int rest = names.size() - MOST_NAMES;
-    return rest > 0 ? told + " and " + rest + " more" : told;
+    return ": " + Wording.some(names, MOST_NAMES);
   }
 }

@@ -6,24 +6,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.formats.python.IniFile;
 import org.asaman.formats.toml.Table;
 
 /// The commands and plug-ins of an `entry_points.txt`.
 ///
 /// @param groups the target of each name, by group; without empty groups
 public record EntryPoints(Map<String, Map<String, String>> groups) {
-  /// Python ends a line or strips a name at some of these, and uv does not.
-  private static final Pattern AMBIGUOUS = Pattern.compile("[\\p{Cc}\\p{Z}&&[^ \t\n]]");
 
   /// Empty if parsers may disagree on it: with repeated names, continued lines or control
   /// characters.
   public static Optional<EntryPoints> parse(byte[] content) {
-    String text = new String(content, UTF_8).replace("\r\n", "\n");
+    String text = new String(content, UTF_8);
     List<String> lines =
         text.lines().filter(line -> !line.isBlank() && !line.strip().startsWith("#")).toList();
-    if (AMBIGUOUS.matcher(text).find()
+    if (IniFile.isAmbiguous(text)
         || lines.stream()
                 .map(line -> line.length() - line.stripLeading().length())
                 .distinct()

@@ -138,7 +138,12 @@ class CodeHostFormatsTest {
     List<DecidedWheel> entries = new ArrayList<>();
     VerifyConfig.Allowed exception =
         new VerifyConfig.Allowed(
-            ProjectName.of("a"), Optional.empty(), ResultWord.DIFFERS, Optional.empty(), "read");
+            ProjectName.of("a"),
+            Optional.empty(),
+            ResultWord.DIFFERS,
+            Optional.empty(),
+            "read",
+            List.of());
     for (int i = 0; i < 300; i++) {
       VerificationResult wheel = Reports.differing(i + wide, findings);
       entries.add(Reports.POLICY.decide(wheel));

@@ -114,7 +114,7 @@ final class LockEntriesTest {
     assertThat(lines).map(line -> line.origin().line()).containsExactly(4, 5, 6);
     assertThat(lines.get(1).target()).isInstanceOf(Target.Odd.class);
     assertThat(lines.get(2).target()).isInstanceOf(Target.Elsewhere.class);
-    assertThat(InputReader.allPackages(lock).orElseThrow())
+    assertThat(ParsedLock.packages(InputReader.allEntries(lock)))
         .map(Omissions::subject)
         .containsExactly("good 1", "odd", "repo 2", "win 3");
   }

@@ -21,9 +21,10 @@ class PipedLockTest {
         "lock-version = '1.0'\n[[packages]]\nname = 'six'\nversion = '1'"
       })
   void aLockIsKnownByItsContent(String text) {
-    assertThat(InputReader.allPackages(pipe(text)).orElseThrow())
+    assertThat(ParsedLock.packages(InputReader.allEntries(pipe(text))))
         .extracting(line -> line.target().name().orElseThrow().value())
         .containsExactly("six");
+    assertThat(InputReader.isLock(pipe(text))).isTrue();
     assertThat(InputReader.withUsualName(pipe(text)).toString()).contains("lock");
   }
 

@@ -54,7 +54,12 @@ class StaleExceptionTest {
                 false));
     VerifyConfig.Allowed exception =
         new VerifyConfig.Allowed(
-            release.name(), Optional.of(release.version()), result, Optional.empty(), "read it");
+            release.name(),
+            Optional.of(release.version()),
+            result,
+            Optional.empty(),
+            "read it",
+            List.of());
     assertThat(
             StaleException.of(exception, run, input.isEmpty() ? List.of() : List.of(Path.of(input)))
                 .map(stale -> stale.why().name())
@@ -84,7 +89,8 @@ class StaleExceptionTest {
                             Optional.of(release.version()),
                             result,
                             Optional.empty(),
-                            "read it"),
+                            "read it",
+                            List.of()),
                         run,
                         List.of()))
                 .isEmpty());

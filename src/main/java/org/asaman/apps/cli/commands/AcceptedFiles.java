@@ -15,6 +15,7 @@ import org.asaman.formats.config.Accepted;
 import org.asaman.formats.config.AcceptedFile;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.RealPath;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.policy.Policy;
 import org.asaman.proof.policy.Projects;
@@ -29,7 +30,7 @@ public final class AcceptedFiles {
   static Projects read(VerifyTargets targets, Path settings, Policy policy) {
     Map<Path, List<Path>> inputs = new LinkedHashMap<>();
     for (Path input : targets.files.isEmpty() ? List.of(settings) : targets.files) {
-      inputs.computeIfAbsent(target(of(input)), _ -> new ArrayList<>()).add(input);
+      inputs.computeIfAbsent(RealPath.of(of(input)), _ -> new ArrayList<>()).add(input);
     }
     return new Projects(
         policy,
@@ -53,14 +54,6 @@ public final class AcceptedFiles {
 
   private static Path of(Path input) {
     return AcceptedFile.beside(ProjectFiles.besideSettings(input));
-  }
-
-  private static Path target(Path file) {
-    try {
-      return Files.exists(file) ? file.toRealPath() : file.toAbsolutePath().normalize();
-    } catch (IOException e) {
-      throw AsamanException.unreadable(file, e);
-    }
   }
 
   /// A link stays a link. Its target was read as such a file, so no other file is overwritten.

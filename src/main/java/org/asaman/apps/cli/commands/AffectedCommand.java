@@ -65,19 +65,10 @@ public final class AffectedCommand extends ProgramCommand {
         "name the folder of your wheels or of signed results");
     SortedSet<String> lines = new TreeSet<>();
     for (BuildTools build : builds) {
-      build
-          .declaring(wanted)
-          .forEach(part ->
-              lines.add(build.wheel() + "  sha256:" + build.sha256() + "  declares " + part));
-      build
-          .matching(wanted)
-          .forEach(tool ->
-              lines.add(
-                  build.wheel()
-                      + "  sha256:"
-                      + build.sha256()
-                      + (build.isPublished() ? "  rebuilt with " : "  built with ")
-                      + tool));
+      String wheel = build.wheel() + "  sha256:" + build.sha256();
+      String verb = build.isPublished() ? "  rebuilt with " : "  built with ";
+      build.declaring(wanted).forEach(part -> lines.add(wheel + "  declares " + part));
+      build.matching(wanted).forEach(tool -> lines.add(wheel + verb + tool));
     }
     lines.forEach(console::line);
     Set<String> known =

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.project.ProjectFiles;
-import org.asaman.sync.read.ProjectFinder;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -58,8 +57,6 @@ final class OneRequirement {
 
   /// The file of the current folder.
   private static Optional<Path> usual() {
-    return ProjectFinder.onlyInput()
-        .or(() -> ProjectFiles.preferred(Path.of("")))
-        .or(() -> ProjectFiles.otherLock(Path.of("")));
+    return SourceOptions.preferredInput().or(() -> ProjectFiles.otherLock(Path.of("")));
   }
 }

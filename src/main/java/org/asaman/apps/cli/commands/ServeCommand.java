@@ -51,7 +51,6 @@ public final class ServeCommand extends ProgramCommand {
   @Option(
       names = "--host",
       paramLabel = "HOST",
-      defaultValue = "127.0.0.1",
       description =
           "Listen on this address; 0.0.0.0 lets other machines in (default: ${DEFAULT-VALUE}).")
   String host = "127.0.0.1";
@@ -59,14 +58,12 @@ public final class ServeCommand extends ProgramCommand {
   @Option(
       names = "--port",
       paramLabel = "PORT",
-      defaultValue = "8080",
       description = "Listen on this port (default: ${DEFAULT-VALUE}).")
   int port = 8080;
 
   @Option(
       names = "--policy",
       paramLabel = "POLICY",
-      defaultValue = "warn",
       description =
           "What to do with a wheel that is not proven to match its source. warn: serve it, and flag"
               + " it on the pages. avoid: have installers take it only if it is pinned. strict:"

@@ -25,6 +25,7 @@ import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.plan.BuildPlan;
+import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.OutputLayout;
 import org.asaman.engine.request.ServerChoice;
@@ -110,11 +111,7 @@ final class ServeRun implements Jobs {
     this.listed = verifier(ServerChoice.NONE).builds();
 
     this.selector =
-        new WheelSelector(
-            service.store(),
-            listed.index(),
-            listed.builds().getFirst().interpreter(),
-            HostedWheels.Kind.BEST);
+        new WheelSelector(service.store(), listed.index(), interpreter(), HostedWheels.Kind.BEST);
     BuildRequest request = options.common.request(new SourceOptions(), Repair.NONE, servers);
     BuildPlan plan = listed.builds().getFirst().plan();
     if (servers.equals(ServerChoice.NONE)
@@ -124,6 +121,10 @@ final class ServeRun implements Jobs {
             .isEmpty()) {
       service.requireSandbox(request);
     }
+  }
+
+  private Interpreter interpreter() {
+    return listed.builds().getFirst().interpreter();
   }
 
   private Verifier verifier(ServerChoice where) {
@@ -187,8 +188,7 @@ final class ServeRun implements Jobs {
       while (server.isRunning()) {
         Thread.sleep(LOOK);
       }
-      throw new AsamanException(
-          new Problem.Usage("the server stopped listening", "see how many files it may open"));
+      throw CommonOptions.usage("the server stopped listening", "see how many files it may open");
     }
   }
 
@@ -233,7 +233,7 @@ final class ServeRun implements Jobs {
     Coverage coverage =
         new InputCoverage(
                 listed.inputs(),
-                listed.builds().getFirst().interpreter(),
+                interpreter(),
                 new HostedWheels(service.store(), listed.index()),
                 shown)
             .report(
@@ -312,8 +312,7 @@ final class ServeRun implements Jobs {
 
   @Override
   public org.asaman.formats.requirements.Version python() {
-    return org.asaman.formats.requirements.Version.parse(
-        listed.builds().getFirst().interpreter().version());
+    return org.asaman.formats.requirements.Version.parse(interpreter().version());
   }
 
   @Override
@@ -355,8 +354,8 @@ final class ServeRun implements Jobs {
     return result;
   }
 
-  private static DistributionFile file(BuildService.HostedBuilds builds, Wheel wheel) {
-    return builds.index().project(ProjectName.of(wheel.project())).stream()
+  private DistributionFile file(Wheel wheel) {
+    return listed.index().project(ProjectName.of(wheel.project())).stream()
         .flatMap(project -> project.files().stream())
         .map(wheel::withHash)
         .filter(file -> file.sha256().equals(Optional.of(wheel.sha256())))
@@ -373,7 +372,7 @@ final class ServeRun implements Jobs {
   }
 
   private Path built(Wheel source, Path folder) throws InterruptedException {
-    DistributionFile file = file(listed, source);
+    DistributionFile file = file(source);
     Digest content =
         listed.index().downloadKnown(ProjectName.of(source.project()), file, service.store());
     Path sdist = folder.resolve(file.filename());
@@ -389,13 +388,9 @@ final class ServeRun implements Jobs {
             .common
             .request(
                 what, folder.resolve("wheels"), false, OutputLayout.WHEELS, Repair.NONE, servers)
-            .withPython(listed.builds().getFirst().interpreter().executable())
+            .withPython(interpreter().executable())
             .asOf(
-                AsOf.choices(
-                        file.uploadTime(),
-                        Optional.empty(),
-                        listed.builds().getFirst().interpreter(),
-                        Instant.now())
+                AsOf.choices(file.uploadTime(), Optional.empty(), interpreter(), Instant.now())
                     .getFirst());
     return switch (service.run(request, _ -> {}).outcomes().getFirst()) {
       case Outcome.Published _ -> throw new IllegalStateException("only a source was asked for");

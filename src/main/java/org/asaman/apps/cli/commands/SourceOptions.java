@@ -127,14 +127,13 @@ public final class SourceOptions {
   /// @param project as for [#resolve]
   List<String> defaults(boolean project) {
     int named = Stream.of(targets, requirements, sources, directories).mapToInt(List::size).sum();
-    Path file =
-        named == 0 && !project
-            ? ProjectFinder.onlyInput()
-                .or(() -> ProjectFiles.preferred(Path.of("")))
-                .orElse(first())
-            : first();
+    Path file = named == 0 && !project ? preferredInput().orElse(first()) : first();
     Config settings = Owners.settings(file);
     return (named > 1 ? settings : settings.forInput(file)).options();
+  }
+
+  static Optional<Path> preferredInput() {
+    return ProjectFinder.onlyInput().or(() -> ProjectFiles.preferred(Path.of("")));
   }
 
   private static boolean isProject(Path folder) {
@@ -153,7 +152,7 @@ public final class SourceOptions {
     if (Stream.of(requirements, sources, directories, projects).allMatch(List::isEmpty)) {
       Optional<Path> here = Optional.of(Path.of(".")).filter(SourceOptions::isProject);
       Path folder = Path.of("");
-      Optional<Path> file = ProjectFinder.onlyInput().or(() -> ProjectFiles.preferred(folder));
+      Optional<Path> file = preferredInput();
       add(
           (project ? here.or(() -> file) : file.or(() -> here))
               .or(() -> ProjectFiles.otherLock(folder))

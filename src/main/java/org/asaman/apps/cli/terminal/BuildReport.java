@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.asaman.apps.report.ReportJson;
 import org.asaman.engine.load.LoadResult;
 import org.asaman.engine.output.BuildResult;
 import org.asaman.engine.run.Outcome;
@@ -16,13 +17,9 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Release;
-import tools.jackson.databind.SerializationFeature;
-import tools.jackson.databind.json.JsonMapper;
 
 /// What a run of builds came to: the problems, a table, and the same as JSON.
 public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
-  private static final JsonMapper JSON =
-      JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
 
   /// Prints and writes the outcomes and gives the exit code.
   public int of(BuildResult result) {
@@ -136,7 +133,7 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("schema", "asaman/build/1");
     document.put("wheels", wheels);
-    ResultFiles.writeJson(console, file, JSON.writeValueAsString(document) + "\n");
+    ResultFiles.writeJson(console, file, ReportJson.text(document));
   }
 
   private static Map<String, Object> entry(BuildResult.Python run, Outcome outcome) {

@@ -8,8 +8,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.asaman.apps.report.ReportJson;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.problem.Problem;
@@ -80,15 +80,7 @@ public final class Console {
 
   /// Prints JSON in ASCII. Its escapes keep every value intact.
   public void json(String text) {
-    document(
-        NOT_ASCII
-            .matcher(text)
-            .replaceAll(found ->
-                found
-                    .group()
-                    .chars()
-                    .mapToObj("\\\\u%04x"::formatted)
-                    .collect(Collectors.joining())));
+    document(ReportJson.escaped(text, NOT_ASCII));
   }
 
   /// Prints a line of the result.

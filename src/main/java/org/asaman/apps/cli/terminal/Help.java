@@ -169,20 +169,8 @@ public record Help(CommandSpec command, boolean all) {
   }
 
   /// Breaks lines between words only.
-  private static String wrapped(String words, int indent) {
-    StringBuilder text = new StringBuilder();
-    int column = indent;
-    for (String word : words.split(" ")) {
-      if (column > indent && column + 1 + word.length() > WIDTH) {
-        text.append('\n').append(" ".repeat(indent));
-        column = indent;
-      } else if (column > indent) {
-        text.append(' ');
-        column++;
-      }
-      text.append(word);
-      column += word.length();
-    }
-    return text.toString();
+  private static String wrapped(String text, int indent) {
+    List<String> words = List.of(text.split("(?= )"));
+    return String.join("\n" + " ".repeat(indent), Wrapping.fill(words, WIDTH - indent, "", ""));
   }
 }

@@ -74,12 +74,9 @@ public record VerdictReport(
     }
     notes.forEach((note, subjects) -> {
       console.line("");
-      console.line("note: " + note + " (" + some(subjects.stream().distinct().toList()) + ")");
+      String names = Wording.some(subjects.stream().distinct().toList(), MOST);
+      console.line("note: " + note + " (" + names + ")");
     });
-  }
-
-  private static String some(List<String> all) {
-    return Wording.some(all, MOST);
   }
 
   /// What changes the wheel, with asaman and without it.
@@ -122,7 +119,7 @@ public record VerdictReport(
     console.line("  " + finding.influence() + " - " + FindingText.detail(finding));
     List<String> members = finding.members();
     if (members.size() > 1) {
-      console.line("    in " + some(members));
+      console.line("    in " + Wording.some(members, MOST));
     }
     console.line("    hint: " + FindingText.hint(finding));
     projects.stream()

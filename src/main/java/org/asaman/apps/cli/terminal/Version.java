@@ -1,10 +1,6 @@
 package org.asaman.apps.cli.terminal;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.util.Objects;
-import java.util.Properties;
+import org.asaman.engine.store.Resource;
 
 /// The program's version, as the build wrote it into a resource.
 public final class Version {
@@ -12,12 +8,7 @@ public final class Version {
 
   /// Such as `asaman 1.0.0`.
   public static String text() {
-    Properties properties = new Properties();
-    try (InputStream in = Version.class.getResourceAsStream("version.properties")) {
-      properties.load(Objects.requireNonNull(in));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return "asaman " + properties.getProperty("version");
+    String property = Resource.text(Version.class, "version.properties").strip();
+    return "asaman " + property.substring("version=".length());
   }
 }

@@ -46,7 +46,7 @@ final class Wrapping {
     return fill(pieces, width <= 0 ? Integer.MAX_VALUE : width - 2, "    ", " \\");
   }
 
-  private static List<String> fill(List<String> pieces, int width, String indent, String end) {
+  static List<String> fill(List<String> pieces, int width, String indent, String end) {
     List<String> lines = new ArrayList<>();
     StringBuilder line = new StringBuilder();
     for (String piece : pieces) {
