@@ -91,6 +91,9 @@ def test_a_plain_sync_keeps_the_lock_and_every_hash(project, asaman, sample, whe
     assert listed(project.read("verified-uv.txt")) == set(hashes(sample / "wheels").values())
     assert permits_only_own_wheels(project, sample)
     assert WARNING not in asaman("sync --locked --no-install", "5 kept")
+    project.commit()
+    project.run("git checkout -q HEAD~ verified-uv.txt; asaman verify wheels --since HEAD", "is not up to date", code=1)
+    project.run("git checkout -q HEAD .")
     project.run("cp verified-uv.txt ../synced.txt; asaman-generate --check; asaman-generate; cmp verified-uv.txt ../synced.txt")
     project.run("mv wheels ../wheels; asaman-generate --check", "hashes not checked")
 

@@ -24,13 +24,13 @@ import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.store.FolderLock;
 import org.asaman.formats.problem.Wording;
+import org.asaman.sync.build.BuildCoordinator;
 import org.asaman.sync.build.FetchStep;
-import org.asaman.sync.build.SyncBuilder;
 import org.asaman.sync.install.InstallStep;
 import org.asaman.sync.install.InstallTarget;
+import org.asaman.sync.install.PackageManager;
 import org.asaman.sync.install.ProjectEnvironment;
-import org.asaman.sync.install.ProjectTool;
-import org.asaman.sync.install.WantedWheels;
+import org.asaman.sync.install.WheelsToInstall;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.PlanCheck;
@@ -43,7 +43,7 @@ import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.render.GeneratedFiles;
 import org.asaman.sync.write.WriteStep;
 
-/// `asaman sync`: from the application's lock to an environment of the project's own wheels.
+/// Runs `asaman sync`: builds wheels for the locked dependencies, and installs them.
 ///
 /// Each step does only what is left to do, so the next run finishes one that was stopped.
 ///
@@ -63,8 +63,9 @@ public record Sync(
     Optional<InstallTarget> target = InstallTarget.of(plan, engine, log);
 
     plan =
-        new SyncBuilder(engine, log, command)
+        new BuildCoordinator(engine, log, command)
             .build(plan, settings -> plan(new ProjectLayout(layout.input(), settings), log));
+    watchLocalTools(plan, log);
     new WriteStep(engine, log).run(plan, GeneratedFiles.render(plan).verified());
     String installed =
         target.isEmpty()
@@ -97,8 +98,7 @@ public record Sync(
     }
     try (FolderLock _ =
         FolderLock.await(
-            layout.root(),
-            () -> listener.on(new Event.Note("waiting for another run in this project")))) {
+            layout.root(), () -> listener.note("waiting for another run in this project"))) {
       // The other run may have changed the settings.
       return sync(ProjectLayout.of(layout.input()), new SyncLog(memory, listener, changes, quiet));
     }
@@ -109,7 +109,20 @@ public record Sync(
     SyncRequest request = requests.apply(layout);
     log.memory().watch(request.output());
     SyncPlan plan = plan(request, engine, log);
-    // A build tool in a folder of the project can change without any file that the reader has seen.
+    watchLocalTools(plan, log);
+    plan = new FetchStep(plan, engine.planner(plan.project().files(), log)).run();
+    refuseIf(
+        plan.request().kind().hermetic()
+            && !Platform.BUILDER.isThisMachine()
+            && (plan.project().needsNewLock() || !plan.hasAllWheels()),
+        Platform.NOT_HERE,
+        WheelsToInstall.elsewhere(request.installer()));
+    return plan;
+  }
+
+  /// Makes the next run notice a change in a local build tool, whose files the reader does not
+  /// read.
+  private static void watchLocalTools(SyncPlan plan, SyncLog log) {
     for (SyncTarget target : plan.project().targets()) {
       target.status().stream()
           .flatMap(status -> status.lock().requirements().keySet().stream())
@@ -117,14 +130,6 @@ public record Sync(
               tool -> Stream.ofNullable(target.input().installer().elsewhere().get(tool.name())))
           .forEach(source -> source.folder().ifPresent(log.memory()::watch));
     }
-    plan = new FetchStep(plan, engine.planner(plan.project().files(), log)).run();
-    refuseIf(
-        plan.request().kind().hermetic()
-            && !Platform.BUILDER.isThisMachine()
-            && (plan.project().needsNewLock() || !plan.hasAllWheels()),
-        Platform.NOT_HERE,
-        WantedWheels.elsewhere(request.installer()));
-    return plan;
   }
 
   /// Reads and plans a project, and throws if `--locked` or `--no-build` forbids the plan.
@@ -141,7 +146,7 @@ public record Sync(
     return plan;
   }
 
-  /// The shortcut's key has what no file of the project says: the options and the variables.
+  /// Opens the "nothing changed" shortcut. Its key has the options and the environment variables.
   private RunMemory memory(ProjectLayout layout, List<String> arguments) {
     // Variables and files outside the project can change the installer's settings. Any Python will
     // do to read them.
@@ -156,7 +161,7 @@ public record Sync(
             arguments,
             layout.input(),
             layout.output(),
-            ProjectTool.state(layout.root(), engine.environment()),
+            PackageManager.state(layout.root(), engine.environment()),
             installer),
         listener);
   }

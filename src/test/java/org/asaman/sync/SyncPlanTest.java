@@ -21,7 +21,7 @@ import org.asaman.formats.problem.Wording;
 import org.asaman.sync.read.ProjectFinder;
 import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.SyncRequest;
-import org.asaman.sync.verify.SyncedFolder;
+import org.asaman.sync.verify.SyncOutputFolder;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -305,7 +305,7 @@ final class SyncPlanTest {
   void generatedFilesThatPoseAsANearerProjectDoNotTakeTheFolder() throws Exception {
     append(SETTINGS, "output = 'vendor/wheels'\n");
     append("vendor/verified-requirements.txt", "");
-    assertThat(SyncedFolder.find(folder.resolve("vendor/wheels")).getFirst().root())
+    assertThat(SyncOutputFolder.find(folder.resolve("vendor/wheels")).getFirst().root())
         .isEqualTo(folder);
   }
 
@@ -314,14 +314,15 @@ final class SyncPlanTest {
     append(SETTINGS, "output = 'vendor/python'\n");
     append("vendor/verified-x.txt", "");
     append("vendor/verified-x.build.toml", "# options = ['--nonsense']\n");
-    assertThat(SyncedFolder.find(folder.resolve("vendor/python")).getFirst().projects()).hasSize(1);
+    assertThat(SyncOutputFolder.find(folder.resolve("vendor/python")).getFirst().projects())
+        .hasSize(1);
   }
 
   @Test
   void aProjectIsFoundFromAFolderAboveIt() throws Exception {
     append("all/services/api/deploy/prod.txt", "");
     append("all/services/api/asaman.toml", "[sync.'deploy/prod.txt']\noutput = '../../wheels'\n");
-    assertThat(SyncedFolder.find(folder.resolve("all/wheels")).getFirst().root())
+    assertThat(SyncOutputFolder.find(folder.resolve("all/wheels")).getFirst().root())
         .isEqualTo(folder.resolve("all/services/api"));
   }
 
@@ -329,8 +330,8 @@ final class SyncPlanTest {
   void theFoldersOfOtherTablesAreProvedToo() throws Exception {
     append("dev.txt", "");
     append(SETTINGS, "[tool.asaman.sync.'dev.txt']\noutput = 'wheels-dev'\n");
-    assertThat(SyncedFolder.find(folder.resolve("wheels")))
-        .map(SyncedFolder::folder)
+    assertThat(SyncOutputFolder.find(folder.resolve("wheels")))
+        .map(SyncOutputFolder::folder)
         .containsExactly(folder.resolve("wheels"), folder.resolve("wheels-dev"));
   }
 

@@ -2,7 +2,6 @@ package org.asaman.apps.serve;
 
 import io.helidon.common.tls.Tls;
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 
 /// A certificate with those that vouch for it, and its key, in one PEM file or in two.
 record TlsFiles(Path certificate, Path key) {
@@ -76,10 +76,7 @@ record TlsFiles(Path certificate, Path key) {
   }
 
   private static Stream<MatchResult> blocks(Path file) {
-    try {
-      return BLOCK.matcher(Files.readString(file, StandardCharsets.ISO_8859_1)).results();
-    } catch (IOException e) {
-      throw AsamanException.unreadable(file, e);
-    }
+    return Attempt.read(
+        file, () -> BLOCK.matcher(Files.readString(file, StandardCharsets.ISO_8859_1)).results());
   }
 }

@@ -1,6 +1,5 @@
 package org.asaman.engine.crates;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +26,7 @@ import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.InstalledToolchain;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.toml.Table;
 import tools.jackson.databind.json.JsonMapper;
@@ -118,11 +118,7 @@ record CrateFetch(
   }
 
   private static Path real(Path file) {
-    try {
-      return file.toRealPath();
-    } catch (IOException e) {
-      throw AsamanException.unreadable(file, e);
-    }
+    return Attempt.read(file, () -> file.toRealPath());
   }
 
   /// What tells the registries from others; no password goes into a key.

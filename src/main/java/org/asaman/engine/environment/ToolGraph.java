@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.wheel.WheelMetadata;
 
@@ -46,11 +47,7 @@ public final class ToolGraph {
   }
 
   private static Optional<Requirement> parse(String text) {
-    try {
-      return Optional.of(Requirement.parse(text));
-    } catch (IllegalArgumentException _) {
-      return Optional.empty();
-    }
+    return Attempt.parse(() -> Requirement.parse(text));
   }
 
   /// Follows requirements that the tools must meet.

@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
 
 /// The user's tokens for code hosts. A server is written `https://host/` here.
@@ -23,10 +22,9 @@ final class Tokens {
       }
       if (!pair.matches("[\\w-]+(\\.[\\w-]+)*(:\\d+)?=([^=].*)?")) {
         throw new SetupException(
-            new AsamanException(
-                new Problem.Usage(
-                    VARIABLE + " has an entry that is not HOST=TOKEN",
-                    "write github.com=TOKEN, with spaces between the entries")));
+            AsamanException.usage(
+                VARIABLE + " has an entry that is not HOST=TOKEN",
+                "write github.com=TOKEN, with spaces between the entries"));
       }
       String[] parts = pair.split("=", 2);
       // CI leaves a secret empty where a job may not read it.

@@ -57,9 +57,8 @@ public final class CondaChannel {
     try {
       this.address = Urls.parse(address.replaceFirst("/*$", "/"));
     } catch (IllegalArgumentException _) {
-      throw new AsamanException(
-          new Problem.Usage(
-              "'" + withoutSecrets(address) + "' is not an address", "correct --toolchain-mirror"));
+      throw AsamanException.usage(
+          "'" + withoutSecrets(address) + "' is not an address", "correct --toolchain-mirror");
     }
     this.transport =
         new Transport(

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -179,11 +180,7 @@ public record DistributionFile(
 
   /// Empty for an algorithm that is not used, and for what is no hash.
   static Optional<Hash> hash(String algorithm, String hex) {
-    try {
-      return Optional.of(Hash.parse(algorithm + ":" + hex));
-    } catch (IllegalArgumentException _) {
-      return Optional.empty();
-    }
+    return Attempt.parse(() -> Hash.parse(algorithm + ":" + hex));
   }
 
   /// The same file, which must have this hash too.

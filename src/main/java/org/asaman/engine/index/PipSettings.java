@@ -102,12 +102,11 @@ public final class PipSettings {
   }
 
   private static AsamanException invalid(String name, String expected) {
-    return new AsamanException(
-        new Problem.Usage(
-            "pip's configuration: " + name + " is not " + expected,
-            "write only the value, without quotes or a comment, in "
-                + fileName()
-                + " or the PIP_ variable"));
+    return AsamanException.usage(
+        "pip's configuration: " + name + " is not " + expected,
+        "write only the value, without quotes or a comment, in "
+            + fileName()
+            + " or the PIP_ variable");
   }
 
   /// Later files override earlier ones.

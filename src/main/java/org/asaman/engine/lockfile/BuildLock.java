@@ -227,7 +227,7 @@ public record BuildLock(
   }
 
   /// A package, and the tools that are built for it.
-  private SortedSet<Release> withSourceTools(Release release) {
+  public SortedSet<Release> withSourceTools(Release release) {
     SortedSet<Release> seen = new TreeSet<>(Set.of(release));
     for (Deque<Release> open = new ArrayDeque<>(seen); !open.isEmpty(); ) {
       Stream.ofNullable(packages.get(open.remove()))

@@ -37,7 +37,7 @@ public record LockedRequirement(
     return files.isEmpty();
   }
 
-  boolean isAllowed() {
+  public boolean isAllowed() {
     return binary.equals(Optional.of(ToolWheel.Origin.ALLOWED));
   }
 

@@ -20,6 +20,7 @@ import org.asaman.engine.request.BuildRequest;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.RealPath;
+import org.asaman.formats.snapshot.FileSnapshot;
 
 /// Finds the Python that a project installs for, and runs no program of the project or of a virtual
 /// environment.
@@ -105,6 +106,7 @@ public record ProjectPython(List<Path> inputs, Map<String, String> environment) 
         .ifPresent(requests::add);
     folders.stream()
         .map(folder -> folder.resolve(".python-version"))
+        .map(FileSnapshot::track)
         .filter(Files::isRegularFile)
         .findFirst()
         .ifPresent(file ->

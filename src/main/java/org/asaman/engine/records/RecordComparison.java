@@ -186,7 +186,7 @@ public final class RecordComparison {
     LockedRequirement locked = lock.requirement(pin.release());
     return (locked.isFromProject() && !tool.from().equals(ToolWheel.Origin.INDEX.toString()))
         || (tool.from().equals(ToolWheel.Origin.SOURCE.toString())
-            ? locked.isSource() || lock.fromSource()
+            ? locked.isSource() || (lock.fromSource() && !locked.isAllowed())
             : lock.files(pin).orElseThrow().stream()
                 .anyMatch(file ->
                     file.filename().equals(tool.filename())

@@ -1,6 +1,5 @@
 package org.asaman.engine.records;
 
-import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +29,7 @@ import org.asaman.engine.toolchain.WrapFile;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.LfsPointer;
@@ -127,11 +127,7 @@ public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, boole
   }
 
   public static Digest digest(Path wheel) {
-    try {
-      return Digest.ofFile(wheel);
-    } catch (IOException e) {
-      throw AsamanException.unreadable(wheel, e);
-    }
+    return Attempt.read(wheel, () -> Digest.ofFile(wheel));
   }
 
   /// Its rebuild. The record only fills in what the user's files leave open.

@@ -1,6 +1,5 @@
 package org.asaman.engine.remote;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -21,6 +20,7 @@ import org.asaman.engine.remote.Cluster.Expected;
 import org.asaman.engine.store.Resource;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -136,11 +136,7 @@ record Workers(Server server, Executor executor, Consumer<String> warnings) {
   }
 
   private static String sha256(Path file) {
-    try {
-      return Digest.ofFile(file).hash();
-    } catch (IOException e) {
-      throw AsamanException.unreadable(file, e);
-    }
+    return Attempt.read(file, () -> Digest.ofFile(file).hash());
   }
 
   private String last(ActionResult result) {

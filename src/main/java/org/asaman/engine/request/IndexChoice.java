@@ -10,7 +10,6 @@ import org.asaman.engine.index.Index;
 import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.IndexSource;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.RequirementsFile;
 
 /// What the user says about indexes, beside what the requirements files and pip's configuration do.
@@ -77,8 +76,7 @@ public record IndexChoice(
     try {
       return reader.apply(text);
     } catch (IllegalArgumentException e) {
-      throw new AsamanException(
-          new Problem.Usage(what + " cannot be used: " + e.getMessage(), hint));
+      throw AsamanException.usage(what + " cannot be used: " + e.getMessage(), hint);
     }
   }
 

@@ -19,7 +19,6 @@ import org.asaman.engine.system.TargetSystem;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.RemoteConfig;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 
 /// Which remote execution server is used, and how: the command line, the environment, then the
 /// settings beside the requirements. The first of them that names a server says all of it; the
@@ -209,8 +208,7 @@ public record ServerChoice(
       return Address.parse(text);
     } catch (IllegalArgumentException e) {
       // A text with credentials in it is not repeated.
-      throw new AsamanException(
-          new Problem.Usage("the address of the server " + e.getMessage(), ""));
+      throw AsamanException.usage("the address of the server " + e.getMessage(), "");
     }
   }
 

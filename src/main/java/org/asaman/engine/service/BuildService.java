@@ -163,9 +163,7 @@ public final class BuildService implements AutoCloseable {
             buildEach(drafts.stream().map(recording::complete).toList(), listener), inputs);
     if (!inputs.isEmpty()
         && result.outcomes().stream().noneMatch(Outcome.Failed.class::isInstance)) {
-      result.pythons().stream()
-          .flatMap(MissingDependencies::of)
-          .forEach(text -> listener.on(new Event.Warning(text)));
+      result.pythons().stream().flatMap(MissingDependencies::of).forEach(listener::warn);
     }
     memory.ifPresent(wheels -> wheels.keep(result.outcomes()));
     return result;
@@ -184,7 +182,7 @@ public final class BuildService implements AutoCloseable {
     EarlierWheels earlier = new EarlierWheels();
     for (BuildPlan plan : plans) {
       if (plans.size() > 1) {
-        listener.on(new Event.Note("for " + plan.shown() + ":"));
+        listener.note("for " + plan.shown() + ":");
       }
       TargetPlan target =
           new TargetPlan(
@@ -241,7 +239,7 @@ public final class BuildService implements AutoCloseable {
     try (Servers servers = Servers.open(machines, true, host, listener)) {
       List<ProjectSdist> sdists = sdists(plan, List.of(), listener);
       for (PublishedPlan wheel : plan.published()) {
-        listener.on(new Event.Note(wheel.subject() + " is not built, because of only-binary"));
+        listener.note(wheel.subject() + " is not built, because of only-binary");
       }
       Wiring wiring =
           new Wiring(host, plan, servers.one().filter(_ -> machines.size() > 1), false, listener);
@@ -418,11 +416,10 @@ public final class BuildService implements AutoCloseable {
       host.store()
           .exposed()
           .ifPresent(folder ->
-              listener.on(
-                  new Event.Warning(
-                      "other users can rename folders in "
-                          + folder
-                          + " and so replace the new cache; if you do not trust them, choose another folder with --cache-dir")));
+              listener.warn(
+                  "other users can rename folders in "
+                      + folder
+                      + " and so replace the new cache; if you do not trust them, choose another folder with --cache-dir"));
     }
     Planner.warnOfNoSandbox(request, listener);
   }
@@ -447,8 +444,7 @@ public final class BuildService implements AutoCloseable {
 
   private static boolean hasWork(BuildPlan plan, String verb, Listener listener) {
     if (plan.isEmpty()) {
-      listener.on(
-          new Event.Note("nothing to " + verb + ": no line applies to " + plan.python().binary()));
+      listener.note("nothing to " + verb + ": no line applies to " + plan.python().binary());
     }
     return !plan.isEmpty();
   }
@@ -487,15 +483,11 @@ public final class BuildService implements AutoCloseable {
           throw e;
         }
         // The build meets the same failures, and goes on with the other packages.
-        listener.on(
-            new Event.Warning(
-                lock.getKey()
-                    + " is not written, as a package failed; others may build other wheels"));
+        listener.warn(
+            lock.getKey() + " is not written, as a package failed; others may build other wheels");
         continue;
       }
-      listener.on(
-          new Event.Note(
-              "wrote " + lock.getKey() + "; commit it, so that others get the same wheels"));
+      listener.note("wrote " + lock.getKey() + "; commit it, so that others get the same wheels");
     }
   }
 

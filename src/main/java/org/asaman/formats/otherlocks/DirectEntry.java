@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.requirements.ArchiveName;
 import org.asaman.formats.requirements.GitSource;
 import org.asaman.formats.requirements.Hash;
@@ -69,24 +70,20 @@ record DirectEntry(Table entry, ProjectName name, Optional<Marker> marker) {
     if (!ArchiveName.isSdist(path) && !ArchiveName.isWheel(path)) {
       return Optional.empty();
     }
-    try {
-      return Optional.of(
-          place.matches("https?://[^/]+/.*")
-              ? new Target.Url(
-                  Optional.of(name),
-                  new TreeSet<>(),
-                  URI.create(place.replaceFirst("#.*", "")),
-                  marker)
-              : new Target.ArchivePath(
-                  Optional.of(name),
-                  new TreeSet<>(),
-                  path.startsWith("file:")
-                      ? Path.of(URI.create(path))
-                      : lock.toAbsolutePath().resolveSibling(path).normalize(),
-                  marker));
-    } catch (IllegalArgumentException _) {
-      return Optional.empty();
-    }
+    return Attempt.parse(() ->
+        place.matches("https?://[^/]+/.*")
+            ? new Target.Url(
+                Optional.of(name),
+                new TreeSet<>(),
+                URI.create(place.replaceFirst("#.*", "")),
+                marker)
+            : new Target.ArchivePath(
+                Optional.of(name),
+                new TreeSet<>(),
+                path.startsWith("file:")
+                    ? Path.of(URI.create(path))
+                    : lock.toAbsolutePath().resolveSibling(path).normalize(),
+                marker));
   }
 
   private List<Hash> hashes() {

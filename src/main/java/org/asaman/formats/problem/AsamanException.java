@@ -89,4 +89,9 @@ public final class AsamanException extends RuntimeException {
   public Problem problem() {
     return problem;
   }
+
+  /// An error in the command line.
+  public static AsamanException usage(String what, String hint) {
+    return new AsamanException(new Problem.Usage(what, hint));
+  }
 }

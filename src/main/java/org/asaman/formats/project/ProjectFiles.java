@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.snapshot.FileSnapshot;
 
 /// Finds the files that say what a project installs.
@@ -119,11 +120,8 @@ public final class ProjectFiles {
     if (!Files.isRegularFile(FileSnapshot.track(file))) {
       return "";
     }
-    try {
-      return new String(FileSnapshot.read(file, most), UTF_8).replaceFirst("^\uFEFF", "");
-    } catch (IOException e) {
-      throw AsamanException.unreadable(file, e);
-    }
+    return Attempt.read(
+        file, () -> new String(FileSnapshot.read(file, most), UTF_8).replaceFirst("^\uFEFF", ""));
   }
 
   private static Optional<Path> first(Path folder, String... names) {

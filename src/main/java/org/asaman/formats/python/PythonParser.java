@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.python.Node.Kind;
 
 /// Parses Python source, as far as a reader of `setup.py` needs it. Runs nothing.
@@ -19,11 +20,8 @@ public final class PythonParser {
 
   /// The block of all statements; empty if the source has a form that this does not know.
   public static Optional<Node> parse(String source) {
-    try {
-      return Optional.of(new PythonParser(PythonTokens.of(source)).statements(Token.Kind.END));
-    } catch (IllegalArgumentException _) {
-      return Optional.empty();
-    }
+    return Attempt.parse(
+        () -> new PythonParser(PythonTokens.of(source)).statements(Token.Kind.END));
   }
 
   private Node statements(Token.Kind end) {

@@ -3,6 +3,7 @@ package org.asaman.formats.requirements;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Printable;
 
 /// A project's name, normalised as PEP 503 says: lower case, runs of `-`, `_` and `.` are one `-`.
@@ -30,11 +31,7 @@ public record ProjectName(String value) implements Comparable<ProjectName> {
 
   /// Empty if the text is no name.
   public static Optional<ProjectName> tryParse(String text) {
-    try {
-      return Optional.of(of(text));
-    } catch (IllegalArgumentException _) {
-      return Optional.empty();
-    }
+    return Attempt.parse(() -> of(text));
   }
 
   /// The PEP 503 form of any text, valid name or not: also that of an extra.

@@ -20,6 +20,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;
 
 /// Reads requirements files as pip does, and reports all their bad lines at once.
@@ -55,11 +56,7 @@ public record RequirementsReader(
 
   /// Whether a resolver wrote the file. If it lists nothing, the project has no dependencies.
   public static boolean isExport(Path file) {
-    try {
-      return EXPORT.matcher(content(file)).find();
-    } catch (IOException e) {
-      throw AsamanException.unreadable(file, e);
-    }
+    return Attempt.read(file, () -> EXPORT.matcher(content(file)).find());
   }
 
   /// Reads what can be read of a file and all that it names; every problem there is goes to the

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.regex.Pattern;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
@@ -80,10 +81,6 @@ public record WheelName(
 
   /// Empty if the file is not named like a wheel.
   public static Optional<WheelName> tryParse(String fileName) {
-    try {
-      return Optional.of(parse(fileName));
-    } catch (IllegalArgumentException _) {
-      return Optional.empty();
-    }
+    return Attempt.parse(() -> parse(fileName));
   }
 }

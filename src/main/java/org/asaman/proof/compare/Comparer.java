@@ -7,6 +7,7 @@ import java.util.List;
 import org.asaman.formats.archive.Limits;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ArchiveName;
 import org.asaman.proof.model.Difference;
@@ -69,11 +70,7 @@ public record Comparer(boolean functions) {
       String what = Files.exists(file) ? "is not a file" : "not found";
       throw AsamanException.badFile(file, what, "");
     }
-    try {
-      return Digest.ofFile(file);
-    } catch (IOException e) {
-      throw AsamanException.unreadable(file, e);
-    }
+    return Attempt.read(file, () -> Digest.ofFile(file));
   }
 
   private static OpenArchive open(Path file) {

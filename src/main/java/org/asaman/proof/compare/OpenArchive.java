@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.asaman.formats.archive.Limits;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 
 /// One of two archives that are compared.
 abstract sealed class OpenArchive implements AutoCloseable permits OpenZip, OpenTar {
@@ -32,13 +32,12 @@ abstract sealed class OpenArchive implements AutoCloseable permits OpenZip, Open
   }
 
   static OpenArchive open(Path file, Limits limits) {
-    try {
-      return Names.isZip(String.valueOf(file.getFileName()))
-          ? new OpenZip(file, limits)
-          : new OpenTar(file, limits);
-    } catch (IOException e) {
-      throw AsamanException.unreadable(file, e);
-    }
+    return Attempt.read(
+        file,
+        () ->
+            Names.isZip(String.valueOf(file.getFileName()))
+                ? new OpenZip(file, limits)
+                : new OpenTar(file, limits));
   }
 
   ArchiveMember member(String path) {
@@ -47,11 +46,7 @@ abstract sealed class OpenArchive implements AutoCloseable permits OpenZip, Open
 
   /// The content of a file of [#MOST_BYTES] at most.
   byte[] read(String path) {
-    try {
-      return bytes(path);
-    } catch (IOException e) {
-      throw AsamanException.unreadable(file, e);
-    }
+    return Attempt.read(file, () -> bytes(path));
   }
 
   abstract byte[] bytes(String path) throws IOException;

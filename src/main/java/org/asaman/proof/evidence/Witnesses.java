@@ -10,7 +10,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexOptions;
@@ -83,8 +82,7 @@ public record Witnesses(
     trust.builders().stream()
         .filter(builder -> !silent.contains(builder.name()) && !useful.contains(builder.name()))
         .map(builder -> "no evidence of " + builder.name() + " on any of these wheels in ")
-        .forEach(
-            start -> listener.on(new Event.Warning(start + "the place that your settings name")));
+        .forEach(start -> listener.warn(start + "the place that your settings name"));
   }
 
   /// Earlier rules called some machine code `equivalent` that is not.
@@ -176,7 +174,7 @@ public record Witnesses(
         refusal = Optional.of(e);
       } catch (AsamanException e) {
         if (silent.add(name)) {
-          listener.on(new Event.Warning("no evidence of " + name + ": " + reason(e.problem())));
+          listener.warn("no evidence of " + name + ": " + reason(e.problem()));
         }
       }
     }

@@ -17,7 +17,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.Index;
 import org.asaman.engine.index.ToolSettings;
@@ -132,9 +131,8 @@ public final class BaselineReader {
   }
 
   private List<Dependency> ofFile(RequirementsInput input, Path older) throws IOException {
-    listener.on(
-        new Event.Note(
-            "settings are not compared, as " + baseline + " is a file and not a git revision"));
+    listener.note(
+        "settings are not compared, as " + baseline + " is a file and not a git revision");
     RequirementsInput old =
         read(older, Owners.settings(ProjectFiles.besideSettings(input.path())).verify());
     for (Path file : old.file().files()) {
@@ -323,7 +321,7 @@ public final class BaselineReader {
   }
 
   private List<Dependency> allNew(RequirementsInput input, String why) {
-    listener.on(new Event.Warning("all of " + input.path() + " counts as new: " + why));
+    listener.warn("all of " + input.path() + " counts as new: " + why);
     return List.of();
   }
 }

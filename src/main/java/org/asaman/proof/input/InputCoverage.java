@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.python.Interpreter;
@@ -94,9 +93,8 @@ public record InputCoverage(
                 .flatMap(input -> input.file().files().stream())
                 .anyMatch(RequirementsReader::isExport);
     if (nothingElse && !resolved) {
-      listener.on(
-          new Event.Warning(
-              "only your own project is listed, so its dependencies are not verified; list them with uv export or pip-compile"));
+      listener.warn(
+          "only your own project is listed, so its dependencies are not verified; list them with uv export or pip-compile");
     }
     leftOut.addAll(entries(Coverage.Reason.OWN_PROJECT, own));
     return new Coverage(
@@ -114,12 +112,11 @@ public record InputCoverage(
     List<Coverage.LeftOut> hashes =
         leftOut.stream().filter(one -> one.reason() == Coverage.Reason.HASH).toList();
     if (!hashes.isEmpty()) {
-      listener.on(
-          new Event.Warning(
-              "hashes not in any configured index, and so not verified: "
-                  + hashes.getFirst().name()
-                  + ResultText.andMore(hashes.size() - 1)
-                  + "; if you also install from another index, add it with --extra-index-url"));
+      listener.warn(
+          "hashes not in any configured index, and so not verified: "
+              + hashes.getFirst().name()
+              + ResultText.andMore(hashes.size() - 1)
+              + "; if you also install from another index, add it with --extra-index-url");
     }
   }
 
@@ -128,10 +125,9 @@ public record InputCoverage(
         omitted.syncedGroups().isEmpty()
             ? ""
             : " (uv sync installs " + String.join(", ", omitted.syncedGroups()) + ")";
-    listener.on(
-        new Event.Warning(
-            "%s: dependency groups not verified: %s%s; add --all-groups"
-                .formatted(file, String.join(", ", omitted.groups()), synced)));
+    listener.warn(
+        "%s: dependency groups not verified: %s%s; add --all-groups"
+            .formatted(file, String.join(", ", omitted.groups()), synced));
   }
 
   private List<String> unlisted(List<Artifact> artifacts) {
@@ -149,11 +145,10 @@ public record InputCoverage(
           unlisted.entrySet().stream()
               .map(one -> one.getKey() + " (for " + one.getValue() + ")")
               .collect(Collectors.joining(", "));
-      listener.on(
-          new Event.Warning(
-              "dependencies not listed, and so not verified: "
-                  + names
-                  + "; list them all with uv pip compile or pip-compile"));
+      listener.warn(
+          "dependencies not listed, and so not verified: "
+              + names
+              + "; list them all with uv pip compile or pip-compile");
     }
     return unlisted.keySet().stream().map(ProjectName::value).toList();
   }

@@ -4,7 +4,6 @@ import java.util.List;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.SpecifierSet;
@@ -30,12 +29,11 @@ final class NewestRelease {
         SpecifierSet.ANY
             .pick(versions, false)
             .orElseThrow(() ->
-                new AsamanException(
-                    new Problem.Usage(
-                        "'"
-                            + name
-                            + "' is neither a file nor a project with a release for Python "
-                            + python.minorVersion(),
-                        "check its name and which index is configured"))));
+                AsamanException.usage(
+                    "'"
+                        + name
+                        + "' is neither a file nor a project with a release for Python "
+                        + python.minorVersion(),
+                    "check its name and which index is configured")));
   }
 }

@@ -1,12 +1,12 @@
 package org.asaman.proof.input;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
@@ -54,11 +54,7 @@ public sealed interface Original {
     }
 
     public Digest digest() {
-      try {
-        return Digest.ofFile(path);
-      } catch (IOException e) {
-        throw AsamanException.unreadable(path, e);
-      }
+      return Attempt.read(path, () -> Digest.ofFile(path));
     }
 
     public static OnDisk of(Path path) {

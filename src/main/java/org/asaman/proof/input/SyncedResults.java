@@ -9,6 +9,4 @@ import org.asaman.proof.model.VerificationResult;
 /// @param wheels those that the policy still has to judge
 /// @param faults a failing result for each generated file that is missing, outdated or not planned
 public record SyncedResults(
-    List<SyncedWheels> wheels, List<VerificationResult> faults, Coverage coverage) {
-  public static final SyncedResults NONE = new SyncedResults(List.of(), List.of(), Coverage.NONE);
-}
+    List<SyncedWheels> wheels, List<VerificationResult> faults, Coverage coverage) {}

@@ -13,7 +13,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
@@ -81,11 +80,8 @@ public record UnlistedDependencies(
           .filter(need -> need.appliesTo(markers, extras))
           .toList();
     } catch (AsamanException | IllegalArgumentException _) {
-      listener.on(
-          new Event.Warning(
-              "cannot read the dependencies of "
-                  + wheel.subject()
-                  + "; check that you list them all"));
+      listener.warn(
+          "cannot read the dependencies of " + wheel.subject() + "; check that you list them all");
       return List.of();
     }
   }

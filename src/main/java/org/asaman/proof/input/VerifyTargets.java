@@ -18,7 +18,6 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.installer.Installer;
 import org.asaman.engine.lockfile.LockedInterpreter;
@@ -129,9 +128,8 @@ public final class VerifyTargets {
         diff.stream().flatMap(one -> dependencies.stream().filter(one::isUnchanged)).toList();
     dependencies.removeAll(unchanged);
     if (unchanged.stream().anyMatch(one -> one.hashes().isEmpty())) {
-      listener.on(
-          new Event.Note(
-              "pins without hashes count as unchanged by their version; only a run on all pins sees a wheel that was uploaded later"));
+      listener.note(
+          "pins without hashes count as unchanged by their version; only a run on all pins sees a wheel that was uploaded later");
     }
     direct.forEach((result, line) -> {
       if (diff.filter(one -> one.isUnchanged(line)).isPresent()
@@ -331,9 +329,7 @@ public final class VerifyTargets {
     for (ProjectName name : newest) {
       Release release =
           NewestRelease.of(name, builds.index(), builds.builds().getFirst().interpreter());
-      listener.on(
-          new Event.Note(
-              "verifying " + release.subject() + ", the newest release for this Python"));
+      listener.note("verifying " + release.subject() + ", the newest release for this Python");
       dependencies.add(Dependency.of(release));
     }
     UnpublishedReleases unpublished =
@@ -435,9 +431,7 @@ public final class VerifyTargets {
             .map(Path::toString)
             .collect(Collectors.joining(", "));
     if (!unread.isEmpty()) {
-      listener.on(
-          new Event.Warning(
-              "files not verified: " + unread + "; name those that you install from"));
+      listener.warn("files not verified: " + unread + "; name those that you install from");
     }
   }
 

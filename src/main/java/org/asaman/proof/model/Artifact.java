@@ -1,6 +1,7 @@
 package org.asaman.proof.model;
 
 import java.util.Optional;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
@@ -27,11 +28,7 @@ public record Artifact(String name, String version, String filename, String sha2
   }
 
   public Optional<Release> release() {
-    try {
-      return Optional.of(Release.parse(name + "==" + version));
-    } catch (IllegalArgumentException _) {
-      return Optional.empty();
-    }
+    return Attempt.parse(() -> Release.parse(name + "==" + version));
   }
 
   public Optional<WheelName> wheel() {

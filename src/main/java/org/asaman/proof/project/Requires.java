@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
@@ -97,11 +98,7 @@ public record Requires(
   }
 
   public static Optional<SpecifierSet> specifiers(String text) {
-    try {
-      return Optional.of(SpecifierSet.parse(text));
-    } catch (IllegalArgumentException _) {
-      return Optional.empty();
-    }
+    return Attempt.parse(() -> SpecifierSet.parse(text));
   }
 
   /// @param key an extra, a marker after a colon, or both

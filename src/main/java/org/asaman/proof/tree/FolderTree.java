@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.requirements.PortablePath;
 
 /// The files below a folder on disk. It lists them once, and hashes each at most once.
@@ -110,11 +111,9 @@ public final class FolderTree implements FileTree {
 
   @Override
   public InputStream open(String path) {
-    try {
-      return isRegular(path) ? Files.newInputStream(file(path)) : InputStream.nullInputStream();
-    } catch (IOException e) {
-      throw AsamanException.unreadable(file(path), e);
-    }
+    return Attempt.read(
+        file(path),
+        () -> isRegular(path) ? Files.newInputStream(file(path)) : InputStream.nullInputStream());
   }
 
   @Override

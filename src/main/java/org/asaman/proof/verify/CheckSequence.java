@@ -9,7 +9,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.process.Parallel;
@@ -213,10 +212,9 @@ record CheckSequence(
     cached
         .filter(own -> own.result() == Result.DIFFERS && fails(own) && !fails(shared))
         .ifPresent(own ->
-            warnings.on(
-                new Event.Warning(
-                    "%s differs from a rebuild in this machine's cache: %s; a run that builds shows more"
-                        .formatted(own.subject(), own.summary()))));
+            warnings.warn(
+                "%s differs from a rebuild in this machine's cache: %s; a run that builds shows more"
+                    .formatted(own.subject(), own.summary())));
     return cached.filter(own -> improves(own, shared)).orElse(shared);
   }
 

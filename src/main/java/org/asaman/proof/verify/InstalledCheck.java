@@ -12,7 +12,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.formats.problem.Wording;
@@ -225,12 +224,8 @@ record InstalledCheck(
             .map(Coverage.LeftOut::name)
             .toList();
     if (!files.isEmpty()) {
-      listener.on(
-          new Event.Warning(
-              files.getFirst()
-                  + ResultText.andMore(files.size() - 1)
-                  + " was not checked: "
-                  + why));
+      listener.warn(
+          files.getFirst() + ResultText.andMore(files.size() - 1) + " was not checked: " + why);
     }
   }
 

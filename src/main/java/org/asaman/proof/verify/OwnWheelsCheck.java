@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.asaman.engine.event.Event;
 import org.asaman.engine.output.WheelFolder;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.AsamanException;
@@ -193,7 +192,7 @@ final class OwnWheelsCheck {
   }
 
   private void warn() {
-    folder.passedOver().forEach(text -> check.listener().on(new Event.Warning(text)));
+    folder.passedOver().forEach(text -> check.listener().warn(text));
     Set<ProjectName> installed =
         results.keySet().stream().map(Release::name).collect(Collectors.toSet());
     List<String> unused =
@@ -204,9 +203,7 @@ final class OwnWheelsCheck {
     if (!unused.isEmpty()) {
       check
           .listener()
-          .on(
-              new Event.Note(
-                  "in " + folder.place() + ", and not installed: " + Wording.some(unused, 10)));
+          .note("in " + folder.place() + ", and not installed: " + Wording.some(unused, 10));
     }
   }
 

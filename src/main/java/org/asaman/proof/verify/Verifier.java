@@ -61,11 +61,7 @@ import org.asaman.proof.verify.CheckSequence.Depth;
 public record Verifier(BuildService service, VerifyOptions options, Listener listener) {
 
   /// Checks all targets, and has the policy decide on each result.
-  public Verification verify(VerifyTargets targets) throws InterruptedException {
-    return verify(targets, SyncedResults.NONE);
-  }
 
-  /// The same with the wheels and faults of synced projects.
   public Verification verify(VerifyTargets targets, SyncedResults synced)
       throws InterruptedException {
     refuseIf(

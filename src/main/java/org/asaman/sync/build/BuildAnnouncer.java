@@ -134,14 +134,13 @@ final class BuildAnnouncer implements Listener {
                 .map(OnlyBinary::of)
                 .filter(name -> !plan.request().locked() && publishedWheels.fits(name))
                 .toList());
-    listener.on(
-        new Event.Note(
-            "compiling "
-                + names.stream().map(ProjectName::value).collect(Collectors.joining(", "))
-                + " may take minutes"
-                + (option.isEmpty()
-                    ? ""
-                    : "; to take published wheels instead, press Ctrl-C and add:")));
+    listener.note(
+        "compiling "
+            + names.stream().map(ProjectName::value).collect(Collectors.joining(", "))
+            + " may take minutes"
+            + (option.isEmpty()
+                ? ""
+                : "; to take published wheels instead, press Ctrl-C and add:"));
     option.forEach(part -> listener.on(new Event.Detail(part)));
   }
 }

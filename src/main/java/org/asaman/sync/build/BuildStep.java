@@ -93,7 +93,8 @@ public record BuildStep(BuildService engine, Planner planner) {
     return results;
   }
 
-  /// Without hermetic pins, a verifier uses the installed Python that is closest to the builder's.
+  /// Creates the build request. Without hermetic pins, a verification uses the closest installed
+  /// Python.
   private BuildRequest request(SyncPlan plan, SyncTarget target) {
     SyncRequest request = plan.request();
     if (!request.verifies() || request.kind().hermetic()) {
@@ -122,7 +123,6 @@ public record BuildStep(BuildService engine, Planner planner) {
               "it is for " + lock.interpreter() + ", and this is " + LockedInterpreter.of(python),
               ""));
     }
-    lock.otherPython(python)
-        .ifPresent(text -> planner.listener().on(new Event.Warning(file.path() + " " + text)));
+    lock.otherPython(python).ifPresent(text -> planner.listener().warn(file.path() + " " + text));
   }
 }

@@ -40,7 +40,7 @@ record FailureSummary(
     boolean retry = false;
     for (Outcome.Failed failed : failures.values()) {
       Optional<BuildAdvice> advice =
-          FixSearch.adviceFor(failed).filter(_ -> request.mode() != SyncRequest.Mode.FIX);
+          AutoFixer.adviceFor(failed).filter(_ -> request.mode() != SyncRequest.Mode.FIX);
       Optional<OnlyBinary> unbuildable =
           failed
               .project()
@@ -81,7 +81,7 @@ record FailureSummary(
   private static boolean isBuildProblem(Problem problem) {
     return switch (problem.innermost()) {
       case Problem.BuildFailed _ -> true;
-      // Only the package's own sdist is reported with its line, and not a missing build tool.
+      // Only a missing sdist is reported with its line of the input. A missing build tool has none.
       case Problem.NotFound _ -> problem instanceof Problem.Located;
       // An example is a crate whose repository cannot be reached.
       case Problem.BadFile _ -> problem instanceof Problem.ForBuild;

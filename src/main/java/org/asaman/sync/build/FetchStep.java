@@ -92,7 +92,7 @@ public final class FetchStep {
               + " has no hash for the present lock and settings");
     }
     PlanCheck.requireMayBuild(request, toBuild, details);
-    reasons.forEach(reason -> listener.on(new Event.Note("building " + reason)));
+    reasons.forEach(reason -> listener.note("building " + reason));
     return fetched;
   }
 
@@ -104,8 +104,8 @@ public final class FetchStep {
         case Wheelhouse.Miss cause -> misses.add(new Miss(wheelhouse, cause));
         case Wheelhouse.Found(String fileName, Digest content) -> {
           WheelFile wheel = WheelFile.inCache(store, fileName, content, WheelFile.Origin.FETCHED);
-          // Without a note, the wheelhouse chose the file name, and with it the Pythons that
-          // install the wheel.
+          // Without a note, the file name comes from the wheelhouse, so its tags must match the
+          // `WHEEL` file.
           if (wanted.fileName().isPresent() || wheel.hasOriginalTags()) {
             return new Download(planned, Optional.of(wheel), List.of());
           }

@@ -10,8 +10,8 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
-import org.asaman.sync.read.ListedWheels;
 import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
 
 /// Fails a new wheel if the verified file lists another hash for the same build inputs. Either the
@@ -23,7 +23,7 @@ final class HashCheck {
     List<Outcome.Failed> failures = new ArrayList<>();
     for (PlannedWheel planned : plan.wheels(PlannedWheel.Action.KEEP)) {
       WheelFile wheel = planned.wheel().orElseThrow();
-      ListedWheels listed = plan.project().listed();
+      VerifiedFileIndex listed = plan.project().listed();
       if (wheel.record().isPresent()
           && !listed.has(wheel)
           && listed.has(wheel.release())

@@ -31,8 +31,8 @@ import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.write.SettingsWriter;
 
-/// Renews asaman's lock in memory. A backend that is asked for its build requirements also builds
-/// its wheel, so that it starts only once.
+/// Updates asaman's lock in memory. One backend process both reports a package's build requirements
+/// and builds its wheel.
 record LockStep(BuildService engine, Planner planner, SyncLog log) {
   /// Returns the results with the new lock, or with the old one if a package could not be pinned.
   BuildResults run(BuildResults before) throws InterruptedException {
@@ -69,8 +69,8 @@ record LockStep(BuildService engine, Planner planner, SyncLog log) {
             .with(ProjectReader.withLock(project, new PythonFinder(request, planner), lock)));
   }
 
-  /// Only the new lock shows whether an existing wheel can stay. So its package is pinned, but not
-  /// built, unless the old lock already rules that wheel out.
+  /// Plans one target. A package is locked without a build if its existing wheel may still match
+  /// the new lock.
   private static TargetPlan target(LockPlan lock, LockedInterpreter python, BuildResults results) {
     SyncPlan plan = results.plan();
     Set<Path> outdated =

@@ -73,10 +73,9 @@ record PublishedWheelCheck(BuildService engine, Listener log) {
                   List.copyOf(added.values())))
           .forEach(this::warn);
     } catch (AsamanException e) {
-      log.on(
-          new Event.Warning(
-              "the published wheels are not compared with their sdists: "
-                  + Wording.oneLine(e.problem())));
+      log.warn(
+          "the published wheels are not compared with their sdists: "
+              + Wording.oneLine(e.problem()));
     }
   }
 
@@ -85,15 +84,14 @@ record PublishedWheelCheck(BuildService engine, Listener log) {
     List<Finding> findings =
         decided.wheel().open().findings().stream().filter(Finding::differs).toList();
     if (decided.wheel().fails() && (!findings.isEmpty() || result.result() == Result.UNKNOWN)) {
-      log.on(
-          new Event.Warning(
-              "%s: %s; to see more, run asaman verify --quick %s"
-                  .formatted(
-                      result.artifact().subject(),
-                      findings.isEmpty()
-                          ? "its published wheel is not compared: " + result.summary()
-                          : "in its published wheel, " + ResultText.worst(findings),
-                      ShellWords.quote(result.artifact().subject().replace(" ", "==")))));
+      log.warn(
+          "%s: %s; to see more, run asaman verify --quick %s"
+              .formatted(
+                  result.artifact().subject(),
+                  findings.isEmpty()
+                      ? "its published wheel is not compared: " + result.summary()
+                      : "in its published wheel, " + ResultText.worst(findings),
+                  ShellWords.quote(result.artifact().subject().replace(" ", "=="))));
     }
   }
 }

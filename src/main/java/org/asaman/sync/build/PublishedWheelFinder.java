@@ -61,8 +61,7 @@ final class PublishedWheelFinder {
                         .anyMatch(planned.target().python()::installs));
   }
 
-  /// Drops the platform from a name if the published wheels are pure Python, as an installer would
-  /// take them on every platform.
+  /// Removes the platform from an `only-binary` entry if the published wheels are pure Python.
   OnlyBinary widened(OnlyBinary name) {
     List<WheelName> fitting =
         wheelsOf(name).stream()
@@ -83,7 +82,7 @@ final class PublishedWheelFinder {
                 .isPresent());
   }
 
-  /// Refuses a new name of `--only-binary` that has no wheel, before the settings keep it.
+  /// Rejects a new `--only-binary` package that has no wheel, before it is saved in the settings.
   void requireForNewNames() {
     Set<OnlyBinary> added = new TreeSet<>(plan.request().build().packages().onlyBinary());
     added.removeAll(plan.request().layout().storedChoice().onlyBinary());

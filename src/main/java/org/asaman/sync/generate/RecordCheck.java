@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.installer.InstallerConfig;
@@ -120,7 +119,7 @@ public final class RecordCheck {
     votes
         .objections()
         .forEach((reason, voters) ->
-            listener.on(new Event.Warning(wheel + ": outvoted: " + voters + " (" + reason + ")")));
+            listener.warn(wheel + ": outvoted: " + voters + " (" + reason + ")"));
     return Optional.empty();
   }
 }

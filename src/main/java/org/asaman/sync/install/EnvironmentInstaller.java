@@ -202,7 +202,7 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
     return request.installer() == Installer.POETRY
             && folders.stream()
                 .anyMatch(folder -> folder.path().equals(RealPath.of(request.root())))
-        ? environment.tool().map(ProjectTool::program)
+        ? environment.tool().map(PackageManager::program)
         : Optional.empty();
   }
 

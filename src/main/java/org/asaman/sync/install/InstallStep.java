@@ -50,7 +50,7 @@ public final class InstallStep {
   private final SyncLog log;
   private final RequirementsInput input;
   private final List<WheelFile> planned;
-  private final WantedWheels wanted;
+  private final WheelsToInstall wanted;
   private final ProjectEnvironment venv;
   private final EnvironmentInstaller installer;
   private final InstallManifest manifest;
@@ -75,7 +75,7 @@ public final class InstallStep {
     this.input =
         planner.files().select(List.of(request.input()), true, python.markers()).getFirst();
     this.wanted =
-        WantedWheels.of(
+        WheelsToInstall.of(
             target.select(input.lines()),
             new LockTargets(project.targets().stream().map(SyncTarget::lock).toList())
                 .nearest(python.target()),
@@ -110,7 +110,8 @@ public final class InstallStep {
     List<Release> before = environment.releases();
     try {
       EnvironmentReport report =
-          converge(new OtherPackages(request, target.part(), parsed, oldLock, python.markers()));
+          converge(
+              new ExtraneousPackages(request, target.part(), parsed, oldLock, python.markers()));
       UvSettings uv = UvSettings.of(request, planner.host().environment());
       if (uv.compilesBytecode()) {
         installer.compile(environment.sitePackages());
@@ -132,7 +133,7 @@ public final class InstallStep {
     }
   }
 
-  private EnvironmentReport converge(OtherPackages unplanned) throws InterruptedException {
+  private EnvironmentReport converge(ExtraneousPackages unplanned) throws InterruptedException {
     LocalPackages local =
         target.local().withLegacy(LegacyEditables.find(environment.sitePackages()).projects());
     if (new EnvironmentCleanup(environment, manifest)
@@ -254,16 +255,13 @@ public final class InstallStep {
     drift
         .obstacle()
         .map(reason -> venv.folder().resolve(VirtualEnvironment.CONFIG) + " " + reason)
-        .ifPresent(
-            drift.knownPython()
-                ? line -> planner.listener().on(new Event.Warning(line))
-                : errors::add);
+        .ifPresent(drift.knownPython() ? line -> planner.listener().warn(line) : errors::add);
     drift
         .changed()
         .forEach((release, findings) -> {
           String line = release.subject() + ": " + ResultText.worst(findings);
           if (environment.ownReleases().contains(release)) {
-            planner.listener().on(new Event.Warning(line));
+            planner.listener().warn(line);
           } else {
             errors.add(line);
           }

@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.lockfile.LockedInterpreter;
 import org.asaman.engine.plan.Planner;
@@ -146,7 +145,7 @@ public record InstallTarget(
       return environment;
     }
     SyncRequest request = environment.request();
-    Optional<ProjectTool> tool = environment.tool();
+    Optional<PackageManager> tool = environment.tool();
     ProjectEnvironment venv = environment;
     if (tool.isPresent()) {
       EnvironmentInstaller.requireSuccess(
@@ -169,7 +168,7 @@ public record InstallTarget(
               + " uses no virtual environment here, and asaman installs nowhere else",
           "activate one");
     }
-    planner.listener().on(new Event.Note("set up " + venv.folder() + " with " + python.binary()));
+    planner.listener().note("set up " + venv.folder() + " with " + python.binary());
     return venv;
   }
 }

@@ -24,9 +24,10 @@ import org.asaman.sync.read.SyncRequest;
 /// @param place the environment's folder; empty until the package manager has created it
 /// @param tool the package manager, if asaman ran it to find the environment
 public record ProjectEnvironment(
-    SyncRequest request, Optional<Path> place, Optional<ProjectTool> tool) {
+    SyncRequest request, Optional<Path> place, Optional<PackageManager> tool) {
   public static ProjectEnvironment find(SyncRequest request, BuildHost host) {
-    Optional<ProjectTool> tool = request.install().flatMap(_ -> ProjectTool.of(request, host));
+    Optional<PackageManager> tool =
+        request.install().flatMap(_ -> PackageManager.of(request, host));
     Path project = request.root();
     Path dotVenv = project.resolve(".venv");
     // PDM would replace a `.venv` that has the wrong Python. Use it, so that asaman reports it.
@@ -56,7 +57,8 @@ public record ProjectEnvironment(
     Optional<Path> fallback =
         switch (request.installer()) {
           case PDM ->
-              ProjectTool.environmentOf(ProjectFiles.start(project.resolve(".pdm-python"), 4096));
+              PackageManager.environmentOf(
+                  ProjectFiles.start(project.resolve(".pdm-python"), 4096));
           case PIP -> Optional.of(project.resolve("venv"));
           case UV, POETRY, PIPENV -> Optional.empty();
         };

@@ -17,7 +17,7 @@ import org.asaman.sync.read.WheelFile;
 ///
 /// @param planned all wheels for the environment's Python
 /// @param installed the wheels that this run installs
-record UvReinstallHint(UvSettings settings, List<WheelFile> planned, WantedWheels installed) {
+record UvReinstallHint(UvSettings settings, List<WheelFile> planned, WheelsToInstall installed) {
   /// Returns the hint if it names a package for the first time. `uv sync` removes the packages that
   /// it does not select, and `uv run` installs any that are missing or have another version.
   Optional<Event> showOnce(

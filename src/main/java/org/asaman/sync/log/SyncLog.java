@@ -43,13 +43,13 @@ public final class SyncLog implements Listener {
     changes.accept(change);
   }
 
-  /// Reports a change, and lets the shortcut expect the file's new state.
+  /// Reports a change, and records the file's new state for the "nothing changed" shortcut.
   public void wrote(Path file, SyncChange change) {
     memory.wrote(file);
     report(change);
   }
 
-  /// The listener for messages that the shortcut must not repeat.
+  /// Returns the listener for messages that a later, unchanged run must not repeat.
   public Listener console() {
     return console;
   }
@@ -87,8 +87,8 @@ public final class SyncLog implements Listener {
     console.on(event);
   }
 
-  /// Stores the summary for the shortcut. A run with both changes and warnings is not stored, as
-  /// its warnings may be about those changes, and must not be repeated.
+  /// Stores the summary, so that an unchanged run can end at once. A run with both changes and
+  /// warnings is not stored, as those warnings must not be repeated.
   public void remember(String summary) {
     if (!worked || !warned) {
       memory.watchFilesRead();

@@ -39,24 +39,24 @@ public record PlannedWheel(
     return action == Action.DOWNLOAD || action == Action.BUILD;
   }
 
-  /// Its entry in asaman's lock, if it is built from source.
+  /// Returns the package's entry in asaman's lock, if it is built from source.
   public Optional<LockedPackage> entry() {
     return target.status().map(status -> status.entries().get(line));
   }
 
-  /// The published wheel that asaman's lock pins for it, if `only-binary` names it.
+  /// Returns the published wheel that asaman's lock pins, if `only-binary` names the package.
   public Optional<DistributionFile> published() {
     return target.status().map(status -> status.published().get(line));
   }
 
-  /// Its name and version; empty until asaman's lock has it.
+  /// Returns the package's name and version; empty until asaman's lock has it.
   public Optional<Release> release() {
     return entry()
         .map(LockedPackage::release)
         .or(() -> published().map(file -> WheelName.parse(file.filename()).release()));
   }
 
-  /// Its name in messages, such as `six==1.16.0`.
+  /// Returns the package's name for messages, such as `six==1.16.0`.
   public String subject() {
     return release()
         .or(() -> Dependency.of(line).map(Dependency::release))
@@ -64,7 +64,7 @@ public record PlannedWheel(
         .orElse(line.target().toString());
   }
 
-  /// The inputs that the build record of its wheel must list.
+  /// Returns the inputs that the wheel's build record must list.
   public ExpectedInputs expectedInputs(WheelName name) {
     return new ExpectedInputs(
         name,
@@ -74,7 +74,7 @@ public record PlannedWheel(
         target.input().installer());
   }
 
-  /// The engine's plan to build it.
+  /// Returns the engine's plan to build this wheel.
   ///
   /// @param strict whether a pin that the index cannot confirm is an error
   public PackagePlan toBuild(boolean strict) {
@@ -85,7 +85,7 @@ public record PlannedWheel(
         installer);
   }
 
-  /// The engine's plan to download its published wheel.
+  /// Returns the engine's plan to download the published wheel.
   public PublishedPlan toDownload() {
     return new PublishedPlan(line, published(), Optional.of(lockFile(false)));
   }

@@ -17,8 +17,8 @@ import org.asaman.formats.requirements.ArchiveName;
 
 /// Finds the files of an output folder that the plan does not have.
 ///
-/// pip and uv take wheels, sdists and pages of links under many names. So only the few kinds of
-/// file that are listed here count as harmless.
+/// pip and uv read many file types from a `--find-links` folder, so only an allowlist counts as
+/// harmless.
 public final class StrayFiles {
   /// The names of build records, signatures, documents and git's own files.
   private static final Pattern HARMLESS =

@@ -16,7 +16,6 @@ import org.asaman.engine.index.Lazy;
 import org.asaman.engine.index.Wheelhouse;
 import org.asaman.engine.platform.PythonTarget;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -136,19 +135,17 @@ public final class SyncPlan {
         : missing.with(missing.action(), match.or(() -> candidates.stream().findFirst()));
   }
 
-  /// All targets share one folder, so an installer could take a published wheel for a platform that
-  /// builds its own.
+  /// Fails if an installer could pick this published wheel on a platform that builds the package.
   private void requireOnlyForItsPlatform(PlannedWheel planned) {
     Optional<WheelName> name = planned.published().map(file -> WheelName.parse(file.filename()));
     for (SyncTarget other : project.targets()) {
       if (name.filter(other.python()::mayInstall).isPresent()
           && !other.takesPublished(planned.line(), request())) {
-        throw new AsamanException(
-            new Problem.Usage(
-                "the published " + name.get().fileName() + " also fits " + other.key().platform(),
-                "write "
-                    + name.get().name()
-                    + " without a platform in only-binary, or take it out there"));
+        throw AsamanException.usage(
+            "the published " + name.get().fileName() + " also fits " + other.key().platform(),
+            "write "
+                + name.get().name()
+                + " without a platform in only-binary, or take it out there");
       }
     }
   }

@@ -18,20 +18,20 @@ import org.asaman.engine.system.Repair;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
-import org.asaman.sync.read.ListedWheels;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.verified.VerifiedNotes;
 import org.asaman.sync.verified.WheelNote;
 
 /// Decides whether an existing wheel is the one that asaman's lock describes.
 ///
-/// The verified file must list its hash. Its build record, or else the seal in its note, must fit
-/// the lock. All three are only claims, which `asaman verify wheels` checks with a rebuild.
+/// The verified file must list its hash. Its build record, or else its [WheelNote], must match the
+/// lock. These are only claims, which `asaman verify wheels` checks with a rebuild.
 public final class WheelMatcher {
   private final SyncProject project;
-  private final ListedWheels listed;
+  private final VerifiedFileIndex listed;
   private final Map<Release, List<WheelFile>> fetched;
 
   WheelMatcher(SyncProject project, List<WheelFile> fetched) {
@@ -41,7 +41,7 @@ public final class WheelMatcher {
         fetched.stream().collect(Collectors.groupingBy(wheel -> wheel.release().withoutLocal()));
   }
 
-  /// The wheels of the planned release that its target can install, with the most likely first.
+  /// Returns the release's wheels that the target can install, with the best match first.
   List<WheelFile> candidates(PlannedWheel planned) {
     Release release = planned.release().orElseThrow();
     return Stream.concat(

@@ -2,7 +2,6 @@ package org.asaman.sync.read;
 
 import java.util.List;
 import java.util.stream.Stream;
-import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.installer.Installer;
 import org.asaman.engine.lockfile.PackageChoice;
@@ -57,7 +56,7 @@ record ProjectCheck(SyncProject project, Listener listener) {
           new Problem.Outdated(
               request.input().toString(), problem, List.of(), hint + ", and then asaman sync"));
     }
-    listener.on(new Event.Warning(request.input() + " " + problem + "; " + hint));
+    listener.warn(request.input() + " " + problem + "; " + hint);
   }
 
   private void checkSettings(SyncRequest request) {
@@ -79,8 +78,8 @@ record ProjectCheck(SyncProject project, Listener listener) {
     }
   }
 
-  /// Names the groups and extras that a new lock leaves out. Older releases did not record theirs,
-  /// so this refuses to drop their pins silently.
+  /// Reports the groups and extras that a new lock omits. It fails if an old lock, which recorded
+  /// no selection, would lose pins.
   private void checkSelection(SyncRequest request, Omissions omissions) {
     PackageChoice recorded = project.recordedChoice();
     boolean sameSelection = recorded.selection().equals(request.build().packages().selection());
@@ -104,7 +103,7 @@ record ProjectCheck(SyncProject project, Listener listener) {
               + request.input());
     }
     if (!recorded.synced() || !sameSelection) {
-      omissions.groupsAndExtras(request.input()).forEach(text -> listener.on(new Event.Note(text)));
+      omissions.groupsAndExtras(request.input()).forEach(listener::note);
     }
   }
 }

@@ -12,7 +12,6 @@ import org.asaman.formats.config.Config;
 import org.asaman.formats.config.SyncTable;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.project.LocalProjects;
 import org.asaman.formats.project.ProjectFiles;
@@ -61,10 +60,9 @@ public final class ProjectFinder {
         return ProjectLayout.of(files.getFirst());
       }
     }
-    throw new AsamanException(
-        new Problem.Usage(
-            "this folder has no lock or requirements file",
-            "run this where yours is, or make one, as with uv lock"));
+    throw AsamanException.usage(
+        "this folder has no lock or requirements file",
+        "run this where yours is, or make one, as with uv lock");
   }
 
   /// A lock such as `Pipfile.lock` wins over a `requirements.txt` that has no hashes.

@@ -21,8 +21,8 @@ import org.asaman.sync.verified.VerifiedNotes;
 
 /// Where the files of a project are, for one lock or requirements file, and which settings apply.
 ///
-/// Older releases kept the files elsewhere, and the user's choices in asaman's lock. Only this
-/// package knows those layouts.
+/// Older asaman versions kept the files elsewhere, and the user's choices in asaman's lock. Only
+/// this package knows those layouts.
 public final class ProjectLayout {
   private static final int MOST_BYTES = 1 << 20;
 
@@ -35,7 +35,7 @@ public final class ProjectLayout {
   enum ChoiceSource {
     /// The settings have a table for the input.
     TABLE,
-    /// An older release synced the project, and recorded the choices only in asaman's lock.
+    /// An older asaman version synced the project, and recorded the choices only in asaman's lock.
     LOCK,
     /// The lock was made from a table that has since been deleted.
     DELETED_TABLE,
@@ -100,7 +100,7 @@ public final class ProjectLayout {
     return source == ChoiceSource.TABLE;
   }
 
-  /// Whether any release of `asaman sync` has run for the input.
+  /// Whether any version of `asaman sync` has run for the input.
   public boolean isSynced() {
     return source != ChoiceSource.NONE;
   }
@@ -113,7 +113,7 @@ public final class ProjectLayout {
         : ProjectRoot.of(input);
   }
 
-  /// The default folder of the wheels. Older releases kept them in the current folder.
+  /// The default folder of the wheels. Older asaman versions kept them in the current folder.
   public Path output() {
     Path atRoot = (source == ChoiceSource.LOCK ? root() : ProjectRoot.of(input)).resolve("wheels");
     Path here = Path.of("wheels");
@@ -137,7 +137,7 @@ public final class ProjectLayout {
     };
   }
 
-  /// The first releases of `asaman lock` recorded no options, so their pins show what was chosen.
+  /// The first versions of `asaman lock` recorded no options, so their pins show what was chosen.
   private PackageChoice choiceInLock() {
     PackageChoice recorded = LockFile.choice(LockFile.of(input));
     InputFiles files = new InputFiles(Map.of(), recorded.selection());

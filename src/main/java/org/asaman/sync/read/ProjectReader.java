@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.asaman.engine.event.Event;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockKind;
 import org.asaman.engine.lockfile.LockTargets;
@@ -30,7 +29,8 @@ import org.asaman.formats.requirements.Release;
 
 /// Reads a project into a [SyncProject], for `sync`, `verify wheels`, `lock` and `asaman-generate`.
 ///
-/// It converts the projects of older releases, so later steps see one kind. It downloads nothing.
+/// It converts the projects of older asaman versions, so later steps see one kind. It downloads
+/// nothing.
 public final class ProjectReader {
   private ProjectReader() {}
 
@@ -47,7 +47,7 @@ public final class ProjectReader {
     SyncRequest request;
     List<SyncTarget> targets;
     try {
-      request = new ChoiceResolver(options, planner, environment).resolve();
+      request = new SyncOptionsResolver(options, planner, environment).resolve();
       targets =
           new PythonFinder(options, planner)
               .selector()
@@ -57,11 +57,10 @@ public final class ProjectReader {
       if (stored.hasNames()) {
         planner
             .listener()
-            .on(
-                new Event.Note(
-                    "you chose "
-                        + String.join(" ", stored.options())
-                        + " earlier; to change that, name others, or use --group :none: or --extra :none:"));
+            .note(
+                "you chose "
+                    + String.join(" ", stored.options())
+                    + " earlier; to change that, name others, or use --group :none: or --extra :none:");
       }
       throw e;
     }
@@ -70,7 +69,7 @@ public final class ProjectReader {
             request,
             files,
             targets,
-            ListedWheels.read(layout.verifiedFile(), layout.input()),
+            VerifiedFileIndex.read(layout.verifiedFile(), layout.input()),
             WheelFile.readAll(request.output()));
     new ProjectCheck(project, planner.listener()).run();
     return project;
@@ -105,7 +104,7 @@ public final class ProjectReader {
         || !kind.pythons().stream().allMatch(SyncTable::isPython)) {
       return Optional.empty();
     }
-    ListedWheels listed = listedOrNone(layout);
+    VerifiedFileIndex listed = listedOrNone(layout);
     Map<Release, List<WheelFile>> wheels = WheelFile.readAll(base.settings().output());
     Settings settings = base.settings().with(layout.settings());
     BuildRequest build =
@@ -127,18 +126,18 @@ public final class ProjectReader {
     return Optional.of(project(request, files, selector.select(request, lock), listed, wheels));
   }
 
-  private static ListedWheels listedOrNone(ProjectLayout layout) {
+  private static VerifiedFileIndex listedOrNone(ProjectLayout layout) {
     try {
-      return ListedWheels.read(layout.verifiedFile(), layout.input());
+      return VerifiedFileIndex.read(layout.verifiedFile(), layout.input());
     } catch (AsamanException _) {
-      return ListedWheels.NONE;
+      return VerifiedFileIndex.NONE;
     }
   }
 
   /// Before the settings had a table, only the build records kept `--source-date-epoch` and
   /// `--repair`.
   private static Settings withRecordedOptions(
-      Settings settings, ListedWheels listed, Map<Release, List<WheelFile>> wheels) {
+      Settings settings, VerifiedFileIndex listed, Map<Release, List<WheelFile>> wheels) {
     List<RecordedWheel> recorded =
         wheels.values().stream()
             .flatMap(List::stream)
@@ -186,8 +185,8 @@ public final class ProjectReader {
         project.wheels());
   }
 
-  /// What the settings lack after `asaman lock` made this lock with these options. Without them in
-  /// the settings, the next sync would undo the options.
+  /// Returns the edits that save the options of `asaman lock` in the settings, so that the next
+  /// sync keeps them.
   public static SettingsUpdate settingsFor(
       BuildRequest options, LockTargets lock, Planner planner) {
     ProjectLayout layout = ProjectLayout.of(options.requirements().getFirst());
@@ -220,7 +219,7 @@ public final class ProjectReader {
       SyncRequest request,
       InputFiles files,
       List<SyncTarget> targets,
-      ListedWheels listed,
+      VerifiedFileIndex listed,
       Map<Release, List<WheelFile>> wheels) {
     InputFiles.Lock lock = files.lockOf(request.input());
     return new SyncProject(
@@ -252,7 +251,7 @@ public final class ProjectReader {
     Set<LockStatus.Difference> differences = new LinkedHashSet<>();
     PackageChoice recorded = lock.summary().get().recorded();
     PackageChoice chosen = request.build().packages();
-    // The first releases of `asaman lock` recorded no options.
+    // The first versions of `asaman lock` recorded no options.
     if ((recorded.synced() || !recorded.options().isEmpty())
         && (!recorded.selection().equals(chosen.selection())
             || (!request.usesTable()
@@ -270,13 +269,12 @@ public final class ProjectReader {
     return List.copyOf(differences);
   }
 
-  /// Older releases wrote no wheel notes, so nothing ties their hashes to the lock. This assumes
-  /// that such a hash fits the committed lock, unless it is that of a published file, or a build
-  /// record can decide.
+  /// Computes a [WheelNote#seal] for each hash of an old verified file that has no wheel notes. It
+  /// skips published wheels, and wheels with a build record.
   private static Set<String> assumedSeals(
       SyncRequest request,
       List<SyncTarget> targets,
-      ListedWheels listed,
+      VerifiedFileIndex listed,
       Map<Release, List<WheelFile>> wheels) {
     Set<String> seals = new HashSet<>();
     for (SyncTarget target : targets) {

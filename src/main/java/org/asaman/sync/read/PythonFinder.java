@@ -63,7 +63,7 @@ public record PythonFinder(SyncRequest request, Planner planner) {
   /// An installed Python with one of these versions. It prefers the one of `.python-version`, as uv
   /// would replace an environment with any other.
   ///
-  /// @param alternative ends the hint if there is none
+  /// @param alternative is appended to the hint if no Python is found
   public Interpreter installed(List<LockedInterpreter> pythons, String alternative) {
     List<String> minors = pythons.stream().map(LockedInterpreter::minor).distinct().toList();
     List<String> versions =

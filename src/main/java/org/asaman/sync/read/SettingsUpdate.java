@@ -36,7 +36,8 @@ import org.asaman.formats.toml.TomlEdit;
 public record SettingsUpdate(Path file, TomlEdit table, TomlEdit tools) {
   private static final long LIMIT = 4L << 20;
 
-  /// Without a table, it also takes over the build tools that asaman's lock takes as wheels.
+  /// Computes the update. For a project without a sync table, it also copies the `seed` and
+  /// `allow-binary` tools from the lock.
   public static SettingsUpdate of(SyncProject project, SyncRequest request) {
     return of(request, project.committedLock().filter(_ -> !request.layout().hasTable()));
   }
@@ -160,7 +161,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit tools) {
     return PortablePath.between(RealPath.ofEntry(file).resolveSibling(""), RealPath.ofEntry(path));
   }
 
-  /// Shows the table that a project of an older release should add to its settings.
+  /// Shows the table that a project of an older asaman version should add to its settings.
   public static void warnOfMissingTable(SyncProject project, Listener listener) {
     SettingsUpdate update = of(project, project.request());
     if (project.targets().stream()
@@ -173,15 +174,14 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit tools) {
 
   /// Warns that the choices are only in asaman's lock, and shows the table to add.
   void warn(Path lock, Listener listener) {
-    listener.on(
-        new Event.Warning(
-            "your choice of %s rests on %s alone, so whoever edits that file can change what is installed; add this table to %s, as asaman sync --fix does:"
-                .formatted(
-                    edits().stream()
-                        .flatMap(edit -> edit.values().keySet().stream())
-                        .collect(Collectors.joining(", ")),
-                    lock,
-                    file)));
+    listener.warn(
+        "your choice of %s rests on %s alone, so whoever edits that file can change what is installed; add this table to %s, as asaman sync --fix does:"
+            .formatted(
+                edits().stream()
+                    .flatMap(edit -> edit.values().keySet().stream())
+                    .collect(Collectors.joining(", ")),
+                lock,
+                file));
     lines().forEach(line -> listener.on(new Event.Detail(line)));
   }
 

@@ -21,7 +21,7 @@ import org.asaman.formats.requirements.RequirementLine;
 /// @param newLock present once this run has renewed the lock
 /// @param outdated why the committed lock must be renewed
 /// @param listed what the verified file lists
-/// @param wheels those in the output folder, by their releases without local version labels
+/// @param wheels the wheels in the output folder, by their releases without local version labels
 public record SyncProject(
     SyncRequest request,
     InputFiles files,
@@ -29,7 +29,7 @@ public record SyncProject(
     Optional<LockTargets> committedLock,
     Optional<LockTargets> newLock,
     List<LockStatus.Difference> outdated,
-    ListedWheels listed,
+    VerifiedFileIndex listed,
     Map<Release, List<WheelFile>> wheels) {
 
   /// The application's lock or requirements file, with all its groups and extras.

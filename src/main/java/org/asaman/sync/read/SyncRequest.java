@@ -59,7 +59,8 @@ public record SyncRequest(
 
   /// Returns a copy with these choices.
   ///
-  /// @param inSettings false if the choices stay in asaman's lock, as older releases kept them
+  /// @param inSettings false if the choices stay in asaman's lock, as older asaman versions kept
+  ///   them
   SyncRequest with(LockKind newKind, Set<OnlyBinary> onlyBinary, boolean inSettings) {
     Settings settings = build.settings();
     PackageChoice packages =

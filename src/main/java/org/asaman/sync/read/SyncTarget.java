@@ -26,7 +26,7 @@ public record SyncTarget(
     return python.target();
   }
 
-  /// Whether `only-binary` takes the published wheel of a line for this target.
+  /// Whether `only-binary` selects the published wheel for this requirement.
   public boolean takesPublished(RequirementLine line, SyncRequest request) {
     return input.takesPublished(line, request.build().packages(), key().platform());
   }

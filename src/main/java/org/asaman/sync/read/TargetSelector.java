@@ -47,8 +47,8 @@ record TargetSelector(
     return List.copyOf(targets);
   }
 
-  /// Replaces a version such as 3.12 with the full version of the `actual` Python, if markers give
-  /// that Python other requirements than the newest 3.12 gets.
+  /// Replaces a version such as 3.12 with the exact version of the `actual` Python, if that changes
+  /// which markers match.
   SyncRequest withFullVersions(SyncRequest request, List<LockedInterpreter> actual) {
     return request.with(
         request

@@ -27,7 +27,7 @@ import org.asaman.formats.wheel.WheelName;
 /// @param record its build record, if it has one that describes these bytes
 /// @param inputs the digest of its build inputs. It is empty for a published wheel, and for one
 ///   that neither a record nor the verified file explains
-/// @param hasRecordFile whether any record lies beside it in the output folder, even a wrong one
+/// @param hasRecordFile whether a build record file is next to the wheel, valid or not
 public record WheelFile(
     Path file,
     Digest digest,

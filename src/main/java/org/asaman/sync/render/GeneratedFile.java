@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Printable;
@@ -21,14 +20,14 @@ import org.asaman.sync.verified.VerifiedNotes;
 
 /// The text that a generated file must have.
 ///
-/// Older releases wrote other first lines and fewer notes. Their files still match: a note may be
-/// missing, but no line may be added or changed.
+/// Older asaman versions wrote other first lines and fewer notes. Their files still match: a note
+/// may be missing, but no line may be added or changed.
 ///
 /// @param format empty for asaman's lock
 /// @param textWithoutMarkers the older form, which lists the wheels of all targets on one line
 public record GeneratedFile(
     Path path, Optional<OutputFormat> format, String text, Supplier<String> textWithoutMarkers) {
-  /// The first lines of every release.
+  /// The header lines that any version of asaman has written.
   private static final Set<String> HEADERS =
       Set.of(
           "# Every input of the builds of a requirements file: made by asaman lock, used by asaman -r.",
@@ -69,7 +68,7 @@ public record GeneratedFile(
     }
   }
 
-  /// Throws unless a verified file tells an installer the same as this text does. `--locked` makes
+  /// Throws unless an installer reads the same from the file as from this text. `--locked` makes
   /// this check.
   ///
   /// @return the form that the file has
@@ -77,10 +76,9 @@ public record GeneratedFile(
     String form =
         new VerifiedFileCheck(path, format.orElseThrow(), command).check(text, textWithoutMarkers);
     if (!form.equals(text) && format.get() == OutputFormat.REQUIREMENTS) {
-      listener.on(
-          new Event.Warning(
-              path
-                  + " allows the wheels of all targets on each, so an index could give pip the wheel of another platform or Python; run asaman sync, and commit the file"));
+      listener.warn(
+          path
+              + " allows the wheels of all targets on each, so an index could give pip the wheel of another platform or Python; run asaman sync, and commit the file");
     }
     return form;
   }

@@ -19,9 +19,9 @@ import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.WheelFile;
-import org.asaman.sync.verified.Generator;
 import org.asaman.sync.verified.OutputFormat;
 import org.asaman.sync.verified.VerifiedFile;
+import org.asaman.sync.verified.VerifiedFileGenerator;
 import org.asaman.sync.verified.VerifiedNotes;
 import org.asaman.sync.verified.WheelNote;
 
@@ -39,6 +39,14 @@ public record GeneratedFiles(
         () -> lock(plan.project()),
         verified(plan, wheels, notes, OutputFormat.REQUIREMENTS),
         () -> verified(plan, wheels, notes, OutputFormat.PYLOCK));
+  }
+
+  /// Returns a copy whose verified file must give each hash the marker of its target.
+  public GeneratedFiles withoutOlderForm() {
+    return new GeneratedFiles(
+        lock,
+        new GeneratedFile(verified.path(), verified.format(), verified.text(), verified::text),
+        pylock);
   }
 
   /// Renders asaman's lock alone, which a sync also writes when a build has failed.
@@ -62,7 +70,7 @@ public record GeneratedFiles(
                 VerifiedFile.join(
                         targets.stream()
                             .map(target ->
-                                new Generator(
+                                new VerifiedFileGenerator(
                                         wheelsOfTarget.apply(target),
                                         Set.of(),
                                         target::markers,
@@ -90,7 +98,7 @@ public record GeneratedFiles(
     return Set.copyOf(planned.values()).size() < 2 || hash.equals(planned.get(target));
   }
 
-  /// The planned wheels as they will lie in the output folder.
+  /// Returns the planned wheels, with their paths in the output folder.
   private static WheelFolder wheels(SyncPlan plan) {
     Path output = plan.request().output();
     WheelFolder folder = new WheelFolder(output, "run asaman sync --upgrade");
@@ -114,7 +122,8 @@ public record GeneratedFiles(
     return folder;
   }
 
-  /// A wheel gets no seal if it was only assumed to fit the lock.
+  /// Returns the note of each built wheel. It has no [WheelNote#seal] if the wheel was only assumed
+  /// to match the lock.
   private static Map<String, WheelNote> notes(SyncPlan plan) {
     Map<String, WheelNote> notes = new HashMap<>();
     for (PlannedWheel planned : plan.wheels()) {

@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockKind;
 import org.asaman.engine.lockfile.LockReader;
 import org.asaman.engine.lockfile.LockTargets;
+import org.asaman.engine.lockfile.LockedSettings;
 import org.asaman.engine.request.Settings;
 import org.asaman.engine.store.Owners;
 import org.asaman.engine.store.Store;
@@ -20,6 +22,7 @@ import org.asaman.formats.config.Config;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.project.ProjectRoot;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.Release;
@@ -27,9 +30,9 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.toml.Table;
 import org.asaman.proof.input.Baseline;
 import org.asaman.sync.plan.PlannedWheel;
-import org.asaman.sync.read.ListedWheels;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.verified.OutputFormat;
 import org.asaman.sync.verified.WheelNote;
@@ -37,27 +40,17 @@ import org.asaman.sync.verified.WheelNote;
 /// The project at the tip of the revision that `--since` names. Its wheels count as verified.
 ///
 /// A merge base does not count: it may be a commit of a pull request that was never verified.
-final class TrustedRevision {
-  private final SyncProject project;
-  private final Optional<LockTargets> lock;
-  private final ListedWheels listed;
-  private final List<RequirementLine> lines;
-
-  /// @param lock empty if nothing of the revision is trusted
-  private TrustedRevision(
-      SyncProject project,
-      Optional<LockTargets> lock,
-      ListedWheels listed,
-      List<RequirementLine> lines) {
-    this.project = project;
-    this.lock = lock;
-    this.listed = listed;
-    this.lines = lines;
-  }
+///
+/// @param lock empty if nothing of the revision is trusted
+record TrustedRevision(
+    SyncProject project,
+    Optional<LockTargets> lock,
+    VerifiedFileIndex listed,
+    List<RequirementLine> lines) {
 
   static TrustedRevision read(Optional<Baseline> since, SyncProject project, Store store) {
     TrustedRevision nothing =
-        new TrustedRevision(project, Optional.empty(), ListedWheels.NONE, List.of());
+        new TrustedRevision(project, Optional.empty(), VerifiedFileIndex.NONE, List.of());
     if (since.isEmpty()) {
       return nothing;
     }
@@ -108,7 +101,7 @@ final class TrustedRevision {
               new TrustedRevision(
                   project,
                   Optional.of(lock),
-                  ListedWheels.read(verified, input),
+                  VerifiedFileIndex.read(verified, input),
                   reader.parse(input, request.root()).buildable()))
           : Optional.empty();
     } catch (AsamanException _) {
@@ -138,7 +131,7 @@ final class TrustedRevision {
             .map(file -> !line.wheelHashes().isEmpty() && old.get().published().contains(file))
             .orElseGet(() ->
                 old.get().pinsAlike(release, current)
-                    && planned.expectedInputs(wheel.name()).staleSettings().isEmpty()
+                    && hasInstallerSettings(planned)
                     && Set.copyOf(listed.notesOf(release))
                         .equals(Set.copyOf(project.listed().notesOf(release)))
                     && (listed.notesOf(release).isEmpty()
@@ -146,7 +139,32 @@ final class TrustedRevision {
                         : isNoted(planned, wheel)));
   }
 
-  /// The seal ties the wheel to this target, and the note to its file name.
+  /// Whether the lock has the installer's current settings, also for the tools that are built from
+  /// source.
+  private boolean hasInstallerSettings(PlannedWheel planned) {
+    BuildLock pins = planned.target().lock();
+    PinFile file = project.files().lockOf(project.request().input()).file();
+    return pins.withSourceTools(planned.release().orElseThrow()).stream()
+        .flatMap(release -> Stream.ofNullable(pins.packages().get(release)))
+        .allMatch(entry ->
+            LockedSettings.outdated(
+                    file, entry, planned.target().input().installer().of(entry.release().name()))
+                .isEmpty());
+  }
+
+  /// Whether the verified file may list the wheels of several targets on one line, as older
+  /// versions of asaman did. A change must not bring that form back once the revision is free of
+  /// it.
+  boolean allowsOlderForm() {
+    return lock.isEmpty()
+        || listed.text().isEmpty()
+        || OutputFormat.REQUIREMENTS
+            .listed(project.request().verifiedFile(), listed.text())
+            .stream()
+            .anyMatch(entry -> entry.hashes().size() > 1);
+  }
+
+  /// Whether the revision has a note with this wheel's file name and this target's seal.
   private boolean isNoted(PlannedWheel planned, WheelFile wheel) {
     Release release = planned.release().orElseThrow();
     return listed

@@ -73,7 +73,7 @@ final class WheelVerifier {
   private final List<SyncPlan> others;
   private final TrustedRevision trusted;
   private final Planner planner;
-  private final FaultList faults;
+  private final VerificationErrors faults;
   private final Lazy<List<Interpreter>> pythons;
   private final Map<Key, PlannedWheel> inFolder = new HashMap<>();
   private final Map<Key, Rebuild> rebuilds = new ConcurrentHashMap<>();
@@ -94,13 +94,13 @@ final class WheelVerifier {
   private record Rebuild(RecordedWheel wheel, Optional<Verdict> verdict) {}
 
   /// @param committed the plan that a sync would make for the project as it is
-  /// @param others the same for all inputs that share its folder
+  /// @param others the plans of all inputs that share the output folder
   WheelVerifier(
       SyncPlan committed,
       List<SyncPlan> others,
       TrustedRevision trusted,
       Planner planner,
-      FaultList faults) {
+      VerificationErrors faults) {
     this.committed = committed;
     this.project = committed.project();
     this.others = others;
@@ -143,8 +143,9 @@ final class WheelVerifier {
     return plan;
   }
 
-  /// A folder with build records is a committed one, unless the settings name a wheelhouse. A file
-  /// in place of the folder counts as committed too, as an installer could read links from it.
+  /// Whether the wheels are stored outside git: the settings name a wheelhouse, or no wheel has a
+  /// build record. A file in place of the folder never counts, as an installer could read links
+  /// from it.
   boolean isOutsideGit() {
     Path folder = project.request().output();
     return (Files.isDirectory(folder) || Files.notExists(folder, LinkOption.NOFOLLOW_LINKS))
@@ -152,11 +153,13 @@ final class WheelVerifier {
             || project.allWheels().stream().noneMatch(WheelFile::hasRecordFile));
   }
 
-  /// The wheels that only the verified file describes. `--since` needs no more of an unchanged one.
+  /// Returns placeholders for wheels that only the verified file describes, which is enough for
+  /// `--since`.
   private List<WheelFile> listedOnly() {
     return committed.wheels().stream()
         .filter(planned -> planned.wheel().isEmpty())
         .flatMap(planned -> committed.fetchable(planned).stream())
+        .filter(wheel -> wheel.hash().algorithm().equals("sha256"))
         .map(wheel ->
             new WheelFile(
                 project.request().output().resolve(wheel.fileName().orElseThrow()),
@@ -191,8 +194,8 @@ final class WheelVerifier {
         });
   }
 
-  /// Returns the wheel that the verified file must list. That is the rebuilt one, unless the file
-  /// lists the folder's wheel, whose own result then decides.
+  /// Compares a rebuild, and returns the wheel to list: the folder's wheel if the verified file has
+  /// its hash, or else the rebuilt one.
   private Outcome compare(Key key, BuiltWheel built, Rebuilds engine) throws InterruptedException {
     Store store = engine.store();
     RecordedWheel rebuilt =

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.asaman.engine.event.Event;
 import org.asaman.engine.git.Git;
 import org.asaman.engine.output.OutputFolder;
 import org.asaman.engine.output.WheelFolder;
@@ -102,15 +101,15 @@ record WheelFolderUpdate(
     }
   }
 
-  /// Copies the file as it is now, whatever a record, the verified file or git says of it. The copy
-  /// is mentioned if the cache did not have it, and git does not track the file.
+  /// Saves a copy of the file in the cache. It tells the user if neither the cache nor git had the
+  /// file.
   private void saveCopy(Path file) {
     if (Files.isRegularFile(file)) {
       Store store = engine.store();
       boolean cached = store.has(RecordedWheel.digest(file));
       Digest copy = store.putFile(RealPath.of(file));
       if (!cached && committed(List.of(file)).isEmpty()) {
-        log.on(new Event.Note("saved a copy of " + file + " as " + store.path(copy)));
+        log.note("saved a copy of " + file + " as " + store.path(copy));
       }
     }
   }
@@ -179,19 +178,18 @@ record WheelFolderUpdate(
       if (project.request().locked()) {
         throw SyncRequest.wouldChange(output(), List.of(problem));
       }
-      log.on(new Event.Warning(problem + ", and is replaced; find out who changed it"));
+      log.warn(problem + ", and is replaced; find out who changed it");
     } else if (old.record().isEmpty() && wheel.record().isPresent()) {
-      log.on(new Event.Note("your own wheel replaces " + old.file()));
+      log.note("your own wheel replaces " + old.file());
     }
     ownership
         .otherVerifiedFile(old)
         .ifPresent(file ->
-            log.on(
-                new Event.Warning(
-                    old.file()
-                        + " is replaced, though "
-                        + file
-                        + " lists it; give each lock its own --output")));
+            log.warn(
+                old.file()
+                    + " is replaced, though "
+                    + file
+                    + " lists it; give each lock its own --output"));
   }
 
   /// Whether the folder's record has the same wheel and inputs. Such a record stays, even if
@@ -209,7 +207,7 @@ record WheelFolderUpdate(
     }
   }
 
-  /// Those of these files in the output folder that git tracks.
+  /// Returns the given files that git tracks.
   private List<Path> committed(List<Path> files) {
     if (files.isEmpty()
         || ProjectPython.projectFolders(files.getFirst()).stream()

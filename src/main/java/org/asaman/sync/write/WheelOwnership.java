@@ -24,9 +24,9 @@ import org.asaman.formats.project.RealPath;
 import org.asaman.formats.toml.Table;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
-import org.asaman.sync.read.ListedWheels;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
 
 /// Decides which wheels of the output folder asaman wrote for this input. A sync deletes or
@@ -34,7 +34,7 @@ import org.asaman.sync.read.WheelFile;
 public final class WheelOwnership {
   private final SyncProject project;
   private final SyncRequest request;
-  private final ListedWheels listed;
+  private final VerifiedFileIndex listed;
   private final List<BuildLock> locks;
   private final OutputInputs folder;
   private final Store store;
@@ -113,7 +113,7 @@ public final class WheelOwnership {
             .getBytes(UTF_8));
   }
 
-  /// Whether an earlier run put this very file there, or the verified file notes it.
+  /// Whether an earlier sync wrote this exact file, or the verified file has a note for it.
   boolean wrote(WheelFile wheel) {
     return remembered.contains(identity(wheel)) || isNoted(wheel);
   }

@@ -22,9 +22,9 @@ import org.asaman.formats.toml.Table;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.SyncPlan;
-import org.asaman.sync.read.ListedWheels;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.render.GeneratedFile;
 import org.asaman.sync.render.GeneratedFiles;
@@ -57,7 +57,7 @@ public record WriteStep(BuildService engine, SyncLog log) {
   /// Makes the output folder and the verified file agree with a plan that has all its wheels.
   public void run(SyncPlan plan, GeneratedFile verified) {
     SyncRequest request = plan.request();
-    ListedWheels listed = plan.project().listed();
+    VerifiedFileIndex listed = plan.project().listed();
     List<WheelFile> wheels = plan.files();
     log.on(new Event.Stage("writing " + request.output()));
     requireUniqueNames(wheels);
@@ -84,7 +84,7 @@ public record WriteStep(BuildService engine, SyncLog log) {
   /// wheels, and ignores comments that change nothing.
   public static boolean needsRewrite(SyncPlan plan, GeneratedFile verified, Listener listener) {
     SyncRequest request = plan.request();
-    ListedWheels listed = plan.project().listed();
+    VerifiedFileIndex listed = plan.project().listed();
     List<WheelNote> notes = VerifiedNotes.wheels(verified.text());
     if (!request.locked()) {
       // A file without notes gets them only when a wheelhouse needs them.
@@ -136,12 +136,11 @@ public record WriteStep(BuildService engine, SyncLog log) {
             .distinct()
             .toList();
     if (!names.isEmpty()) {
-      log.on(
-          new Event.Warning(
-              (inGit
-                      ? "%s: more than 50 MiB is much for git, and GitHub refuses 100 MiB; keep your wheels elsewhere, and set wheels-from"
-                      : "%s: a new wheel has the name of an old one, and a wheelhouse holds only one of them; raise build-tag in the package's settings")
-                  .formatted(Wording.some(names, 8))));
+      log.warn(
+          (inGit
+                  ? "%s: more than 50 MiB is much for git, and GitHub refuses 100 MiB; keep your wheels elsewhere, and set wheels-from"
+                  : "%s: a new wheel has the name of an old one, and a wheelhouse holds only one of them; raise build-tag in the package's settings")
+              .formatted(Wording.some(names, 8)));
     }
   }
 
@@ -167,10 +166,9 @@ public record WriteStep(BuildService engine, SyncLog log) {
             .sorted()
             .toList();
     if (!names.isEmpty()) {
-      log.on(
-          new Event.Warning(
-              "%s lacks %s, which its packages need, so your application may not start; list all dependencies, as uv pip compile does"
-                  .formatted(input, Wording.some(names, 8))));
+      log.warn(
+          "%s lacks %s, which its packages need, so your application may not start; list all dependencies, as uv pip compile does"
+              .formatted(input, Wording.some(names, 8)));
     }
   }
 }

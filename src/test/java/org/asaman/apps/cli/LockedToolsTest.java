@@ -93,6 +93,16 @@ final class LockedToolsTest {
   }
 
   @Test
+  void sinceNoticesARemovedSettingOfAToolThatIsBuiltFromSource() throws Exception {
+    world.shell(
+        NO_BINARY + "; echo \"extra-build-variables = { tool = { MODE = 'odd' } }\" >> uv.toml");
+    ends(0, world.sync());
+    world.commit();
+    world.shell(NO_BINARY);
+    ends(1, world.verify("--since", "HEAD"), "MODE=odd");
+  }
+
+  @Test
   void theCacheDoesNotVouchForAToolThatTheIndexHasDeleted() {
     ends(0, world.verify());
     FakeIndex _ = world.files.index.remove("tool");

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.testing.Commands;
+import org.asaman.testing.FakeIndex;
 import org.asaman.testing.SdistBuilder;
 
 /// A synced and committed project of tiny packages, built with this machine's Python.
@@ -33,7 +35,12 @@ final class SyncWorld implements AutoCloseable {
     files = new LockWorld(folder);
     app = folder.resolve("app");
     files.wheel("tool", "1.0");
-    files.sdist("tool", "1.0");
+    FakeIndex _ =
+        files.index.add(
+            "tool",
+            "tool-1.0.tar.gz",
+            LockWorld.bytes(new SdistBuilder("tool", "1.0").write(folder)),
+            Map.of("upload-time", "2024-02-01T00:00:00Z"));
     SdistBuilder demo =
         new SdistBuilder("demo", "1.0")
             .backend(

@@ -173,7 +173,7 @@ class VerifiedFileCheckTest {
 
   private VerifiedFile generated(WheelFolder known) {
     RequirementsFile file = Requirements.read(folder.resolve("r.txt"), Map.of(), folder);
-    return new Generator(known, Set.of(), () -> Map.of("os_name", "posix"), _ -> {})
+    return new VerifiedFileGenerator(known, Set.of(), () -> Map.of("os_name", "posix"), _ -> {})
         .generate(file, target());
   }
 

@@ -23,7 +23,6 @@ import org.asaman.engine.request.Settings;
 import org.asaman.engine.request.ToolchainOptions;
 import org.asaman.engine.system.Repair;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import picocli.CommandLine.Option;
 
@@ -189,7 +188,7 @@ public final class CommonOptions {
   }
 
   public static AsamanException usage(String what, String hint) {
-    return new AsamanException(new Problem.Usage(what, hint));
+    return AsamanException.usage(what, hint);
   }
 
   static ProjectName project(String name) {

@@ -11,7 +11,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.Progress;
-import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.store.Owners;
@@ -19,7 +18,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.ShellWords;
-import org.asaman.sync.generate.Generate;
+import org.asaman.sync.generate.GenerateRun;
 import org.asaman.sync.verified.OutputFormat;
 import org.asaman.sync.verified.VerifiedFile;
 import picocli.CommandLine.Command;
@@ -143,11 +142,10 @@ public final class GenerateCommand extends ProgramCommand {
         "--quorum needs the wheels, and there are none in " + usual,
         "name their folder with -w");
     if (withoutWheels) {
-      listener.on(
-          new Event.Warning(
-              "hashes are not checked: there are no wheels in "
-                  + usual
-                  + "; build them with asaman, or name their folder with -w"));
+      listener.warn(
+          "hashes are not checked: there are no wheels in "
+              + usual
+              + "; build them with asaman, or name their folder with -w");
     }
     List<Problem> problems = new ArrayList<>();
     for (Path input : inputs) {
@@ -167,8 +165,8 @@ public final class GenerateCommand extends ProgramCommand {
     AsamanException.throwIfAny(problems);
   }
 
-  private Generate generate() {
-    return new Generate(
+  private GenerateRun generate() {
+    return new GenerateRun(
         format,
         output,
         wheels,
@@ -179,7 +177,7 @@ public final class GenerateCommand extends ProgramCommand {
         listener);
   }
 
-  private void report(Generate.Generated generated, String how) {
+  private void report(GenerateRun.Generated generated, String how) {
     VerifiedFile file = generated.content();
     console.line(
         generated.path()

@@ -17,6 +17,7 @@ import org.asaman.apps.report.Report;
 import org.asaman.apps.report.VerifyText;
 import org.asaman.apps.serve.IndexServer;
 import org.asaman.apps.serve.Jobs;
+import org.asaman.apps.serve.Log;
 import org.asaman.apps.serve.ServePolicy;
 import org.asaman.apps.serve.Wheel;
 import org.asaman.apps.serve.Wheels;
@@ -169,8 +170,7 @@ final class ServeRun implements Jobs {
                     InstantSource.system(),
                     log))) {
       String address = address(server.port());
-      shown.on(
-          new Event.Note("listening on " + address + ", with packages " + listed.index().places()));
+      shown.note("listening on " + address + ", with packages " + listed.index().places());
       if (!options.requirements.isEmpty()) {
         verifyListed(server);
       }
@@ -222,9 +222,8 @@ final class ServeRun implements Jobs {
     }
     wheels.queue(Integer.MAX_VALUE).stream()
         .filter(wheel -> hashes.contains(wheel.sha256()))
-        .forEach(wheel ->
-            shown.on(
-                new Event.Warning(wheel.filename() + " is tried again later: " + wheel.summary())));
+        .forEach(
+            wheel -> shown.warn(wheel.filename() + " is tried again later: " + wheel.summary()));
     List<VerificationResult> results =
         hashes.stream()
             .flatMap(hash -> wheels.report(hash).stream())
@@ -260,8 +259,7 @@ final class ServeRun implements Jobs {
       WheelSelector.Selected selected = selector.select(dependency);
       selected
           .missing()
-          .forEach(file ->
-              shown.on(new Event.Warning(dependency.release().subject() + ": " + file.describe())));
+          .forEach(file -> shown.warn(dependency.release().subject() + ": " + file.describe()));
       return selected.leftOut().stream();
     } catch (AsamanException _) {
       return Stream.empty(); // asking the server for it has reported this
@@ -278,14 +276,10 @@ final class ServeRun implements Jobs {
   /// Nothing is asked of what no index has.
   private List<String> ask(IndexServer server, RequirementLine line) {
     if (line.target() instanceof Target.NoArchive other) {
-      shown.on(
-          new Event.Warning(
-              other instanceof Target.Odd odd
-                  ? Wording.oneLine(odd.problem())
-                  : line.origin()
-                      + ": "
-                      + other
-                      + " does not come from an index, and is not served"));
+      shown.warn(
+          other instanceof Target.Odd odd
+              ? Wording.oneLine(odd.problem())
+              : line.origin() + ": " + other + " does not come from an index, and is not served");
     }
     if (!(line.target() instanceof Target.Named(Requirement named)) || named.url().isPresent()) {
       return List.of();
@@ -296,16 +290,15 @@ final class ServeRun implements Jobs {
               .map(dependency -> server.ask(dependency, LISTED))
               .orElseGet(() -> server.ask(named, LISTED));
       if (queued.isEmpty()) {
-        shown.on(
-            new Event.Warning(
-                line.origin()
-                    + ": "
-                    + named
-                    + " is not verified; pin a version that the index has for this Python"));
+        shown.warn(
+            line.origin()
+                + ": "
+                + named
+                + " is not verified; pin a version that the index has for this Python");
       }
       return queued;
     } catch (AsamanException e) {
-      shown.on(new Event.Warning(named + ": " + Wording.oneLine(e.problem())));
+      shown.warn(named + ": " + Wording.oneLine(e.problem()));
       return List.of();
     }
   }
@@ -327,7 +320,7 @@ final class ServeRun implements Jobs {
       return verified(wheel);
     } catch (AsamanException e) {
       String why = Wording.oneLine(e.problem());
-      shown.on(new Event.Warning(wheel.filename() + " was not verified: " + why));
+      shown.warn(wheel.filename() + " was not verified: " + why);
       throw e;
     }
   }

@@ -22,7 +22,6 @@ import org.asaman.apps.cli.terminal.ResultFiles;
 import org.asaman.apps.cli.terminal.Version;
 import org.asaman.apps.report.Report;
 import org.asaman.apps.report.WayForward;
-import org.asaman.engine.event.Event;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.output.WheelFolder;
 import org.asaman.engine.request.ServerChoice;
@@ -56,8 +55,8 @@ import org.asaman.proof.verify.Verifier;
 import org.asaman.proof.verify.VerifyOptions;
 import org.asaman.sync.read.ProjectFinder;
 import org.asaman.sync.verified.VerifiedNotes;
-import org.asaman.sync.verify.SyncedFolder;
-import org.asaman.sync.verify.VerifyWheels;
+import org.asaman.sync.verify.SyncOutputFolder;
+import org.asaman.sync.verify.WheelFolderVerifier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -211,16 +210,16 @@ public class VerifyCommand extends ProgramCommand {
   }
 
   /// The targets that are the output folder of a project with generated files.
-  private final Supplier<Map<String, List<SyncedFolder>>> folders =
+  private final Supplier<Map<String, List<SyncOutputFolder>>> folders =
       new Lazy<>(() -> {
-        Map<String, List<SyncedFolder>> found = new LinkedHashMap<>();
+        Map<String, List<SyncOutputFolder>> found = new LinkedHashMap<>();
         targets.stream()
             .filter(word -> !word.matches("(?s).*[<>=|*?\"\\p{Cc}].*"))
-            .forEach(word -> found.put(word, SyncedFolder.find(Path.of(word))));
+            .forEach(word -> found.put(word, SyncOutputFolder.find(Path.of(word))));
         return found;
       });
 
-  private List<SyncedFolder> generated() {
+  private List<SyncOutputFolder> generated() {
     Set<Path> seen = new HashSet<>();
     return folders.get().values().stream()
         .flatMap(List::stream)
@@ -228,20 +227,21 @@ public class VerifyCommand extends ProgramCommand {
         .toList();
   }
 
-  private Stream<SyncedFolder> synced() {
-    return generated().stream().filter(SyncedFolder::hasPlan);
+  private Stream<SyncOutputFolder> synced() {
+    return generated().stream().filter(SyncOutputFolder::hasPlan);
   }
 
   /// The targets that no plan covers.
   private List<String> unplanned() {
     return targets.stream()
         .filter(word ->
-            folders.get().getOrDefault(word, List.of()).stream().noneMatch(SyncedFolder::hasPlan))
+            folders.get().getOrDefault(word, List.of()).stream()
+                .noneMatch(SyncOutputFolder::hasPlan))
         .toList();
   }
 
   private Path usualSettings() {
-    return synced().findFirst().map(SyncedFolder::settings).orElse(Path.of("pyproject.toml"));
+    return synced().findFirst().map(SyncOutputFolder::settings).orElse(Path.of("pyproject.toml"));
   }
 
   /// Sync's table says nothing of published wheels.
@@ -331,7 +331,7 @@ public class VerifyCommand extends ProgramCommand {
     Optional<SigningKey> key = evidence.key(console);
 
     refuseIf(
-        Stream.concat(named.files.stream(), synced().map(SyncedFolder::settings))
+        Stream.concat(named.files.stream(), synced().map(SyncOutputFolder::settings))
             .map(ProjectFiles::besideSettings)
             .map(Owners::settingsToVerify)
             .anyMatch(other -> !other.judgesLike(config)),
@@ -374,7 +374,7 @@ public class VerifyCommand extends ProgramCommand {
             (service, progress) -> {
               if (targets.isEmpty()
                   || targets.stream().map(Path::of).anyMatch(Files::isDirectory)) {
-                named.files.forEach(file -> progress.on(new Event.Note("verifying " + file)));
+                named.files.forEach(file -> progress.note("verifying " + file));
               }
               Verifier verifier =
                   new Verifier(
@@ -386,13 +386,13 @@ public class VerifyCommand extends ProgramCommand {
                 ProjectFinder.withTables(Path.of("")).stream()
                     .findFirst()
                     .ifPresent(layout ->
-                        progress.on(
-                            new Event.Note(
-                                "this checks the published wheels; to check your own, run asaman verify "
-                                    + ShellWords.quote(layout.output()))));
+                        progress.note(
+                            "this checks the published wheels; to check your own, run asaman verify "
+                                + ShellWords.quote(layout.output())));
               }
               SyncedResults synced =
-                  new VerifyWheels(service, options, baseline, progress).run(generated(), named);
+                  new WheelFolderVerifier(service, options, baseline, progress)
+                      .run(generated(), named);
               Verification done = projects.decide(verifier.verify(named, synced));
               finish(
                   service,

@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.project.RealPath;
 import org.asaman.proof.rules.Ledger;
 import org.asaman.proof.tree.FilePaths;
@@ -138,14 +139,13 @@ public final class BasePython {
 
   private boolean isSame(String path, Path original) {
     FolderTree files = environment.files();
-    try {
-      return files.isLink(path)
-          ? RealPath.of(files.file(path)).equals(RealPath.of(original))
-          : files.isRegular(path)
-              && Files.isRegularFile(original)
-              && Files.mismatch(files.file(path), original) < 0;
-    } catch (IOException e) {
-      throw AsamanException.unreadable(files.file(path), e);
-    }
+    return Attempt.read(
+        files.file(path),
+        () ->
+            files.isLink(path)
+                ? RealPath.of(files.file(path)).equals(RealPath.of(original))
+                : files.isRegular(path)
+                    && Files.isRegularFile(original)
+                    && Files.mismatch(files.file(path), original) < 0);
   }
 }

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.git.Clone;
 import org.asaman.engine.git.CodeHosts;
@@ -115,7 +114,7 @@ public final class RepositoryCheck {
             unused::add);
     for (String why : unused) {
       String remark = "the attestation was not used: " + why;
-      listener.on(new Event.Warning(subject.release().subject() + ": " + remark));
+      listener.warn(subject.release().subject() + ": " + remark);
       outcome = outcome.remarking(remark);
     }
     return outcome;

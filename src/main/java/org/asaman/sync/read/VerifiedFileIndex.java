@@ -26,20 +26,20 @@ import org.asaman.sync.verified.WheelNote;
 /// @param hashes by release, without local version labels
 /// @param inputs the digests of the wheels' build inputs, by package name
 /// @param notes the name, size and seal of each own wheel, by release
-/// @param assumedSeals stand in for the notes that older releases did not write. They are never
-///   written to the file
-public record ListedWheels(
+/// @param assumedSeals stand in for the notes that older asaman versions did not write. They are
+///   never written to the file
+public record VerifiedFileIndex(
     String text,
     Map<Release, Set<Hash>> hashes,
     Map<String, List<String>> inputs,
     Map<Release, List<WheelNote>> notes,
     Set<String> assumedSeals) {
-  public static final ListedWheels NONE =
-      new ListedWheels("", Map.of(), Map.of(), Map.of(), Set.of());
+  public static final VerifiedFileIndex NONE =
+      new VerifiedFileIndex("", Map.of(), Map.of(), Map.of(), Set.of());
   private static final String HINT =
       "restore it from your history, or delete it to list new hashes";
 
-  public static ListedWheels read(Path file, Path input) {
+  public static VerifiedFileIndex read(Path file, Path input) {
     if (Files.notExists(FileSnapshot.track(file))) {
       return NONE;
     }
@@ -48,7 +48,7 @@ public record ListedWheels(
     OutputFormat format =
         file.toString().endsWith(".toml") ? OutputFormat.PYLOCK : OutputFormat.REQUIREMENTS;
     try {
-      return new ListedWheels(
+      return new VerifiedFileIndex(
           text,
           MergeConflict.sides(text).stream()
               .flatMap(side -> format.listed(file, side).stream())
@@ -69,8 +69,8 @@ public record ListedWheels(
     }
   }
 
-  ListedWheels withAssumedSeals(Set<String> seals) {
-    return new ListedWheels(text, hashes, inputs, notes, seals);
+  VerifiedFileIndex withAssumedSeals(Set<String> seals) {
+    return new VerifiedFileIndex(text, hashes, inputs, notes, seals);
   }
 
   public Set<Hash> hashesOf(Release release) {

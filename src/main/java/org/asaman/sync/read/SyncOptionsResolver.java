@@ -11,7 +11,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.engine.event.Event;
 import org.asaman.engine.installer.Installer;
 import org.asaman.engine.lockfile.LockKind;
 import org.asaman.engine.lockfile.LockTargets;
@@ -27,7 +26,7 @@ import org.asaman.proof.check.installed.VirtualEnvironment;
 
 /// Decides which Pythons, platforms and published wheels a sync uses. Options come first, then the
 /// settings, then the project's own files. It downloads nothing.
-final class ChoiceResolver {
+final class SyncOptionsResolver {
   private static final int OLDEST_MINOR = 10;
   private static final int HIGHEST_MINOR = 40;
 
@@ -37,7 +36,7 @@ final class ChoiceResolver {
   private final Supplier<Optional<Path>> environment;
 
   /// @param environment finds the project's virtual environment, which may start its tool
-  ChoiceResolver(SyncRequest request, Planner planner, Supplier<Optional<Path>> environment) {
+  SyncOptionsResolver(SyncRequest request, Planner planner, Supplier<Optional<Path>> environment) {
     this.request = request;
     this.planner = planner;
     this.pythons = new PythonFinder(request, planner);
@@ -66,7 +65,7 @@ final class ChoiceResolver {
       }
       requireSupported(kind.minors());
     }
-    // A project of an older release gets a table only when a choice changes, or with --fix.
+    // A project of an older asaman version gets a table only when a choice changes, or with --fix.
     ProjectLayout layout = request.layout();
     boolean staysInLock =
         layout.source() == ProjectLayout.ChoiceSource.LOCK
@@ -81,7 +80,8 @@ final class ChoiceResolver {
         : pythons.selector().withFullVersions(resolved, lock.get());
   }
 
-  /// The kind of lock before any option. A new lock is hermetic.
+  /// Returns the stored Pythons, platforms and build rules, before any option. A new lock is
+  /// hermetic.
   private LockKind storedKind() {
     LockKind locked =
         planner
@@ -202,6 +202,6 @@ final class ChoiceResolver {
   }
 
   private void warn(String text) {
-    planner.listener().on(new Event.Warning(text));
+    planner.listener().warn(text);
   }
 }

@@ -18,21 +18,22 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.sync.plan.StrayFiles;
-import org.asaman.sync.read.ListedWheels;
 import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.render.GeneratedFile;
 import org.asaman.sync.verified.OutputFormat;
 
 /// Compares a project's generated files with their rendered text, and fails every file that an
 /// installer could read and that no plan has.
-record FileComparer(SyncedFolder folder, FaultList faults, Listener listener) {
+record GeneratedFileComparer(
+    SyncOutputFolder folder, VerificationErrors faults, Listener listener) {
   /// @param targets gets the wheels that only a file of `asaman-generate` lists
-  void compare(List<VerifiedInput> inputs, VerifyTargets targets) throws InterruptedException {
+  void compare(List<RebuildResult> inputs, VerifyTargets targets) throws InterruptedException {
     Map<Path, List<GeneratedFile>> pylocks = new TreeMap<>();
     Set<String> wheelNames = new HashSet<>();
     List<RequirementLine> lines = new ArrayList<>();
-    for (VerifiedInput input : inputs) {
+    for (RebuildResult input : inputs) {
       SyncProject project = input.project();
       input
           .files()
@@ -54,7 +55,7 @@ record FileComparer(SyncedFolder folder, FaultList faults, Listener listener) {
         wheelNames.addAll(input.wheelNames());
       }
     }
-    // Several inputs of one folder share the name of this file, so it may be that of any.
+    // Inputs in one folder share this file name, so a match with any of them is enough.
     pylocks.values().forEach(candidates -> compare(candidates, "asaman-generate --format pylock"));
     for (Path file : folder.otherVerifiedFiles()) {
       checkUnplanned(file, wheelNames, targets);
@@ -88,9 +89,9 @@ record FileComparer(SyncedFolder folder, FaultList faults, Listener listener) {
           "belongs to no table of your settings; delete it, or run asaman sync for its input file");
       return;
     }
-    ListedWheels listed;
+    VerifiedFileIndex listed;
     try {
-      listed = ListedWheels.read(file, folder.root());
+      listed = VerifiedFileIndex.read(file, folder.root());
     } catch (AsamanException e) {
       faults.add(file, e.problem());
       return;

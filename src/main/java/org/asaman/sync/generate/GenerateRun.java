@@ -13,7 +13,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Lazy;
@@ -45,10 +44,10 @@ import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.ProjectReader;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.render.GeneratedFiles;
-import org.asaman.sync.verified.Generator;
 import org.asaman.sync.verified.OutputFormat;
 import org.asaman.sync.verified.VerifiedFile;
 import org.asaman.sync.verified.VerifiedFileCheck;
+import org.asaman.sync.verified.VerifiedFileGenerator;
 import org.asaman.sync.verified.VerifiedNotes;
 
 /// `asaman-generate`: writes or checks the verified file for wheels that are already built.
@@ -58,7 +57,7 @@ import org.asaman.sync.verified.VerifiedNotes;
 /// @param skipped the packages to leave out
 /// @param python the Python that markers are evaluated for
 /// @param quorum how many trusted builders must have signed each wheel
-public record Generate(
+public record GenerateRun(
     OutputFormat format,
     Optional<Path> output,
     Optional<Path> wheels,
@@ -67,7 +66,7 @@ public record Generate(
     Optional<Integer> quorum,
     Map<String, String> variables,
     Listener listener) {
-  /// The content of a verified file, and where it lies.
+  /// The path and the content of a verified file.
   public record Generated(Path path, VerifiedFile content) {}
 
   /// The requirements that apply to one Python.
@@ -136,7 +135,8 @@ public record Generate(
     return new Generated(path, content);
   }
 
-  /// The plan of a project whose lock has a table or several targets. It says which wheel is whose.
+  /// Returns the sync plan, which assigns wheels to targets, if the project has a sync table or
+  /// several targets.
   private Optional<SyncPlan> plan(Path input) throws InterruptedException {
     Optional<PackageChoice.Stated> table = PackageChoice.of(input).stated();
     InputFiles.Lock lock = lock(input);
@@ -194,7 +194,7 @@ public record Generate(
     InputReader.Input requirements =
         new InputReader(variables, markers, selection).readWithOmissions(input, problems);
     AsamanException.throwIfAny(problems);
-    requirements.omissions().notes(input).forEach(text -> listener.on(new Event.Note(text)));
+    requirements.omissions().notes(input).forEach(listener::note);
     return new Selected(requirements.file(), markers, target);
   }
 
@@ -247,12 +247,11 @@ public record Generate(
             targets.stream()
                 .flatMap(target -> target.file().lines().stream())
                 .noneMatch(line -> line.target().name().filter(name::equals).isPresent()))
-        .forEach(name ->
-            listener.on(new Event.Warning("--skip " + name + ": no line has this project")));
+        .forEach(name -> listener.warn("--skip " + name + ": no line has this project"));
     List<VerifiedFile> files = new ArrayList<>();
     for (Selected target : targets) {
       files.add(
-          new Generator(folders.apply(target), skipped, target.markers(), listener)
+          new VerifiedFileGenerator(folders.apply(target), skipped, target.markers(), listener)
               .generate(target.file(), path));
       new RecordCheck(target.file(), variables, target.markers(), listener)
           .require(files.getLast(), quorum.map(count -> builders(target.file().path(), count)));
@@ -265,10 +264,8 @@ public record Generate(
         Owners.settings(input)
             .trust()
             .orElseThrow(() ->
-                new AsamanException(
-                    new Problem.Usage(
-                        "--quorum needs builders that you trust",
-                        "name them in [tool.asaman.trust]")));
+                AsamanException.usage(
+                    "--quorum needs builders that you trust", "name them in [tool.asaman.trust]"));
     refuseIf(
         count < 1 || count > trust.builders().size(),
         "--quorum "

@@ -35,10 +35,10 @@ import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.sync.read.WheelFile;
 
 /// The wheels to install: one for each requirement that applies to the environment's Python.
-public record WantedWheels(Map<ProjectName, Entry> byName) {
+public record WheelsToInstall(Map<ProjectName, Entry> byName) {
   record Entry(RequirementLine line, WheelFile wheel, Release release) {}
 
-  static WantedWheels of(
+  static WheelsToInstall of(
       List<RequirementLine> lines,
       BuildLock lock,
       List<WheelFile> wheels,
@@ -93,7 +93,7 @@ public record WantedWheels(Map<ProjectName, Entry> byName) {
         python.platform().equals(lock.interpreter().platform())
             ? samePlatformHint(missing, lock, python)
             : otherPlatformHint(lock, python, tool));
-    return new WantedWheels(byName);
+    return new WheelsToInstall(byName);
   }
 
   /// Returns the hint for wheels that match the platform, but still cannot be installed. An sdist

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-class GeneratorTest {
+class VerifiedFileGeneratorTest {
   @TempDir private Path folder;
   private TestWheels wheels;
   private final List<Event> events = new ArrayList<>();
@@ -280,7 +280,7 @@ class GeneratorTest {
     Path verified = other.resolve("verified-r.txt");
     Files.writeString(verified, "what was there");
     VerifiedFile file =
-        new Generator(
+        new VerifiedFileGenerator(
                 WheelFolder.in(other.resolve("wheels"), input, _ -> false),
                 Set.of(),
                 Map::of,
@@ -312,7 +312,7 @@ class GeneratorTest {
 
   private VerifiedFile generate(String... skipped) {
     Set<ProjectName> names = Set.copyOf(List.of(skipped).stream().map(ProjectName::of).toList());
-    return new Generator(
+    return new VerifiedFileGenerator(
             WheelFolder.in(folder.resolve("wheels"), folder.resolve("r.txt"), _ -> false),
             names,
             () -> Map.of("os_name", "posix"),

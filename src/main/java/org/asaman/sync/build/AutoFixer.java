@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.event.Event;
 import org.asaman.engine.load.LoadResult;
 import org.asaman.engine.platform.Platform;
 import org.asaman.engine.run.Outcome;
@@ -29,7 +28,7 @@ import org.asaman.sync.write.SettingsWriter;
 
 /// `asaman sync --fix`: builds each failed package again with asaman's advice. It writes the advice
 /// to the settings only if the package then builds and loads.
-final class FixSearch {
+final class AutoFixer {
   /// The most builds that one package gets.
   private static final int MOST_ATTEMPTS = 8;
 
@@ -46,7 +45,7 @@ final class FixSearch {
         throws InterruptedException;
   }
 
-  FixSearch(Path file, Attempts attempts, SyncLog log) {
+  AutoFixer(Path file, Attempts attempts, SyncLog log) {
     this.file = file;
     this.attempts = attempts;
     this.log = log;
@@ -63,7 +62,8 @@ final class FixSearch {
   BuildResults run(BuildResults first) throws InterruptedException {
     BuildResults last = first;
     List<BuildAdvice> used = List.of();
-    // The last attempt has exactly the advice that stays, so that its lock fits the settings.
+    // Repeat until a build uses exactly the advice to be saved, so that the lock matches the
+    // settings.
     for (follow(failures(last)); !used.equals(advice()); follow(failures(last))) {
       used = advice();
       Map<ProjectName, Platform> skipped = new HashMap<>();
@@ -147,15 +147,13 @@ final class FixSearch {
                   advice -> !adviceSoFar.contains(advice) && adviceSoFar.size() < MOST_ATTEMPTS);
       if (next.isPresent()) {
         adviceSoFar.add(next.get());
-        log.on(new Event.Note(failed.subject() + ": trying again, as " + next.get().reason()));
+        log.note(failed.subject() + ": trying again, as " + next.get().reason());
         return;
       }
       givenUp.put(name, failed);
       tried.remove(name);
       if (!adviceSoFar.isEmpty() && !failed.problem().mayPass()) {
-        log.on(
-            new Event.Note(
-                failed.subject() + ": that was not enough, so its settings stay as they are"));
+        log.note(failed.subject() + ": that was not enough, so its settings stay as they are");
       }
     });
   }

@@ -22,9 +22,9 @@ import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.ProjectRoot;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.sync.read.ListedWheels;
 import org.asaman.sync.read.ProjectFinder;
 import org.asaman.sync.read.ProjectLayout;
+import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.verified.OutputFormat;
 
 /// The wheel output folder of a synced project. asaman searches for the project from the current
@@ -32,18 +32,18 @@ import org.asaman.sync.verified.OutputFormat;
 ///
 /// @param projects the lock or requirements files whose wheels are in this folder
 /// @param hasTables whether the project's settings have a `[tool.asaman.sync]` table
-public record SyncedFolder(
+public record SyncOutputFolder(
     Path folder, Path root, List<ProjectLayout> projects, boolean hasTables) {
   private static final int MAX_SEARCH_DEPTH = 4;
 
   /// Returns the output folder at `path`, followed by the project's other output folders. The path
   /// may be missing or a plain file, so that replacing the folder cannot weaken the check.
-  public static List<SyncedFolder> find(Path path) {
+  public static List<SyncOutputFolder> find(Path path) {
     Path folder = path.normalize();
     boolean isLikelyOutput = folder.endsWith("wheels") || UserLocks.hasRecords(folder);
     try {
       // Try the settings first, since generated files could pose as a project without a sync table.
-      Optional<SyncedFolder> found = findByTable(folder, isLikelyOutput);
+      Optional<SyncOutputFolder> found = findByTable(folder, isLikelyOutput);
       return found.isPresent()
           ? Stream.concat(
                   Stream.of(found.get().folder),
@@ -61,10 +61,10 @@ public record SyncedFolder(
     }
   }
 
-  private static Optional<SyncedFolder> findByTable(Path folder, boolean isLikelyOutput) {
+  private static Optional<SyncOutputFolder> findByTable(Path folder, boolean isLikelyOutput) {
     Path parent = folder.resolve("..").normalize();
     Optional<Path> currentRoot =
-        ancestors(Path.of(""), folder).stream().filter(SyncedFolder::hasSyncTable).findFirst();
+        ancestors(Path.of(""), folder).stream().filter(SyncOutputFolder::hasSyncTable).findFirst();
     boolean mayBeShared =
         isLikelyOutput
             || (Files.isDirectory(folder)
@@ -73,7 +73,7 @@ public record SyncedFolder(
         .flatMap(root -> withTables(folder, root))
         .or(() ->
             ancestors(parent, folder).stream()
-                .filter(SyncedFolder::hasSyncTable)
+                .filter(SyncOutputFolder::hasSyncTable)
                 .findFirst()
                 .flatMap(root -> withTables(folder, root)))
         // When run in a subfolder, a missing path such as `wheels` is relative to the project root.
@@ -91,7 +91,7 @@ public record SyncedFolder(
   }
 
   /// Like [#withTables], but skips another project of the repository whose settings are invalid.
-  private static Optional<SyncedFolder> tryWithTables(Path folder, Path root) {
+  private static Optional<SyncOutputFolder> tryWithTables(Path folder, Path root) {
     try {
       return withTables(folder, root);
     } catch (AsamanException _) {
@@ -99,11 +99,11 @@ public record SyncedFolder(
     }
   }
 
-  private static Optional<SyncedFolder> withTables(Path folder, Path root) {
+  private static Optional<SyncOutputFolder> withTables(Path folder, Path root) {
     return outputs(root).stream().noneMatch(output -> isSamePath(output, folder))
         ? Optional.empty()
         : Optional.of(
-            new SyncedFolder(
+            new SyncOutputFolder(
                 folder,
                 root,
                 ProjectFinder.withTables(root).stream()
@@ -112,7 +112,8 @@ public record SyncedFolder(
                 true));
   }
 
-  private static Optional<SyncedFolder> findByGeneratedFiles(Path folder, boolean isLikelyOutput) {
+  private static Optional<SyncOutputFolder> findByGeneratedFiles(
+      Path folder, boolean isLikelyOutput) {
     Path parent = folder.resolve("..").normalize();
     return Stream.of(ancestors(Path.of(""), folder), ancestors(parent, folder))
         .flatMap(roots -> roots.stream().takeWhile(root -> !hasSyncTable(root)))
@@ -123,8 +124,8 @@ public record SyncedFolder(
   }
 
   /// Finds subprojects such as `services/api`, whose wheels older versions kept at the top level.
-  private static Optional<SyncedFolder> findInSubprojects(Path folder, Path parent) {
-    List<SyncedFolder> found =
+  private static Optional<SyncOutputFolder> findInSubprojects(Path folder, Path parent) {
+    List<SyncOutputFolder> found =
         descendants(parent, folder, 2).stream()
             .filter(root -> !verifiedFiles(root).isEmpty() && !hasSyncTable(root))
             .flatMap(root -> withoutTables(folder, root).stream())
@@ -135,14 +136,14 @@ public record SyncedFolder(
     return found.stream()
         .findFirst()
         .map(first ->
-            new SyncedFolder(
+            new SyncOutputFolder(
                 folder,
                 first.root,
                 found.stream().flatMap(candidate -> candidate.projects.stream()).toList(),
                 false));
   }
 
-  private static Optional<SyncedFolder> withoutTables(Path folder, Path root) {
+  private static Optional<SyncOutputFolder> withoutTables(Path folder, Path root) {
     Config settings = Owners.settingsIn(root);
     List<ProjectLayout> synced =
         ProjectFinder.in(root).stream().filter(ProjectLayout::isSynced).toList();
@@ -156,7 +157,7 @@ public record SyncedFolder(
                     isSamePath(project.output(), folder)
                         || (UserLocks.hasRecords(folder)
                             && hasAllWheels(folder, project.verifiedFile())))
-        ? Optional.of(new SyncedFolder(folder, root, synced, false))
+        ? Optional.of(new SyncOutputFolder(folder, root, synced, false))
         : Optional.empty();
   }
 
@@ -237,7 +238,7 @@ public record SyncedFolder(
 
   private static boolean hasAllWheels(Path folder, Path verified) {
     try {
-      Set<Hash> listed = ListedWheels.read(verified, folder).allHashes();
+      Set<Hash> listed = VerifiedFileIndex.read(verified, folder).allHashes();
       return !listed.isEmpty()
           && ProjectFiles.matching(folder, "*.whl").stream()
               .map(wheel -> new Hash("sha256", RecordedWheel.digest(wheel).hash()))

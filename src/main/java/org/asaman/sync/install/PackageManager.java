@@ -25,14 +25,14 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Runs the project's package manager, such as Poetry, to find or create its environment.
-public record ProjectTool(Installer kind, Path program, Path project, BuildHost host) {
+public record PackageManager(Installer kind, Path program, Path project, BuildHost host) {
   private static final Pattern VARIABLES =
       Pattern.compile(
           "PATH|HOME|VIRTUAL_ENV|WORKON_HOME|CONDA_(PREFIX|DEFAULT_ENV)|XDG_\\w+_HOME|(UV|POETRY|PDM|PIPENV|PYENV|ASDF|MISE)_.*");
 
   /// Returns empty if the package manager is not installed, or if asaman can find the environment
   /// without running it. That is the case for pip, and for uv without preview features.
-  static Optional<ProjectTool> of(SyncRequest request, BuildHost host) {
+  static Optional<PackageManager> of(SyncRequest request, BuildHost host) {
     Installer kind = request.installer();
     Optional<Path> executable = SearchPath.of(host.environment()).find(kind.program());
     return (switch (kind) {
@@ -43,7 +43,7 @@ public record ProjectTool(Installer kind, Path program, Path project, BuildHost 
                   : Optional.<Path>empty();
           case PIP -> Optional.<Path>empty();
         })
-        .map(program -> new ProjectTool(kind, program, request.root(), host));
+        .map(program -> new PackageManager(kind, program, request.root(), host));
   }
 
   /// Returns the cache key for the environment's location. [#files] lists the files to watch too.
@@ -107,7 +107,7 @@ public record ProjectTool(Installer kind, Path program, Path project, BuildHost 
                     : ""),
             _ -> {});
     return memory
-        .find(ProjectTool::parsePath)
+        .find(PackageManager::parsePath)
         .or(() -> {
           Optional<Path> venv = queryEnvironment();
           venv.ifPresent(folder -> {
@@ -120,12 +120,12 @@ public record ProjectTool(Installer kind, Path program, Path project, BuildHost 
 
   private Optional<Path> queryEnvironment() {
     return switch (kind) {
-      case POETRY -> output(Map.of(), "env", "info", "--path").flatMap(ProjectTool::parsePath);
-      case PIPENV -> output(Map.of(), "--venv").flatMap(ProjectTool::parsePath);
+      case POETRY -> output(Map.of(), "env", "info", "--path").flatMap(PackageManager::parsePath);
+      case PIPENV -> output(Map.of(), "--venv").flatMap(PackageManager::parsePath);
       // An unknown backend stops PDM from creating an environment with an arbitrary Python.
       case PDM ->
           output(Map.of("PDM_VENV_BACKEND", "none"), "info", "--python")
-              .flatMap(ProjectTool::environmentOf);
+              .flatMap(PackageManager::environmentOf);
       case UV ->
           output(
                   Map.of(),
@@ -136,7 +136,7 @@ public record ProjectTool(Installer kind, Path program, Path project, BuildHost 
                   "--only-dev",
                   "--output-format",
                   "json")
-              .flatMap(ProjectTool::parseUvReport);
+              .flatMap(PackageManager::parseUvReport);
       case PIP -> Optional.empty();
     };
   }

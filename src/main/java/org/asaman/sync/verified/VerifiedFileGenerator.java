@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
-import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.Hashes;
 import org.asaman.engine.output.WheelFolder;
@@ -39,7 +38,7 @@ import org.asaman.formats.requirements.Target;
 ///
 /// @param skipped the packages to omit
 /// @param markers supplies the interpreter's marker variables, only if a marker must be evaluated
-public record Generator(
+public record VerifiedFileGenerator(
     WheelFolder wheels,
     Set<ProjectName> skipped,
     Supplier<Map<String, String>> markers,
@@ -49,7 +48,7 @@ public record Generator(
   ///
   /// @throws AsamanException listing every wheel that is missing or rejected
   public VerifiedFile generate(RequirementsFile file, Path target) {
-    wheels.passedOver().forEach(text -> listener.on(new Event.Warning(text)));
+    wheels.passedOver().forEach(listener::warn);
     List<Problem> problems = new ArrayList<>();
     NavigableSet<VerifiedFile.Line> lines = new TreeSet<>(VerifiedFile.ORDER);
     for (RequirementLine line : file.lines()) {
@@ -167,9 +166,7 @@ public record Generator(
       RequirementLine line, ResolvedRequirement resolved) {
     if (line.target().marker().isPresent() && !line.appliesTo(markers.get())) {
       String subject = line.origin() + ": '" + resolved.label() + "'";
-      listener.on(
-          new Event.Note(
-              subject + " is left out: there is no wheel, and its marker is false here"));
+      listener.note(subject + " is left out: there is no wheel, and its marker is false here");
       return Optional.empty();
     }
     throw new AsamanException(

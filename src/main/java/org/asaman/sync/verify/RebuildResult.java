@@ -7,10 +7,10 @@ import org.asaman.sync.render.GeneratedFiles;
 
 /// One input of an output folder, after its wheels were rebuilt.
 ///
-/// @param files what its generated files must say; empty if a wheel's failure leaves that open
+/// @param files the expected generated files; empty if a wheel failed
 /// @param wheelNames the files of the folder that got a result
 /// @param outsideGit whether a sync would fetch whatever the verified file lists
-record VerifiedInput(
+record RebuildResult(
     SyncProject project,
     Optional<GeneratedFiles> files,
     Set<String> wheelNames,

@@ -41,9 +41,9 @@ import org.asaman.sync.render.GeneratedFiles;
 ///
 /// It reads, plans, builds and renders with the code of `asaman sync`. So whatever a sync generates
 /// is verified, and needs no check of its own here.
-public final class VerifyWheels {
-  /// These differences may come from the verifier's own machine. The rebuild checks what they can
-  /// change.
+public final class WheelFolderVerifier {
+  /// Differences in the lock that may depend on this machine. The rebuild detects any effect of
+  /// them.
   private static final Set<LockStatus.Reason> MACHINE_DEPENDENT =
       Set.of(LockStatus.Reason.INSTALLER_SETTINGS, LockStatus.Reason.DATE);
 
@@ -51,12 +51,12 @@ public final class VerifyWheels {
   private final VerifyOptions options;
   private final Optional<Baseline> since;
   private final Listener listener;
-  private final FaultList faults = new FaultList();
+  private final VerificationErrors faults = new VerificationErrors();
   private final List<SyncedWheels> wheels = new ArrayList<>();
   private final Set<Coverage.LeftOut> unchanged = new LinkedHashSet<>();
   private final List<SyncPlan> plans = new ArrayList<>();
 
-  public VerifyWheels(
+  public WheelFolderVerifier(
       BuildService engine, VerifyOptions options, Optional<Baseline> since, Listener listener) {
     this.engine = engine;
     this.options = options;
@@ -67,7 +67,7 @@ public final class VerifyWheels {
   /// Rebuilds the wheels of an input, and compares them and its other generated files.
   ///
   /// @param others the plans of the inputs that share its folder
-  private VerifiedInput verify(SyncPlan committed, List<SyncPlan> others)
+  private RebuildResult verify(SyncPlan committed, List<SyncPlan> others)
       throws InterruptedException {
     SyncProject project = committed.project();
     Planner planner = engine.planner(project.files(), listener);
@@ -82,17 +82,20 @@ public final class VerifyWheels {
     wheels.add(verifier.results(plan, unchanged::add));
     plans.add(plan);
     Optional<GeneratedFiles> files =
-        Optional.of(plan).filter(verifier::canRender).map(GeneratedFiles::render);
-    return new VerifiedInput(
+        Optional.of(plan)
+            .filter(verifier::canRender)
+            .map(GeneratedFiles::render)
+            .map(texts -> trusted.allowsOlderForm() ? texts : texts.withoutOlderForm());
+    return new RebuildResult(
         plan.project(), files, verifier.fileNames(plan), verifier.isOutsideGit());
   }
 
   /// Checks the output folders of projects.
   ///
   /// @param targets gets the wheels that `asaman-generate` listed, which have no plan
-  public SyncedResults run(List<SyncedFolder> folders, VerifyTargets targets)
+  public SyncedResults run(List<SyncOutputFolder> folders, VerifyTargets targets)
       throws InterruptedException {
-    for (SyncedFolder folder : folders) {
+    for (SyncOutputFolder folder : folders) {
       List<SyncPlan> committed = new ArrayList<>();
       for (ProjectLayout layout : folder.projects()) {
         read(folder, layout)
@@ -100,16 +103,16 @@ public final class VerifyWheels {
             .map(SyncPlan::of)
             .ifPresent(committed::add);
       }
-      List<VerifiedInput> inputs = new ArrayList<>();
+      List<RebuildResult> inputs = new ArrayList<>();
       for (SyncPlan plan : committed) {
         inputs.add(verify(plan, committed));
       }
-      new FileComparer(folder, faults, listener).compare(inputs, targets);
+      new GeneratedFileComparer(folder, faults, listener).compare(inputs, targets);
     }
     return new SyncedResults(wheels, faults.results(), coverage());
   }
 
-  private Optional<SyncProject> read(SyncedFolder folder, ProjectLayout layout)
+  private Optional<SyncProject> read(SyncOutputFolder folder, ProjectLayout layout)
       throws InterruptedException {
     layout.requireOwnFiles();
     BuildRequest base = options.request();
@@ -132,7 +135,7 @@ public final class VerifyWheels {
               : "was made from choices that "
                   + layout.rootSettings().file()
                   + " does not have"
-                  + FaultList.RUN_SYNC);
+                  + VerificationErrors.RUN_SYNC);
     } else if (!layout.hasTable()) {
       SettingsUpdate.warnOfMissingTable(project.get(), listener);
     }
@@ -152,7 +155,7 @@ public final class VerifyWheels {
     if (!differences.isEmpty()) {
       faults.add(
           project.request().lockFile(),
-          "is not up to date (" + Wording.some(differences, 3) + ")" + FaultList.RUN_SYNC);
+          "is not up to date (" + Wording.some(differences, 3) + ")" + VerificationErrors.RUN_SYNC);
     }
     return differences.isEmpty();
   }

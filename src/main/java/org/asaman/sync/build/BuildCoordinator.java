@@ -17,7 +17,7 @@ import org.asaman.sync.write.WriteStep;
 /// The build step of `asaman sync`: it gets the pins and the wheels that a plan lacks.
 ///
 /// @param command the command line, for hints that add an option to it
-public record SyncBuilder(BuildService engine, SyncLog log, List<String> command) {
+public record BuildCoordinator(BuildService engine, SyncLog log, List<String> command) {
   /// Reads and plans the project again with other settings, for `--fix`.
   public interface Replanner {
     SyncPlan plan(Config settings) throws InterruptedException;
@@ -39,7 +39,7 @@ public record SyncBuilder(BuildService engine, SyncLog log, List<String> command
     BuildResults results = attempt(BuildResults.start(plan));
     if (request.mode() == SyncRequest.Mode.FIX) {
       results =
-          new FixSearch(
+          new AutoFixer(
                   Path.of(request.layout().rootSettings().orNewFile().file()),
                   (settings, failedOn) ->
                       attempt(new BuildResults(replanner.plan(settings), List.of(), failedOn)),

@@ -15,7 +15,7 @@ import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.WheelOutcome;
 
 /// Collects the failures of generated files. No exception or accepted finding can excuse one.
-final class FaultList {
+final class VerificationErrors {
   static final String RUN_SYNC = "; find out why, and run asaman sync";
 
   private final List<VerificationResult> results = new ArrayList<>();

@@ -33,7 +33,7 @@ import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.sync.read.SyncRequest;
 
 /// Decides which installed packages outside the sync plan to remove, and which to warn about.
-final class OtherPackages {
+final class ExtraneousPackages {
   /// Matches the packages that are never removed: package managers and their plugins, the seed
   /// packages of a new environment, and asaman with its Java runtime.
   private static final Pattern TOOLS =
@@ -54,7 +54,7 @@ final class OtherPackages {
   private final Supplier<Set<ProjectName>> allowed;
 
   /// @param built the packages that asaman's lock listed when the run began
-  OtherPackages(
+  ExtraneousPackages(
       SyncRequest request,
       InstallPart part,
       InputReader.Parsed input,
