@@ -17,7 +17,6 @@ import org.asaman.apps.report.Report;
 import org.asaman.apps.report.VerifyText;
 import org.asaman.apps.serve.IndexServer;
 import org.asaman.apps.serve.Jobs;
-import org.asaman.apps.serve.Log;
 import org.asaman.apps.serve.ServePolicy;
 import org.asaman.apps.serve.Wheel;
 import org.asaman.apps.serve.Wheels;
