@@ -291,19 +291,23 @@ final class WheelVerifier {
     Set<Key> seen = new HashSet<>();
     for (PlannedWheel planned : plan.wheels()) {
       Release release = planned.release().orElseThrow();
+      if (project.request().layout().hasTable()
+          && planned.line().target() instanceof Target.Named
+          && Dependency.of(planned.line()).isEmpty()) {
+        faults.add(
+            release,
+            "only asaman's lock chooses this version; write "
+                + release
+                + " in "
+                + planned.line().origin());
+        continue;
+      }
+      if (planned.action() == PlannedWheel.Action.SHARE || !seen.add(Key.of(planned))) {
+        continue;
+      }
       try {
-        if (project.request().layout().hasTable()
-            && planned.line().target() instanceof Target.Named
-            && Dependency.of(planned.line()).isEmpty()) {
-          faults.add(
-              release,
-              "only asaman's lock chooses this version; write "
-                  + release
-                  + " in "
-                  + planned.line().origin());
-        } else if (planned.action() == PlannedWheel.Action.SHARE || !seen.add(Key.of(planned))) {
-          continue;
-        } else if (!rebuilds.containsKey(Key.of(planned)) && trusted.has(planned)) {
+        fileInFolder(planned).map(WheelFile::file).ifPresent(LfsPointer::refuse);
+        if (!rebuilds.containsKey(Key.of(planned)) && trusted.has(planned)) {
           unchanged.accept(
               new Coverage.LeftOut(
                   Coverage.Reason.UNCHANGED_WHEEL, planned.wheel().orElseThrow().fileName()));
@@ -313,13 +317,10 @@ final class WheelVerifier {
               "its wheel is missing from "
                   + project.request().output()
                   + "; run asaman sync --locked");
+        } else if (planned.published().isPresent()) {
+          published(planned).ifPresent(published::add);
         } else {
-          fileInFolder(planned).map(WheelFile::file).ifPresent(LfsPointer::refuse);
-          if (planned.published().isPresent()) {
-            published(planned).ifPresent(published::add);
-          } else {
-            own(planned).ifPresent(own::add);
-          }
+          own(planned).ifPresent(own::add);
         }
       } catch (AsamanException e) {
         faults.add(release, Wording.oneLine(e.problem()));
