@@ -1,12 +1,13 @@
 package org.asaman.apps.report;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.project.FolderListing;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.Origin;
 
@@ -54,10 +55,8 @@ record SarifPlaces(Path root, Place project) {
 
   /// Leaves out the log that is being written, and the `.git` file of a work tree.
   private static List<Path> filesOf(Path folder) {
-    try (Stream<Path> files = Files.list(folder)) {
-      return files.filter(file -> !file.toString().matches(".*\\.(sarif|git)")).sorted().toList();
-    } catch (IOException _) {
-      return List.of();
-    }
+    return Attempt.orEmpty(() -> FolderListing.entries(folder)).orElse(List.of()).stream()
+        .filter(file -> !file.toString().matches(".*\\.(sarif|git)"))
+        .toList();
   }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
+import org.asaman.engine.store.ScratchFolder;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.SetupException;
@@ -155,9 +156,8 @@ final class Workers implements AutoCloseable {
   }
 
   private void build(Wheel source, String name) throws InterruptedException {
-    Path folder = store.temporaryFolder("serve");
-    try {
-      Path wheel = verifier.build(source, folder);
+    try (ScratchFolder folder = store.scratchFolder("serve")) {
+      Path wheel = verifier.build(source, folder.path());
       byte[] content = Wheels.content(wheel);
       finish(
           source,
@@ -165,8 +165,6 @@ final class Workers implements AutoCloseable {
           verifier.compare(source),
           () -> wheels.built(source, name, String.valueOf(wheel.getFileName()), content));
       log.result(source, Wheel.State.BUILT.toString(), "");
-    } finally {
-      store.discard(folder);
     }
   }
 

@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.asaman.engine.environment.BuildPin;
@@ -39,6 +38,7 @@ import org.asaman.engine.lockfile.LockedRequirement;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.Pins;
 import org.asaman.engine.plan.PublishedPlan;
+import org.asaman.engine.process.Parallel;
 import org.asaman.engine.process.ValueOrProblem;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.formats.config.Config;
@@ -423,8 +423,7 @@ public final class SourceTools {
         result = ValueOrProblem.of(name.value(), _ -> {}, () -> keep(maker.run(), name));
         bySource.put(source, result);
       } catch (InterruptedException _) {
-        Thread.currentThread().interrupt();
-        throw new CancellationException("interrupted while building " + name);
+        throw Parallel.cancelled("interrupted while building " + name);
       } finally {
         open.removeLast();
       }

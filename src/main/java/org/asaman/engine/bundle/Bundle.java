@@ -20,7 +20,7 @@ import org.asaman.formats.archive.MemberSink;
 import org.asaman.formats.archive.SourceArchive;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.toml.Table;
 
 /// A tar archive that holds a lock and the files that it names: all that its builds need.
@@ -44,11 +44,10 @@ public final class Bundle {
     files.forEach((name, digest) -> members.put(name, new Item.File(store.path(digest), false)));
     Digest text = store.putText(LockWriter.portable(lock));
     members.put(LOCK, new Item.File(store.path(text), false));
-    try {
-      WholeFile.write(target, out -> CanonicalTarGz.writeTar(out, members, seconds));
-    } catch (IOException e) {
-      throw AsamanException.badFile(target, "cannot be written", e, "name another file with -o");
-    }
+    Attempt.write(
+        target,
+        "name another file with -o",
+        () -> WholeFile.write(target, out -> CanonicalTarGz.writeTar(out, members, seconds)));
   }
 
   /// Takes the files of a bundle into the store and gives its lock, of which every sdist must be
@@ -62,8 +61,9 @@ public final class Bundle {
             .lock
             .filter(digest -> digest.size() <= Table.LOCK_LIMIT)
             .map(store::readText)
-            .orElseThrow(
-                () -> refuse(bundle, "", "holds no lock: it was not made by asaman bundle"));
+            .orElseThrow(() ->
+                AsamanException.badArchive(
+                    bundle, "", "holds no lock: it was not made by asaman bundle"));
     BuildLock lock =
         LockReader.read(shown, text, bundle.toAbsolutePath().resolveSibling("").normalize())
             .first();
@@ -72,15 +72,11 @@ public final class Bundle {
         .forEach(locked -> {
           String hash = locked.sdist().content().orElseThrow().hash();
           if ((locked.requested() || lock.fromSource()) && !taking.hashes.contains(hash)) {
-            throw refuse(
+            throw AsamanException.badArchive(
                 bundle, "", "lacks the sdist of " + locked.release() + "; create the bundle again");
           }
         });
     return lock;
-  }
-
-  private static AsamanException refuse(Path bundle, String member, String what) {
-    return new AsamanException(new Problem.BadArchive(bundle.toString(), member, what));
   }
 
   private static final class Taking implements MemberSink {
@@ -95,9 +91,6 @@ public final class Bundle {
     }
 
     @Override
-    public void directory(String path) {}
-
-    @Override
     public void file(String path, boolean executable, InputStream content) throws IOException {
       Digest digest = store.put(content);
       if (path.equals(LOCK)) {
@@ -110,12 +103,12 @@ public final class Bundle {
 
     @Override
     public void symlink(String path, String target) {
-      throw refuse(bundle, path, "is a link, and a bundle holds files only");
+      throw AsamanException.badArchive(bundle, path, "is a link, and a bundle holds files only");
     }
 
     @Override
     public void hardLink(String path, String existing) {
-      throw refuse(bundle, path, "is a link, and a bundle holds files only");
+      throw AsamanException.badArchive(bundle, path, "is a link, and a bundle holds files only");
     }
   }
 }

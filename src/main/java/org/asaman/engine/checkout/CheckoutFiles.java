@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.formats.archive.FileNames;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
+import org.asaman.formats.project.FolderListing;
 
 /// Chooses the files of a checkout for a snapshot, and decides which links are followed.
 ///
@@ -87,10 +87,7 @@ record CheckoutFiles(
       new UnreadGitFolder(into, events).add(folder);
       return;
     }
-    List<Path> paths;
-    try (Stream<Path> listed = Files.list(folder)) {
-      paths = listed.sorted().toList();
-    }
+    List<Path> paths = FolderListing.entries(folder);
     boolean hasResults =
         (!folder.equals(project)
                 && (folder.equals(output) || folder.equals(project.resolve("dist"))))

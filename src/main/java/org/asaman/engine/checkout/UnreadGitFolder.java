@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
+import org.asaman.formats.project.FolderListing;
 import org.asaman.formats.requirements.PortablePath;
 
 /// Copies history, names and index from a repository that git did not read for us: git is missing
@@ -58,9 +58,7 @@ record UnreadGitFolder(Snapshot into, Consumer<Event> events) {
   }
 
   private static List<Path> readable(Path folder) throws IOException {
-    try (Stream<Path> listed = Files.list(folder)) {
-      return listed.filter(Files::isReadable).sorted().toList();
-    }
+    return FolderListing.entries(folder).stream().filter(Files::isReadable).toList();
   }
 
   private static boolean isRepository(Path folder) {

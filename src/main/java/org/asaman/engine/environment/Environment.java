@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.asaman.engine.exec.Tree;
 import org.asaman.engine.store.Permissions;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.project.FolderListing;
 import org.asaman.formats.requirements.PortablePath;
 
 /// A build environment: a virtual environment as an immutable tree of files.
@@ -38,17 +38,15 @@ public record Environment(Digest digest, List<Entry> entries) {
   /// which is made where an environment is laid out.
   static Environment take(Path folder, Store store) throws IOException {
     List<Entry> entries = new ArrayList<>();
-    try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file : files.toList()) {
-        String path = PortablePath.between(folder, file);
-        if (LEFT_OUT.contains(path) || ("/" + path + "/").contains("/__pycache__/")) {
-          continue;
-        }
-        if (Files.isSymbolicLink(file)) {
-          entries.add(new Entry.Link(path, Files.readSymbolicLink(file).toString()));
-        } else if (!Files.isDirectory(file)) {
-          entries.add(new Entry.File(path, Permissions.isExecutable(file), store.putFile(file)));
-        }
+    for (Path file : FolderListing.tree(folder)) {
+      String path = PortablePath.between(folder, file);
+      if (LEFT_OUT.contains(path) || ("/" + path + "/").contains("/__pycache__/")) {
+        continue;
+      }
+      if (Files.isSymbolicLink(file)) {
+        entries.add(new Entry.Link(path, Files.readSymbolicLink(file).toString()));
+      } else if (!Files.isDirectory(file)) {
+        entries.add(new Entry.File(path, Permissions.isExecutable(file), store.putFile(file)));
       }
     }
     return of(entries, store);

@@ -85,11 +85,8 @@ public final class ToolGraph {
   private List<Requirement> applying(List<Requirement> requirements, Set<String> extras) {
     return requirements.stream()
         .filter(one -> {
-          try {
-            return one.appliesTo(markers, extras);
-          } catch (IllegalArgumentException _) {
-            return false; // its marker compares what cannot be compared
-          }
+          // A marker that compares what cannot be compared does not apply.
+          return Attempt.parse(() -> one.appliesTo(markers, extras)).orElse(false);
         })
         .toList();
   }

@@ -162,9 +162,6 @@ final class BoxOutput {
     }
 
     @Override
-    public void directory(String path) {}
-
-    @Override
     public void file(String path, boolean executable, InputStream content) {
       if (path.indexOf('/') < 0) {
         found.put(path, new OutputFile(folder + "/" + path, store.put(content), executable));

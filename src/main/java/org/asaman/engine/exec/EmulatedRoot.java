@@ -12,6 +12,7 @@ import org.asaman.engine.exec.Box.Bind;
 import org.asaman.engine.store.BusyFiles;
 import org.asaman.engine.store.Permissions;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.project.FolderListing;
 
 /// The Landlock sandbox around a root of pinned packages. It copies what others would mount into a
 /// folder, which `emulated_root.py` shows as the root. Only `/usr` is linked.
@@ -77,18 +78,16 @@ record EmulatedRoot(Landlock landlock) implements Sandbox {
       return;
     }
     folders(Objects.requireNonNull(target.getParent()));
-    try (Stream<Path> all = Files.walk(source)) {
-      for (Path file : all.toList()) {
-        Path copy = target.resolve(source.relativize(file));
-        if (Files.isSymbolicLink(file)) {
-          String to = RootFolder.target(file);
-          Files.createSymbolicLink(copy, to.startsWith("/") ? at(root, to) : Path.of(to));
-        } else if (Files.isDirectory(file)) {
-          folders(copy);
-        } else {
-          Files.deleteIfExists(copy);
-          BusyFiles.copy(file, copy);
-        }
+    for (Path file : FolderListing.tree(source)) {
+      Path copy = target.resolve(source.relativize(file));
+      if (Files.isSymbolicLink(file)) {
+        String to = RootFolder.target(file);
+        Files.createSymbolicLink(copy, to.startsWith("/") ? at(root, to) : Path.of(to));
+      } else if (Files.isDirectory(file)) {
+        folders(copy);
+      } else {
+        Files.deleteIfExists(copy);
+        BusyFiles.copy(file, copy);
       }
     }
   }

@@ -4,10 +4,10 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.apache.commons.io.function.Uncheck;
 import org.asaman.engine.store.NewFolder;
 import org.asaman.engine.store.Permissions;
 import org.asaman.formats.archive.MemberSink;
@@ -17,11 +17,7 @@ public record FolderWriter(NewFolder folder) implements MemberSink {
 
   @Override
   public void directory(String path) {
-    try {
-      folder.folder(path);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Uncheck.run(() -> folder.folder(path));
   }
 
   @Override
@@ -41,19 +37,11 @@ public record FolderWriter(NewFolder folder) implements MemberSink {
 
   @Override
   public void symlink(String path, String target) {
-    try {
-      Files.createSymbolicLink(folder.place(path), Path.of(target));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Uncheck.run(() -> Files.createSymbolicLink(folder.place(path), Path.of(target)));
   }
 
   @Override
   public void hardLink(String path, String existing) {
-    try {
-      Files.createLink(folder.place(path), folder.path().resolve(existing));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Uncheck.run(() -> Files.createLink(folder.place(path), folder.path().resolve(existing)));
   }
 }

@@ -41,6 +41,7 @@ import org.asaman.engine.store.Permissions;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.FolderListing;
 
 /// The fixed build path on the host itself, for a build without mounts: private, under a lock, gone
 /// afterwards. `leftovers.py` removes those of killed runs.
@@ -231,13 +232,10 @@ record HostBox(String place, Path folder, Semaphore turn, FileChannel lock)
     if (!Files.isDirectory(folder.resolve(output), LinkOption.NOFOLLOW_LINKS)) {
       return Optional.of(List.of());
     }
-    List<Path> files;
-    try (Stream<Path> all = Files.list(folder.resolve(output))) {
-      files =
-          all.filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
-              .sorted()
-              .toList();
-    }
+    List<Path> files =
+        FolderListing.entries(folder.resolve(output)).stream()
+            .filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
+            .toList();
     if (files.stream().mapToLong(file -> file.toFile().length()).sum() > mostBytes) {
       return Optional.empty();
     }

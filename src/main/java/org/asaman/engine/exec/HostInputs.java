@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.asaman.engine.exec.Directory.Node;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.store.BusyFiles;
@@ -27,6 +26,7 @@ import org.asaman.formats.archive.Limits;
 import org.asaman.formats.archive.MemberSink;
 import org.asaman.formats.archive.RootArchive;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.project.FolderListing;
 
 /// Lays out what a sandbox would mount, as copies in the folder of a [HostBox].
 ///
@@ -131,10 +131,7 @@ final class HostInputs {
 
   /// Returns the number of files and folders.
   private int copy(Path source, Path target) throws IOException {
-    List<Path> all;
-    try (Stream<Path> walk = Files.walk(source)) {
-      all = walk.toList();
-    }
+    List<Path> all = FolderListing.tree(source);
     for (Path file : all) {
       Path copy = target.resolve(source.relativize(file));
       if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {

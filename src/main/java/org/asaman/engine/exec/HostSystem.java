@@ -1,7 +1,6 @@
 package org.asaman.engine.exec;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -20,6 +19,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.exec.Box.Bind;
 import org.asaman.engine.store.Permissions;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.project.FolderListing;
 
 /// What every box shows, read-only: of the host the system folders, of /etc only what toolchains
 /// read, and the [parts][#PARTS] of an interpreter and of toolchains that lie elsewhere; or all of
@@ -146,15 +146,13 @@ record HostSystem(
 
   /// What a folder has by these names, if it is there.
   static Stream<Path> entries(Path folder, String names) {
-    List<Path> found = new ArrayList<>();
-    try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder, names)) {
-      entries.forEach(found::add);
+    try {
+      return FolderListing.matching(folder, names).stream();
     } catch (NoSuchFileException | NotDirectoryException _) {
       return Stream.empty();
     } catch (IOException e) {
       throw AsamanException.unreadable(folder, e);
     }
-    return found.stream();
   }
 
   private static List<Bind> same(Stream<Path> paths) {

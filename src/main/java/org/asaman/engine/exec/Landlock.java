@@ -18,6 +18,7 @@ import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.Permissions;
 import org.asaman.engine.store.Resource;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 
 /// The sandbox for machines without user namespaces: Landlock, a filter of system calls, and a
 /// supervisor in Python. It has no mounts, so its working directory is a [HostBox].
@@ -80,12 +81,11 @@ record Landlock(
 
   @Override
   public void prepare() {
-    try {
-      for (String file : PROGRAM) {
-        Files.writeString(program.resolve(file), Resource.text(Landlock.class, file));
-      }
-    } catch (IOException e) {
-      throw AsamanException.badFile(program, "cannot be written", e, "");
+    for (String file : PROGRAM) {
+      Attempt.write(
+          program,
+          "",
+          () -> Files.writeString(program.resolve(file), Resource.text(Landlock.class, file)));
     }
   }
 

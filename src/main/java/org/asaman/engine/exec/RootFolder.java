@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.store.Resource;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 
 /// A root file system, laid out as a folder of this machine that nobody writes to.
 ///
@@ -116,11 +117,8 @@ public record RootFolder(Path folder, Digest digest) {
   }
 
   static String target(Path link) {
-    try {
-      return Files.readSymbolicLink(link).toString();
-    } catch (IOException _) {
-      return ""; // it cannot be read: then it leads nowhere
-    }
+    // A link that cannot be read leads nowhere.
+    return Attempt.orEmpty(() -> Files.readSymbolicLink(link).toString()).orElse("");
   }
 
   private static Deque<String> parts(String path) {

@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.process.OperatingSystem;
+import org.asaman.engine.process.Parallel;
 import org.asaman.engine.store.ScratchFolder;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.problem.AsamanException;
@@ -140,8 +140,7 @@ record SandboxProbe(
     } catch (IOException | TimeoutException e) {
       return Optional.of(String.valueOf(e.getMessage()));
     } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      throw new CancellationException("interrupted while trying a sandbox");
+      throw Parallel.cancelled("interrupted while trying a sandbox");
     }
   }
 }

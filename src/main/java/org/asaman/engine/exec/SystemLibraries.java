@@ -17,6 +17,7 @@ import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.process.Site;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 
 /// The libraries of a system: what is in their files, and which of its packages they come from.
 ///
@@ -75,11 +76,8 @@ public record SystemLibraries(Site site) {
 
   /// All links followed; in a root they are already.
   private Path real(Path file) {
-    try {
-      return site.isHost() ? file.toRealPath() : file;
-    } catch (IOException _) {
-      return file; // it is not there
-    }
+    // A file that is not there has no real path.
+    return site.isHost() ? Attempt.orEmpty(file::toRealPath).orElse(file) : file;
   }
 
   private Optional<SystemPackage> conda(String path) {

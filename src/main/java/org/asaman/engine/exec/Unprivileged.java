@@ -12,11 +12,14 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.apache.commons.io.function.Uncheck;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.store.Permissions;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.project.RealPath;
 
 /// Has an ordinary user make sandboxes, whoever starts them.
@@ -51,12 +54,8 @@ record Unprivileged(HostSystem host, Sandbox sandbox, BoxLimits limits, boolean 
   /// Whether this process is root and can become somebody else. In a small user namespace there is
   /// nobody else, and root is an ordinary user.
   static boolean isRoot() {
-    try {
-      return Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0)
-          && users() > 2 * STRANGERS;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Uncheck.get(() ->
+        Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0) && users() > 2 * STRANGERS);
   }
 
   /// Whether its boxes belong to a user whom this process may not signal.
@@ -175,11 +174,9 @@ record Unprivileged(HostSystem host, Sandbox sandbox, BoxLimits limits, boolean 
   }
 
   private static boolean isOpen(Path folder) {
-    try {
-      return Files.getPosixFilePermissions(folder).contains(PosixFilePermission.OTHERS_EXECUTE);
-    } catch (IOException _) {
-      return false;
-    }
+    return Attempt.orEmpty(() -> Files.getPosixFilePermissions(folder))
+        .orElse(Set.of())
+        .contains(PosixFilePermission.OTHERS_EXECUTE);
   }
 
   /// One `mount` makes all binds from a table, because starting it costs more than mounting.

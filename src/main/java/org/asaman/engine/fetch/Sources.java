@@ -352,7 +352,7 @@ public record Sources(
   }
 
   private static AsamanException refuse(SdistFile file, String member, String what) {
-    return new AsamanException(new Problem.BadArchive(file.fileName(), member, what));
+    return AsamanException.badArchive(file.fileName(), member, what);
   }
 
   /// `NAME-VERSION`, split at any dash after which a version follows; a name such as `main.zip`

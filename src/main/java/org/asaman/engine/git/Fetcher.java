@@ -16,13 +16,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.process.Parallel;
 import org.asaman.engine.store.Deletion;
 import org.asaman.engine.store.FileLocks;
 import org.asaman.formats.problem.AsamanException;
@@ -250,8 +250,7 @@ final class Fetcher {
     } catch (IOException e) {
       throw AsamanException.badFile(folder, "cannot be written", e, "");
     } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      throw new CancellationException("interrupted while another process fetches " + remote);
+      throw Parallel.cancelled("interrupted while another process fetches " + remote);
     } finally {
       lock.unlock();
     }

@@ -26,7 +26,7 @@ public record Remote(String address, boolean fromUser) {
 
   /// Unlike a failed fetch, this will happen again.
   AsamanException overLimit(String what) {
-    return new AsamanException(new Problem.BadArchive(toString(), "", what));
+    return AsamanException.badArchive(toString(), "", what);
   }
 
   public boolean isOverLimit(Problem problem) {

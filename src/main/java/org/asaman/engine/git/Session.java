@@ -14,13 +14,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.asaman.engine.process.AtExit;
 import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.process.Parallel;
+import org.asaman.formats.problem.Attempt;
 import org.jspecify.annotations.Nullable;
 
 /// Asks a server many things over one connection, where each git command would open its own.
@@ -100,19 +101,15 @@ final class Session implements AutoCloseable {
       return failed("no end within " + limit.toSeconds() + " s");
     } catch (InterruptedException _) {
       close();
-      Thread.currentThread().interrupt();
-      throw new CancellationException("interrupted while git was running");
+      throw Parallel.cancelled("interrupted while git was running");
     }
   }
 
   /// The helper's own errors come first: they have the server's status.
   private Optional<ChildProcess.Ended> failed(@Nullable String why) {
     String said = "";
-    try {
-      helper.getOutputStream().close(); // it ends with its input
-    } catch (IOException _) {
-      // It has ended.
-    }
+    // The helper ends with its input. This fails only if it has ended already.
+    Attempt.quietly(helper.getOutputStream()::close);
     try {
       said = errors.get(2, TimeUnit.SECONDS);
     } catch (InterruptedException _) {

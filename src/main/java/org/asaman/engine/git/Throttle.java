@@ -3,8 +3,8 @@ package org.asaman.engine.git;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import org.asaman.engine.process.Backoff;
+import org.asaman.engine.process.Parallel;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.SetupException;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +22,7 @@ final class Throttle {
       try {
         wait(Math.max(1, Duration.between(Instant.now(), notBefore).toMillis()));
       } catch (InterruptedException _) {
-        Thread.currentThread().interrupt();
-        throw new CancellationException("interrupted between two tries");
+        throw Parallel.cancelled("interrupted between two tries");
       }
     }
     if (givenUp != null) {

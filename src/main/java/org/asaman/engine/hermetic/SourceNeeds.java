@@ -20,7 +20,6 @@ import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.toml.Table;
@@ -72,11 +71,10 @@ public final class SourceNeeds {
     if (file(source.inProject(LockFile.OF_PROJECT))
         .filter(file -> file.size() > LONGEST_SCRIPT)
         .isPresent()) {
-      throw new AsamanException(
-          new Problem.BadArchive(
-              source.sdist().fileName(),
-              LockFile.OF_PROJECT,
-              "is larger than " + (LONGEST_SCRIPT >> 20) + " MiB"));
+      throw AsamanException.badArchive(
+          source.sdist().fileName(),
+          LockFile.OF_PROJECT,
+          "is larger than " + (LONGEST_SCRIPT >> 20) + " MiB");
     }
     String text = own(LockFile.OF_PROJECT);
     try {

@@ -21,12 +21,12 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.project.FolderListing;
 
 /// Certificates and keys as pip and OpenSSL keep them: PEM files.
 final class Certificates {
@@ -138,9 +138,7 @@ final class Certificates {
     if (!Files.isDirectory(fileOrFolder)) {
       return List.of(fileOrFolder);
     }
-    try (Stream<Path> files = Files.list(fileOrFolder)) {
-      return files.filter(Files::isRegularFile).sorted().toList();
-    }
+    return FolderListing.entries(fileOrFolder).stream().filter(Files::isRegularFile).toList();
   }
 
   private static String text(Path file) throws IOException {

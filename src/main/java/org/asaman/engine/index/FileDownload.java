@@ -19,6 +19,7 @@ import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 
@@ -199,10 +200,6 @@ final class FileDownload implements Transport.Exchange<Void>, AutoCloseable {
 
   /// What fails here is not the server's fault, and no other try follows.
   private void onDisk(IORunnable action) {
-    try {
-      action.run();
-    } catch (IOException e) {
-      throw AsamanException.badFile(target, "cannot be written", e, "check the disk");
-    }
+    Attempt.write(target, "check the disk", action);
   }
 }

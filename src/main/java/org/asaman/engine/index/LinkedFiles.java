@@ -1,6 +1,5 @@
 package org.asaman.engine.index;
 
-import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,9 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.project.FolderListing;
 import org.asaman.formats.requirements.ProjectName;
 
 /// Archives that lie in folders, or that pages link to: pip's `--find-links`.
@@ -65,15 +65,10 @@ final class LinkedFiles {
   }
 
   static List<DistributionFile> folder(Path folder) {
-    try (Stream<Path> entries = Files.list(folder)) {
-      return entries
-          .filter(Files::isRegularFile)
-          .sorted()
-          .map(file -> DistributionFile.of(file.toUri()))
-          .toList();
-    } catch (IOException e) {
-      throw AsamanException.unreadable(folder, e);
-    }
+    return Attempt.read(folder, () -> FolderListing.entries(folder)).stream()
+        .filter(Files::isRegularFile)
+        .map(file -> DistributionFile.of(file.toUri()))
+        .toList();
   }
 
   private DistributionFile hashed(DistributionFile file) {

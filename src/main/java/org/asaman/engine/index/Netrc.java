@@ -1,6 +1,5 @@
 package org.asaman.engine.index;
 
-import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +15,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.process.OperatingSystem;
+import org.asaman.formats.problem.Attempt;
 
 /// The user's netrc file: a login per machine. A file that cannot be read counts as none, as with
 /// pip.
@@ -68,11 +68,7 @@ final class Netrc {
   }
 
   private static Optional<String> read(Path file) {
-    try {
-      return Optional.of(Files.readString(file));
-    } catch (IOException _) {
-      return Optional.empty();
-    }
+    return Attempt.orEmpty(() -> Files.readString(file));
   }
 
   private static List<String> tokens(String text) {

@@ -5,6 +5,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import org.asaman.engine.process.Parallel;
 
 /// Work that is done once per key, however many threads want its result at once.
 ///
@@ -22,8 +23,7 @@ public final class Once<K, V> {
       try {
         return task.get();
       } catch (InterruptedException _) {
-        Thread.currentThread().interrupt();
-        throw new CancellationException("interrupted while waiting for another thread's work");
+        throw Parallel.cancelled("interrupted while waiting for another thread's work");
       } catch (ExecutionException e) {
         switch (e.getCause()) {
           case CancellationException cancelled -> {

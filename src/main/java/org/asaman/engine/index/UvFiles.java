@@ -1,6 +1,5 @@
 package org.asaman.engine.index;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,6 +9,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.project.FolderListing;
 import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.toml.Table;
 
@@ -123,15 +124,10 @@ public record UvFiles(ToolSettings settings) {
                   .flatMap(child -> children(child, pattern).stream()))
           .toList();
     }
-    try (Stream<Path> entries = Files.list(folder)) {
-      return entries
-          .filter(Files::isDirectory)
-          .filter(entry -> IndexSource.glob(pattern).matches(entry.getFileName()))
-          .sorted()
-          .toList();
-    } catch (IOException e) {
-      throw AsamanException.unreadable(folder, e);
-    }
+    return Attempt.read(folder, () -> FolderListing.entries(folder)).stream()
+        .filter(Files::isDirectory)
+        .filter(entry -> IndexSource.glob(pattern).matches(entry.getFileName()))
+        .toList();
   }
 
   /// Whether uv takes the value of a variable for true.

@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.ThreadLocalRandom;
 
 /// When to try again: the pause doubles from `first`, with jitter, and is never over `longest`.
@@ -55,8 +54,7 @@ public record Backoff(Duration first, Duration longest) {
       Thread.sleep(after(used, retryAfter, ThreadLocalRandom.current().nextDouble()));
       return true;
     } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      throw new CancellationException("interrupted between two tries");
+      throw Parallel.cancelled("interrupted between two tries");
     }
   }
 }

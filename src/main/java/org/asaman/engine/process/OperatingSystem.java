@@ -1,6 +1,5 @@
 package org.asaman.engine.process;
 
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -9,6 +8,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.formats.archive.FileNames;
+import org.asaman.formats.problem.Attempt;
 
 /// The kind of system that this program runs on, with its conventions; any other Unix counts as
 /// Linux.
@@ -95,11 +95,8 @@ public enum OperatingSystem {
 
   /// The folder that a variable names. As in the XDG specification, a relative path counts as none.
   public static Optional<Path> folder(Map<String, String> environment, String variable) {
-    try {
-      return Optional.of(Path.of(environment.getOrDefault(variable, ""))).filter(Path::isAbsolute);
-    } catch (InvalidPathException _) {
-      return Optional.empty();
-    }
+    return Attempt.parse(() -> Path.of(environment.getOrDefault(variable, "")))
+        .filter(Path::isAbsolute);
   }
 
   /// The folder of a virtual environment that holds its commands.

@@ -3,6 +3,7 @@ package org.asaman.engine.process;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -70,5 +71,11 @@ public final class Parallel {
       }
     }
     return results;
+  }
+
+  /// Restores the thread's interrupt after an [InterruptedException], and returns what to throw.
+  public static CancellationException cancelled(String message) {
+    Thread.currentThread().interrupt();
+    return new CancellationException(message);
   }
 }

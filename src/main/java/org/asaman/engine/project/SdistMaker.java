@@ -27,6 +27,7 @@ import org.asaman.engine.store.Store;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;
 
 /// Has a build backend make a source distribution in the sandbox, and writes it canonically.
@@ -109,12 +110,8 @@ public record SdistMaker(
   /// Gives it its name in a temporary folder.
   public Path place(BuiltWheel sdist, Path folder) {
     Path file = folder.resolve(sdist.fileName());
-    try {
-      store.place(sdist.digest(), file, false);
-      return file;
-    } catch (IOException e) {
-      throw AsamanException.badFile(file, "cannot be written", e, "");
-    }
+    Attempt.write(file, "", () -> store.place(sdist.digest(), file, false));
+    return file;
   }
 
   /// The files of a release carry the date that its commit chose for the build tools, so that a

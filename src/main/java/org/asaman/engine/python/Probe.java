@@ -18,6 +18,7 @@ import org.asaman.engine.process.Site;
 import org.asaman.engine.store.HostFiles;
 import org.asaman.engine.store.Resource;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
@@ -131,11 +132,7 @@ record Probe(String asked, Map<String, String> environment, Site site, LibraryPa
   }
 
   private static boolean isSameFile(Path one, Path other) {
-    try {
-      return Files.isSameFile(one, other);
-    } catch (IOException _) {
-      return false;
-    }
+    return Attempt.orEmpty(() -> Files.isSameFile(one, other)).orElse(false);
   }
 
   String installed() {
@@ -169,11 +166,7 @@ record Probe(String asked, Map<String, String> environment, Site site, LibraryPa
   }
 
   private static boolean isName(String text) {
-    try {
-      return !Path.of(text).toString().isEmpty();
-    } catch (InvalidPathException _) {
-      return false;
-    }
+    return Attempt.parse(() -> !Path.of(text).toString().isEmpty()).orElse(false);
   }
 
   private boolean isProgram(Path seen) {

@@ -1,11 +1,11 @@
 package org.asaman.engine.remote;
 
-import java.io.IOException;
 import java.util.Optional;
 import org.asaman.engine.exec.Action;
 import org.asaman.engine.exec.ActionResult;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.Attempt;
 
 /// Results of actions, remembered under the digests of the actions, and those that a server shares.
 ///
@@ -52,10 +52,6 @@ public record ActionCache(Store store, Optional<RemoteResults> shared) {
   }
 
   private static Optional<ActionResult> parse(byte[] bytes) {
-    try {
-      return Optional.of(ActionResult.read(bytes));
-    } catch (IOException _) {
-      return Optional.empty();
-    }
+    return Attempt.orEmpty(() -> ActionResult.read(bytes));
   }
 }

@@ -3,12 +3,12 @@ package org.asaman.engine.remote;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import org.asaman.engine.exec.Executor;
 import org.asaman.engine.exec.RootFolder;
 import org.asaman.engine.exec.Toolchains;
 import org.asaman.engine.index.Once;
+import org.asaman.engine.process.Parallel;
 import org.asaman.engine.python.LibraryPath;
 import org.asaman.engine.store.Store;
 
@@ -101,8 +101,7 @@ public final class Cluster implements AutoCloseable {
                 new Workers(server, executor(root, true), warnings).look(expected, root);
             return new Workplace(executor(root, use.anew()), toolchains);
           } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new CancellationException("interrupted while workers were looked at");
+            throw Parallel.cancelled("interrupted while workers were looked at");
           }
         });
   }

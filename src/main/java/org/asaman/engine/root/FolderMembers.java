@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
@@ -12,10 +11,12 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.Set;
 import org.asaman.formats.archive.CheckedFolder;
 import org.asaman.formats.archive.RootArchive;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 
 /// The members of a root that is a folder, as a tar of it would give them; no link is followed.
 final class FolderMembers extends SimpleFileVisitor<Path> {
@@ -94,11 +95,7 @@ final class FolderMembers extends SimpleFileVisitor<Path> {
   }
 
   private static boolean isText(Path name, String text) {
-    try {
-      return Path.of(text).equals(name);
-    } catch (InvalidPathException _) {
-      return false;
-    }
+    return Attempt.parse(() -> Path.of(text)).equals(Optional.of(name));
   }
 
   private static AsamanException unreadable(Path file, IOException e) {

@@ -3,13 +3,13 @@ package org.asaman.engine.root;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
+import org.apache.commons.io.function.Uncheck;
 import org.asaman.engine.exec.FolderWriter;
 import org.asaman.engine.exec.RootFolder;
 import org.asaman.engine.store.Deletion;
@@ -53,13 +53,9 @@ final class LayerWriter implements MemberSink {
     for (String at = place; !at.isEmpty() && own.add(at); ) {
       at = above(at);
     }
-    try {
-      Path there = root.folder().resolve(place);
-      if (!directory || !Files.isDirectory(there, LinkOption.NOFOLLOW_LINKS)) {
-        Deletion.of(there);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    Path there = root.folder().resolve(place);
+    if (!directory || !Files.isDirectory(there, LinkOption.NOFOLLOW_LINKS)) {
+      Uncheck.run(() -> Deletion.of(there));
     }
     return place;
   }

@@ -50,7 +50,8 @@ public record BuildSystem(
       return read(file.get(), store, archive);
     }
     if (tree.file("setup.py").isEmpty() && tree.file("setup.cfg").isEmpty()) {
-      throw refuse(archive, "", "holds neither pyproject.toml nor setup.py: not a Python source");
+      throw AsamanException.badArchive(
+          archive, "", "holds neither pyproject.toml nor setup.py: not a Python source");
     }
     return LEGACY;
   }
@@ -72,23 +73,19 @@ public record BuildSystem(
 
   private static BuildSystem read(Digest file, Store store, String archive) {
     if (file.size() > LIMIT) {
-      throw refuse(archive, FILE, "is larger than " + (LIMIT >> 20) + " MiB");
+      throw AsamanException.badArchive(archive, FILE, "is larger than " + (LIMIT >> 20) + " MiB");
     }
     try {
       ByteBuffer bytes = ByteBuffer.wrap(store.read(file));
       String text = StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
       return buildSystem(Table.parse(FILE, text, ""));
     } catch (CharacterCodingException _) {
-      throw refuse(archive, FILE, "is not UTF-8");
+      throw AsamanException.badArchive(archive, FILE, "is not UTF-8");
     } catch (AsamanException e) {
       throw e.problem() instanceof Problem.BadPlace(var _, int line, int column, String what, var _)
-          ? refuse(archive, FILE + ":" + line + ":" + column, what)
+          ? AsamanException.badArchive(archive, FILE + ":" + line + ":" + column, what)
           : e;
     }
-  }
-
-  private static AsamanException refuse(String archive, String member, String what) {
-    return new AsamanException(new Problem.BadArchive(archive, member, what));
   }
 
   private static BuildSystem buildSystem(Table toml) {

@@ -20,7 +20,6 @@ import org.asaman.formats.archive.SourceArchive;
 import org.asaman.formats.archive.TarFacts;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 
 /// An sdist in canonical form: its bytes depend on what the files hold, on which of them are
 /// executable and on one time, and on nothing else.
@@ -52,9 +51,8 @@ public record CanonicalSdist(Path file, Digest digest, List<String> changes) {
           members
               .top()
               .orElseThrow(() ->
-                  new AsamanException(
-                      new Problem.BadArchive(
-                          sdist.toString(), "", "is not an sdist: it has no PKG-INFO")));
+                  AsamanException.badArchive(
+                      sdist.toString(), "", "is not an sdist: it has no PKG-INFO"));
       added.forEach((name, content) -> members.add(top + name, new Item.File(content, false)));
       try (OutputStream out = Files.newOutputStream(file)) {
         CanonicalTarGz.write(out, members.items(), scratch.resolve("tar"), epochSecond);

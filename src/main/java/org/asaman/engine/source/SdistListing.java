@@ -44,9 +44,6 @@ public record SdistListing(SortedMap<String, Member> files, Set<String> links) {
     private final Set<String> links = new TreeSet<>();
 
     @Override
-    public void directory(String path) {}
-
-    @Override
     public void file(String path, boolean executable, InputStream content) throws IOException {
       Optional<TarFacts> stated = Optional.ofNullable(facts.get(path));
       files.put(

@@ -103,7 +103,7 @@ public final class SdistReader implements MemberSink {
   }
 
   private AsamanException refuse(String member, String what) {
-    return new AsamanException(new Problem.BadArchive(shown, member, what));
+    return AsamanException.badArchive(shown, member, what);
   }
 
   @Override

@@ -49,9 +49,6 @@ public record SourceTexts(Predicate<String> wanted, BiConsumer<String, String> r
   }
 
   @Override
-  public void directory(String path) {}
-
-  @Override
   public void symlink(String path, String target) {}
 
   @Override

@@ -17,6 +17,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import org.asaman.formats.problem.Attempt;
 
 /// Deletes folders with all that is in them, whoever may write there meanwhile.
 ///
@@ -50,12 +51,7 @@ public final class Deletion {
 
   /// Whether it is gone; only a folder that is not empty has a good reason to stay.
   private static boolean isDeleted(Path path) {
-    try {
-      Files.deleteIfExists(path);
-      return true;
-    } catch (IOException _) {
-      return false;
-    }
+    return Attempt.orEmpty(() -> Files.deleteIfExists(path)).isPresent();
   }
 
   /// A link or a junction goes at the first try, so none is followed.

@@ -25,6 +25,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 
 /// All that is remembered between runs: content-addressed storage and an action cache in one
 /// folder.
@@ -283,12 +284,7 @@ public final class Store implements AutoCloseable {
   /// The folder of that name in a part of the store, such as `trees`, if it is there.
   public Optional<Path> folder(String part, String name) {
     Path folder = root.resolve(part).resolve(name);
-    try {
-      long _ = usage.note(folder);
-      return Optional.of(folder);
-    } catch (IOException _) {
-      return Optional.empty();
-    }
+    return Attempt.orEmpty(() -> usage.note(folder)).map(_ -> folder);
   }
 
   /// Moves a folder that was made in a temporary one to its place, unless another process was
@@ -395,21 +391,15 @@ public final class Store implements AutoCloseable {
   /// that it opened since have used.
   public void forget() {
     hashed.clear();
-    try {
-      workspace.renew();
-    } catch (IOException _) {
-      // Then more is kept than it needs.
-    }
+    // If this fails, more is kept than is needed.
+    Attempt.quietly(workspace::renew);
   }
 
   /// Removes a folder that is not whole.
   public void removeFolder(Path folder) {
     Path aside = workspace.newFile();
-    try {
-      Files.move(folder, aside);
-    } catch (IOException _) {
-      // Another one was faster.
-    }
+    // This fails if another run was faster.
+    Attempt.quietly(() -> Files.move(folder, aside));
     workspace.delete(aside);
   }
 

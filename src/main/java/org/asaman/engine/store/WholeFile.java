@@ -20,7 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
-import org.apache.commons.io.function.IORunnable;
+import org.asaman.formats.problem.Attempt;
 
 /// A file that is written as a whole or not at all: beside its place, then renamed.
 ///
@@ -122,19 +122,13 @@ public final class WholeFile {
         }
         own.move(made, folder, name);
       } finally {
-        remove(() -> own.deleteFile(made));
+        // This fails if it is gone, or is not what was made here.
+        Attempt.quietly(() -> own.deleteFile(made));
       }
     } finally {
-      remove(() -> folder.deleteDirectory(made));
-    }
-  }
-
-  /// Never more than one file or empty folder: others may have put a folder full of files there.
-  private static void remove(IORunnable removal) {
-    try {
-      removal.run();
-    } catch (IOException _) {
-      // It is gone, or it is not what was made here.
+      // Never remove more than one file or empty folder: others may have put a folder full of
+      // files there.
+      Attempt.quietly(() -> folder.deleteDirectory(made));
     }
   }
 

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.asaman.formats.problem.Attempt;
 
 /// The temporary folder of one run, with a file beside it that is locked while the run lives: so
 /// the next one knows what a killed run left.
@@ -146,11 +147,8 @@ final class Workspace implements AutoCloseable {
   /// Deletes a file or a folder with all that is in it, if it is there; what resists is left to
   /// [#close] and to the sweep of a later run.
   void delete(Path path) {
-    try {
-      Deletion.of(path);
-    } catch (IOException _) {
-      // Of no use to anyone, and in nobody's way.
-    }
+    // What stays is of no use to anyone, and in nobody's way.
+    Attempt.quietly(() -> Deletion.of(path));
   }
 
   @Override

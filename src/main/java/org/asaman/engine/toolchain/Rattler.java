@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CancellationException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -24,6 +23,7 @@ import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.platform.Platform;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.process.LinePrograms;
+import org.asaman.engine.process.Parallel;
 import org.asaman.engine.process.SearchPath;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.NewFolder;
@@ -172,8 +172,7 @@ public final class Rattler {
               "py-rattler", "failed (" + e.getMessage() + ")", "run the command again"),
           e);
     } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      throw new CancellationException("interrupted while py-rattler was running");
+      throw Parallel.cancelled("interrupted while py-rattler was running");
     }
   }
 

@@ -3,7 +3,6 @@ package org.asaman.formats.archive;
 import java.util.ArrayList;
 import java.util.List;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 
 /// One archive while it is read: what messages call it, what it holds, and how far it may expand.
 record ArchiveReading(String archive, TreeKind kind, Limits limits) {
@@ -18,7 +17,7 @@ record ArchiveReading(String archive, TreeKind kind, Limits limits) {
   }
 
   AsamanException refused(String member, String what) {
-    return new AsamanException(new Problem.BadArchive(archive, member, what));
+    return AsamanException.badArchive(archive, member, what);
   }
 
   /// The target of a link in a root as it is: it is for those who take the tree as their root. In a

@@ -8,7 +8,8 @@ import java.io.InputStream;
 /// Every path was checked: relative, parts separated by `/`, no `.` or `..`, unique also after
 /// Unicode normalisation and case folding, never under a file or a link. Folders may be implied.
 public interface MemberSink {
-  void directory(String path);
+  /// Takes a folder, which is ignored by default.
+  default void directory(String path) {}
 
   /// Takes a regular file; `content` need not be read or closed.
   void file(String path, boolean executable, InputStream content) throws IOException;

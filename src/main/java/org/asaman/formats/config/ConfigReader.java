@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.project.InlineScript;
@@ -148,15 +149,11 @@ public record ConfigReader(Path folder) {
     if (!Files.isRegularFile(FileSnapshot.track(pyproject))) {
       return Files.isSymbolicLink(pyproject);
     }
-    try {
-      byte[] bytes = FileSnapshot.read(pyproject, (int) LIMIT + 1);
-      // Without its zeros, a file in UTF-16 shows the word too.
-      if (bytes.length <= LIMIT
-          && !new String(bytes, ISO_8859_1).replace("\0", "").contains("asaman")) {
-        return false;
-      }
-    } catch (IOException e) {
-      throw AsamanException.unreadable(pyproject, e);
+    byte[] bytes = Attempt.read(pyproject, () -> FileSnapshot.read(pyproject, (int) LIMIT + 1));
+    // Without its zeros, a file in UTF-16 shows the word too.
+    if (bytes.length <= LIMIT
+        && !new String(bytes, ISO_8859_1).replace("\0", "").contains("asaman")) {
+      return false;
     }
     trust.accept(pyproject);
     return true;

@@ -61,6 +61,11 @@ public final class AsamanException extends RuntimeException {
     return new AsamanException(new Problem.BadFile(file.toString(), what, hint));
   }
 
+  /// An archive that is refused. `member` is empty if the fault is not in one member.
+  public static AsamanException badArchive(Object archive, String member, String what) {
+    return new AsamanException(new Problem.BadArchive(archive.toString(), member, what));
+  }
+
   /// The same for another package that waited for the same build requirements.
   public AsamanException about(String subject) {
     return problem instanceof Problem.Unresolved u && !u.subject().equals(subject)

@@ -1,8 +1,11 @@
 package org.asaman.formats.problem;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.apache.commons.io.function.IOFunction;
+import org.apache.commons.io.function.IORunnable;
 import org.apache.commons.io.function.IOSupplier;
 
 /// Runs one step, and turns its exception into an error for the user or into an empty result.
@@ -18,12 +21,49 @@ public final class Attempt {
     }
   }
 
+  /// Opens a file, returns what `reader` reads from it, and closes it.
+  public static <T> T read(
+      Object file, IOSupplier<InputStream> opener, IOFunction<InputStream, T> reader) {
+    try (InputStream in = opener.get()) {
+      return reader.apply(in);
+    } catch (IOException e) {
+      throw AsamanException.unreadable(file, e);
+    }
+  }
+
   /// Empty if `parser` throws an [IllegalArgumentException].
   public static <T> Optional<T> parse(Supplier<T> parser) {
     try {
       return Optional.of(parser.get());
     } catch (IllegalArgumentException _) {
       return Optional.empty();
+    }
+  }
+
+  /// Empty if `reader` throws an [IOException].
+  public static <T> Optional<T> orEmpty(IOSupplier<T> reader) {
+    try {
+      return Optional.of(reader.get());
+    } catch (IOException _) {
+      return Optional.empty();
+    }
+  }
+
+  /// Runs a step that may fail with an [IOException] without harm.
+  public static void quietly(IORunnable step) {
+    try {
+      step.run();
+    } catch (IOException _) {
+      // Each caller says why that does no harm.
+    }
+  }
+
+  /// Runs `writer`, or throws that the file cannot be written.
+  public static void write(Object file, String hint, IORunnable writer) {
+    try {
+      writer.run();
+    } catch (IOException e) {
+      throw AsamanException.badFile(file, "cannot be written", e, hint);
     }
   }
 }

@@ -2,11 +2,8 @@ package org.asaman.formats.project;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -133,12 +130,10 @@ public final class ProjectFiles {
     if (!Files.isDirectory(folder)) {
       return List.of();
     }
-    try (DirectoryStream<Path> all = Files.newDirectoryStream(folder, glob)) {
-      List<Path> found = new ArrayList<>();
-      all.forEach(found::add);
-      return found.stream().filter(Files::isRegularFile).sorted().toList();
-    } catch (IOException e) {
-      throw AsamanException.unreadable(folder.toAbsolutePath(), e);
-    }
+    return Attempt.read(folder.toAbsolutePath(), () -> FolderListing.matching(folder, glob))
+        .stream()
+        .filter(Files::isRegularFile)
+        .sorted()
+        .toList();
   }
 }

@@ -1,10 +1,10 @@
 package org.asaman.formats.requirements;
 
 import java.nio.file.FileSystem;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
+import org.asaman.formats.problem.Attempt;
 
 /// Paths as files and addresses write them: the same on every system.
 public final class PortablePath {
@@ -26,10 +26,6 @@ public final class PortablePath {
 
   /// A path from a file or a program. Empty for no text, or one with control characters.
   public static Optional<Path> parse(String text) {
-    try {
-      return Optional.of(text).filter(name -> name.matches("\\P{Cc}+")).map(Path::of);
-    } catch (InvalidPathException _) {
-      return Optional.empty();
-    }
+    return text.matches("\\P{Cc}+") ? Attempt.parse(() -> Path.of(text)) : Optional.empty();
   }
 }

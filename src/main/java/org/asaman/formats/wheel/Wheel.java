@@ -24,11 +24,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.commons.io.function.IOFunction;
 import org.asaman.formats.archive.Limits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -160,16 +162,8 @@ public final class Wheel implements AutoCloseable {
     }
   }
 
-  private interface Reader<T> {
-    T read(InputStream content) throws IOException;
-  }
-
-  private <T> T read(ZipMember member, Reader<T> reader) {
-    try (InputStream in = read(member)) {
-      return reader.read(in);
-    } catch (IOException e) {
-      throw AsamanException.unreadable(file, e);
-    }
+  private <T> T read(ZipMember member, IOFunction<InputStream, T> reader) {
+    return Attempt.read(file, () -> read(member), reader);
   }
 
   /// Compares RECORD with the files of the wheel: all of them listed, nothing else, each with its

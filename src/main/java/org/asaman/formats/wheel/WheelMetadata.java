@@ -13,6 +13,7 @@ import org.asaman.formats.archive.Limits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.Requirement;
 
@@ -72,12 +73,8 @@ public final class WheelMetadata {
   /// differently.
   public static Optional<List<String>> recordedPaths(byte[] record) {
     String rows = new String(record, UTF_8).replaceAll("[\r\n]+", "\n");
-    try {
-      return Optional.of(Csv.rows(rows, MOST_ROWS))
-          .filter(all -> all.stream().flatMap(List::stream).noneMatch(AMBIGUOUS.asPredicate()))
-          .map(all -> all.stream().map(List::getFirst).toList());
-    } catch (IllegalArgumentException _) {
-      return Optional.empty();
-    }
+    return Attempt.parse(() -> Csv.rows(rows, MOST_ROWS))
+        .filter(all -> all.stream().flatMap(List::stream).noneMatch(AMBIGUOUS.asPredicate()))
+        .map(all -> all.stream().map(List::getFirst).toList());
   }
 }

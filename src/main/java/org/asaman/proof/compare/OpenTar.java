@@ -3,7 +3,6 @@ package org.asaman.proof.compare;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -13,6 +12,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.commons.io.function.Uncheck;
 import org.asaman.formats.archive.GzipInput;
 import org.asaman.formats.archive.Limits;
 import org.asaman.formats.archive.MemberSink;
@@ -111,10 +111,6 @@ final class OpenTar extends OpenArchive implements MemberSink {
 
   @Override
   public void close() {
-    try {
-      contents.close();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Uncheck.run(contents::close);
   }
 }

@@ -18,7 +18,7 @@ import org.asaman.formats.archive.Limits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 
 /// A zip archive, such as a wheel.
 final class OpenZip extends OpenArchive {
@@ -61,11 +61,8 @@ final class OpenZip extends OpenArchive {
   }
 
   private Digest digest(InputStream content) {
-    try (content) {
-      return Digest.copy(content, OutputStream.nullOutputStream());
-    } catch (IOException e) {
-      throw AsamanException.unreadable(file, e);
-    }
+    return Attempt.read(
+        file, () -> content, in -> Digest.copy(in, OutputStream.nullOutputStream()));
   }
 
   private byte[] bytes(ZipMember entry, int most) throws IOException {

@@ -7,6 +7,8 @@ import java.util.Optional;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.evidence.Statement;
 import org.asaman.formats.evidence.VerifyingKey;
+import org.asaman.proof.model.Rule;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Who makes a statement, and when.
 ///
@@ -31,6 +33,14 @@ public record Author(Optional<SigningKey> key, String program, Instant time) {
 
   String id() {
     return key.map(own -> id(own.verifying())).orElse("urn:asaman:builder:unsigned");
+  }
+
+  /// Writes its id and its versions into a part of a statement.
+  void describe(ObjectNode node) {
+    node.put("id", id())
+        .putObject("version")
+        .put("asaman", version())
+        .put("rules", String.valueOf(Rule.VERSION));
   }
 
   /// What the files of this author are called after.

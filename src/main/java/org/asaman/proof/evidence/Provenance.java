@@ -21,7 +21,6 @@ import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
-import org.asaman.proof.model.Rule;
 import org.asaman.proof.recipe.Imitation;
 import org.asaman.proof.recipe.Rebuilt;
 import org.asaman.proof.recipe.Recipe;
@@ -200,11 +199,7 @@ public record Provenance(
     definition.set("internalParameters", parameters);
     definition.putArray("resolvedDependencies").add(source.deepCopy()).addAll(files);
     ObjectNode run = predicate.putObject("runDetails");
-    run.putObject("builder")
-        .put("id", author.id())
-        .putObject("version")
-        .put("asaman", author.version())
-        .put("rules", String.valueOf(Rule.VERSION));
+    author.describe(run.putObject("builder"));
     run.putObject("metadata").put("finishedOn", author.time().toString());
     return predicate;
   }

@@ -8,7 +8,6 @@ import org.asaman.formats.evidence.Statement;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
-import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.Votes;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -39,12 +38,7 @@ final class Summary {
         .flatMap(vote -> vote.statement().stream())
         .forEach(statements::add);
     ObjectNode predicate = JsonMapper.shared().createObjectNode();
-    predicate
-        .putObject("verifier")
-        .put("id", author.id())
-        .putObject("version")
-        .put("asaman", author.version())
-        .put("rules", String.valueOf(Rule.VERSION));
+    author.describe(predicate.putObject("verifier"));
     predicate.put("timeVerified", author.time().toString());
     predicate.put(
         "resourceUri", Provenance.purl("pypi", wheel.name().value(), wheel.version().toString()));

@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.Table;
 import org.asaman.proof.tree.FilePaths;
@@ -42,8 +41,7 @@ final class ProjectFolder {
   }
 
   AsamanException refused(String path, String what) {
-    return new AsamanException(
-        new Problem.BadArchive("the source of " + release.subject(), path, what));
+    return AsamanException.badArchive("the source of " + release.subject(), path, what);
   }
 
   boolean has(String path) {

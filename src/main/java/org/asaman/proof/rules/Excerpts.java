@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.proof.model.Excerpt;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
@@ -67,16 +67,11 @@ public final class Excerpts {
     if (!finding.differs() && !(finding.isNote() && !finding.expected())) {
       return Optional.empty();
     }
-    try {
-      // Python runs the other lines of a .pth file that holds a NUL byte.
-      return source
-          .firstBytes(finding.member(), count)
-          .filter(bytes ->
-              (FileRole.isSiteFile(finding.member()) && finding.role() == FileRole.STARTUP)
-                  || Content.text(bytes).indexOf(0) < 0);
-    } catch (IOException e) {
-      throw AsamanException.unreadable(finding.member(), e);
-    }
+    // Python runs the other lines of a .pth file that holds a NUL byte.
+    return Attempt.read(finding.member(), () -> source.firstBytes(finding.member(), count))
+        .filter(bytes ->
+            (FileRole.isSiteFile(finding.member()) && finding.role() == FileRole.STARTUP)
+                || Content.text(bytes).indexOf(0) < 0);
   }
 
   private static Excerpt excerpt(byte[] bytes, int limit) {

@@ -21,7 +21,6 @@ import org.asaman.engine.git.CommitTree;
 import org.asaman.engine.git.CommitTree.Entry;
 import org.asaman.engine.git.CommitTree.Mode;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 
 /// The files of a project's folder in a commit. Links are followed inside the repository.
 ///
@@ -170,9 +169,8 @@ public final class CommitFiles implements FileTree {
         FilePaths.normal(place),
         entry -> {
           if (++visited > MOST_FILES) {
-            throw new AsamanException(
-                new Problem.BadArchive(
-                    "the commit", path, "exceeds the limit of " + MOST_FILES + " files"));
+            throw AsamanException.badArchive(
+                "the commit", path, "exceeds the limit of " + MOST_FILES + " files");
           }
           String name = path + entry.path().substring(place.length());
           if (entry.mode() == Mode.LINK) {

@@ -3,14 +3,13 @@ package org.asaman.proof.tree;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.io.InputStream;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.SortedSet;
-import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 
 /// The files of a commit, a source distribution or a wheel. A folder ends with a slash, and the top
 /// folder is empty.
@@ -57,11 +56,7 @@ public interface FileTree {
   }
 
   default byte[] head(String path, int length) {
-    try (InputStream in = open(path)) {
-      return in.readNBytes(length);
-    } catch (IOException e) {
-      throw AsamanException.unreadable(path, e);
-    }
+    return Attempt.read(path, () -> open(path), in -> in.readNBytes(length));
   }
 
   /// UTF-8 with LF for each CRLF; empty if the file is missing or too large.

@@ -5,14 +5,14 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
+import org.apache.commons.io.function.Uncheck;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 
 /// Identifies the content of a file without holding it.
 ///
@@ -24,11 +24,7 @@ public record Fingerprint(String sha256, String lines, long size, boolean text) 
   }
 
   public static Fingerprint of(byte[] content) {
-    try {
-      return of(new ByteArrayInputStream(content));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Uncheck.get(() -> of(new ByteArrayInputStream(content)));
   }
 
   /// Whether both are equal, or are texts that differ only in CRLF and LF.
@@ -46,11 +42,7 @@ public record Fingerprint(String sha256, String lines, long size, boolean text) 
     private final long[] words = new long[buffer.length / Long.BYTES];
 
     Fingerprint read(FileTree files, String path) {
-      try (InputStream in = files.open(path)) {
-        return read(in);
-      } catch (IOException e) {
-        throw AsamanException.unreadable(path, e);
-      }
+      return Attempt.read(path, () -> files.open(path), this::read);
     }
 
     Fingerprint read(InputStream in) throws IOException {

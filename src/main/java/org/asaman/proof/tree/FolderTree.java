@@ -70,11 +70,7 @@ public final class FolderTree implements FileTree {
             return FileVisitResult.CONTINUE;
           }
         };
-    try {
-      Files.walkFileTree(top, visitor);
-    } catch (IOException e) {
-      throw AsamanException.unreadable(top, e);
-    }
+    Path _ = Attempt.read(top, () -> Files.walkFileTree(top, visitor));
   }
 
   @Override

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
@@ -16,6 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import org.apache.commons.io.function.Uncheck;
 import org.asaman.engine.git.BlobId;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.problem.AsamanException;
@@ -103,11 +103,8 @@ public final class ReleaseFiles implements AutoCloseable {
       return Optional.empty();
     }
     byte[] text = Content.withLf(files.content(path).orElse(new byte[0])).getBytes(ISO_8859_1);
-    try {
-      return Optional.of(BlobId.of(like, text.length, new ByteArrayInputStream(text)));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Optional.of(
+        Uncheck.get(() -> BlobId.of(like, text.length, new ByteArrayInputStream(text))));
   }
 
   /// The fields of PKG-INFO or METADATA.

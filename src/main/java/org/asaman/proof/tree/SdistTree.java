@@ -28,7 +28,6 @@ import org.asaman.formats.archive.Limits;
 import org.asaman.formats.archive.MemberSink;
 import org.asaman.formats.archive.SourceArchive;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.jspecify.annotations.Nullable;
 
 /// The files of a source distribution, by path below its top folder. Links are followed.
@@ -187,7 +186,7 @@ public final class SdistTree implements FileTree, AutoCloseable {
   }
 
   private AsamanException refused(String path, String what) {
-    return new AsamanException(new Problem.BadArchive(fileName, path, what));
+    return AsamanException.badArchive(fileName, path, what);
   }
 
   /// Takes the content of one file.

@@ -1,6 +1,5 @@
 package org.asaman.proof.check.installed;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -8,7 +7,6 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.python.Interpreter;
-import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.project.RealPath;
 import org.asaman.proof.rules.Ledger;
@@ -117,15 +115,11 @@ public final class BasePython {
   /// detour.
   private boolean linksPlainly(String path, Interpreter python) {
     Path link = environment.files().file(path);
-    try {
-      Path target = Files.readSymbolicLink(link);
-      Path folder = target.getParent();
-      return folder == null
-          ? isProgram(VirtualEnvironment.bin() + target)
-          : target.isAbsolute() && isHome(folder, python) && isHome(folder.normalize(), python);
-    } catch (IOException e) {
-      throw AsamanException.unreadable(link, e);
-    }
+    Path target = Attempt.read(link, () -> Files.readSymbolicLink(link));
+    Path folder = target.getParent();
+    return folder == null
+        ? isProgram(VirtualEnvironment.bin() + target)
+        : target.isAbsolute() && isHome(folder, python) && isHome(folder.normalize(), python);
   }
 
   private static Optional<Path> original(String path, Interpreter python) {

@@ -2,12 +2,12 @@ package org.asaman.proof.check.installed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.proof.tree.FilePaths;
 
 /// A `.pth` file in `site-packages`. At each start, Python runs its imports and adds its other
@@ -48,10 +48,6 @@ record PthFile(Path site, List<String> lines) {
 
   /// A path from an untrusted file; empty if Python may read another one there.
   static Optional<Path> path(String text) {
-    try {
-      return AMBIGUOUS.matcher(text).find() ? Optional.empty() : Optional.of(Path.of(text));
-    } catch (InvalidPathException _) {
-      return Optional.empty();
-    }
+    return AMBIGUOUS.matcher(text).find() ? Optional.empty() : Attempt.parse(() -> Path.of(text));
   }
 }

@@ -1,7 +1,5 @@
 package org.asaman.proof.check.installed;
 
-import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,7 +16,9 @@ import org.asaman.engine.index.Lazy;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.python.PythonRequest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Printable;
+import org.asaman.formats.project.FolderListing;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.LocalFolder;
 import org.asaman.formats.requirements.Release;
@@ -75,11 +75,8 @@ public final class VirtualEnvironment {
           root, python.minor(), List.of("Lib/site-packages/", "lib/site-packages/"));
     }
     List<String> versions = new ArrayList<>();
-    try (DirectoryStream<Path> all = Files.newDirectoryStream(root.resolve("lib"), "python*")) {
-      all.forEach(folder -> versions.add(String.valueOf(folder.getFileName())));
-    } catch (IOException e) {
-      throw AsamanException.unreadable(root, e);
-    }
+    Attempt.read(root, () -> FolderListing.matching(root.resolve("lib"), "python*"))
+        .forEach(folder -> versions.add(String.valueOf(folder.getFileName())));
     if (versions.size() > 1) {
       throw AsamanException.badFile(
           root, "has several folders lib/python*", "remove those that its Python does not use");

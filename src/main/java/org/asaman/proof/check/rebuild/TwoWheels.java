@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.asaman.engine.rebuild.RecipeBuilds;
 import org.asaman.engine.source.BuildSystem;
+import org.asaman.engine.store.ScratchFolder;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.wheel.WheelName;
@@ -24,15 +25,12 @@ public final class TwoWheels {
       RecipeBuilds.Made built,
       Supplier<Project> source,
       Store store) {
-    Path folder = store.temporaryFolder("compare");
-    try {
+    try (ScratchFolder folder = store.scratchFolder("compare")) {
       HostedWheel wheel = HostedWheel.of(published, name, folder.resolve("published"), store);
       return new Judge(store, wheel, new SdistContent(Map.of()), source)
           .judge(built).members().stream()
               .filter(one -> one.isNote() || one.concern().result() != Result.REPACKED)
               .toList();
-    } finally {
-      store.discard(folder);
     }
   }
 

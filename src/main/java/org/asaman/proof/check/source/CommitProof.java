@@ -13,6 +13,7 @@ import org.asaman.engine.git.CommitTree;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.process.ValueOrProblem;
 import org.asaman.engine.rebuild.RecipeBuilds;
+import org.asaman.engine.store.ScratchFolder;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.InstallerSettings;
@@ -194,9 +195,8 @@ public record CommitProof(
   private Predicate<Finding> sameThroughSdist(
       ReleaseBuild reference, BuildWay way, SourcePackage source, Supplier<Project> project)
       throws InterruptedException {
-    Path work = store().temporaryFolder("commit");
-    try {
-      Path made = way.buildSdist(source, work);
+    try (ScratchFolder work = store().scratchFolder("commit")) {
+      Path made = way.buildSdist(source, work.path());
       Set<String> differing =
           differences(
                   reference,
@@ -207,8 +207,6 @@ public record CommitProof(
               .map(Finding::member)
               .collect(Collectors.toSet());
       return one -> !differing.contains(one.member());
-    } finally {
-      store().discard(work);
     }
   }
 

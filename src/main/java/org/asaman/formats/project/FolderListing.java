@@ -1,0 +1,35 @@
+package org.asaman.formats.project;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+/// Lists a folder, and leaves nothing open.
+public final class FolderListing {
+  private FolderListing() {}
+
+  /// What lies directly in a folder, sorted by name.
+  public static List<Path> entries(Path folder) throws IOException {
+    try (Stream<Path> entries = Files.list(folder)) {
+      return entries.sorted().toList();
+    }
+  }
+
+  /// The folder and all below it, each folder before its content. Links are not followed.
+  public static List<Path> tree(Path folder) throws IOException {
+    try (Stream<Path> paths = Files.walk(folder)) {
+      return paths.toList();
+    }
+  }
+
+  /// What lies directly in a folder and matches a glob, in no certain order.
+  public static List<Path> matching(Path folder, String glob) throws IOException {
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder, glob)) {
+      return StreamSupport.stream(entries.spliterator(), false).toList();
+    }
+  }
+}
