@@ -165,4 +165,8 @@ public record Report(
     return new Detail(
         release.subject() + ": " + outcome.word(), release.names(), "commit", lines, files);
   }
+
+boolean passes() { return run.passes(); }
+
+ Coverage coverage() { return run.coverage(); }
 }

@@ -29,7 +29,7 @@ public final class VerifyMarkdown {
 
   public static String of(Report report) {
     VerifyMarkdown page = new VerifyMarkdown();
-    page.paragraph("## asaman verify: " + (report.run().passes() ? "passed" : "failed"));
+    page.paragraph("## asaman verify: " + (report.passes() ? "passed" : "failed"));
     List<String> summary = new ArrayList<>(report.summary());
     report.warnings().forEach(warning -> summary.add("warning: " + warning));
     page.block("text", summary);

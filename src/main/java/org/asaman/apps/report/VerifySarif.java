@@ -56,7 +56,7 @@ public final class VerifySarif {
   public static String of(String program, Report report, Path folder) {
     VerifySarif sarif = new VerifySarif(SarifPlaces.around(folder));
     report.failures().forEach(sarif::add);
-    report.run().coverage().since().ifPresent(since -> since.settings().forEach(sarif::review));
+    report.coverage().since().ifPresent(since -> since.settings().forEach(sarif::review));
     ObjectNode log =
         JsonMapper.shared()
             .createObjectNode()

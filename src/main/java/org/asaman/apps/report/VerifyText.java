@@ -63,10 +63,10 @@ public record VerifyText(Consumer<String> out, boolean quiet, boolean verbose) {
       advise(Advice.on(report.failures()));
     }
     if (verbose) {
-      CoverageText.leftOut(report.run().coverage())
+      CoverageText.leftOut(report.coverage())
           .forEach((reason, words) -> {
             paragraph("left out: " + words);
-            report.run().coverage().names(reason).forEach(name -> out.accept("  " + name));
+            report.coverage().names(reason).forEach(name -> out.accept("  " + name));
           });
       Map<Finding, String> printed = new HashMap<>();
       report.details().forEach(detail -> explain(detail, printed));

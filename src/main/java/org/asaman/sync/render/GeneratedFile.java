@@ -1,4 +1,6 @@
 package org.asaman.sync.render;
+import java.util.stream.Collectors;
+import java.util.regex.Pattern;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,6 +39,9 @@ public record GeneratedFile(
           "# Written by asaman sync: the hashes are those of wheels that were built from source.",
           "# Written by asaman-generate: the hashes are those of wheels that were built from source.");
 
+  /// A TOML string, or a comment as its first group.
+  private static final Pattern STRING_OR_COMMENT = Pattern.compile("\"(?:[^\"\\\\\\n]++|\\\\.)*+\"|'[^'\\n]*+'|(#[^\\r\\n]*+)");
+
   private static final int LONGEST_QUOTE = 80;
 
   /// Whether `actual` has today's form, so that a sync need not write the file.
@@ -54,12 +59,9 @@ public record GeneratedFile(
           List.of(),
           "replace it with the file");
     }
-    String expected = format.isPresent() ? requireSameMeaning(command, listener) : text;
-    String actual =
-        format.isPresent()
-            ? new VerifiedFileCheck(path, format.get(), command).text()
-            : Table.text(path, Table.LOCK_LIMIT, "");
-    Optional<String> difference = difference(actual, expected);
+    Optional<String> difference = format.isPresent()
+        ? difference(new VerifiedFileCheck(path, format.get(), command).text(), requireSameMeaning(command, listener))
+        : unknownComment(Table.text(path, Table.LOCK_LIMIT, "")).map(comment -> "it has the comment " + quote(comment));
     if (difference.isPresent()) {
       throw outdated(
           "is not as asaman writes it",
@@ -81,6 +83,14 @@ public record GeneratedFile(
               + " allows the wheels of all targets on each, so an index could give pip the wheel of another platform or Python; run asaman sync, and commit the file");
     }
     return form;
+  }
+
+  /// The first comment of a lock that asaman would not write. The lock's data needs no comparison, as
+  /// this text is rendered from it.
+  public Optional<String> unknownComment(String actual) {
+    Set<String> expected = text.lines().collect(Collectors.toSet());
+    return STRING_OR_COMMENT.matcher(actual).results().flatMap(match -> Stream.ofNullable(match.group(1)))
+        .filter(comment -> !expected.contains(comment) && !HEADERS.contains(comment)).findFirst();
   }
 
   /// Describes the first line in which two texts differ.

@@ -36,13 +36,14 @@ import org.asaman.sync.verified.WheelNote;
 public record WriteStep(BuildService engine, SyncLog log) {
   private static final long LARGEST_IN_GIT = 50L << 20;
 
-  /// Writes the lock if it is complete, and if its file has another text.
+  /// Writes the lock if it is complete, and if its file has other pins or comments.
   public static void writeLock(SyncProject project, SyncLog log) {
     if (project.request().locked() || project.needsNewLock()) {
       return;
     }
     GeneratedFile lock = GeneratedFiles.lock(project);
-    if (!lock.isCurrent(ProjectFiles.start(lock.path(), (int) Table.LOCK_LIMIT))) {
+    String actual = ProjectFiles.start(lock.path(), (int) Table.LOCK_LIMIT);
+ if (project.newLock().isPresent() ? !lock.isCurrent(actual) : lock.unknownComment(actual).isPresent()) {
       OutputFormat.write(lock.path(), lock.text());
       log.wrote(
           lock.path(),

@@ -89,7 +89,7 @@ final class LockedToolsTest {
             + hash
             + "'] }]\" > uv.toml",
         NO_BINARY);
-    ends(1, world.verify(), "tool-1.0.tar.gz does not meet your build constraint");
+    ends(1, world.verify(), "tool-1.0.tar.gz and your build constraint tool==1.0: hash mismatch");
   }
 
   @Test

@@ -209,7 +209,7 @@ final class SyncedWheelsTest {
           s/inputs: ./inputs: x/              | verified-requirements.txt
           /^# Except/d                        | verified-requirements.txt
           1i # reviewed by everybody          | requirements.build.toml
-          s/^requested = true/requested=true/ | requirements.build.toml
+          s/^requested = true/& # by hand/    | requirements.build.toml
           """)
   void anyOtherTextInAGeneratedFileFailsAndASyncRestoresIt(String edit, String file)
       throws Exception {
