@@ -67,12 +67,10 @@ public record PackageSources(
   private void requireAllowed(SourcePackage tool, InstallerSettings settings) {
     Path sdist = sources.store().path(tool.sdist().digest());
     for (InstallerSettings.Constraint limit : settings.constraints(system.toolPython().markers())) {
-      if (!limit.allows(tool.release(), hashes -> Hashes.hasAny(sdist, hashes))) {
-        throw Resolver.unresolved(
-            tool.subject(),
-            tool.sdist().fileName() + " does not meet your build constraint " + limit.requirement(),
-            "find out who pinned it, and run asaman lock --upgrade " + tool.name());
-      }
+      if (!limit.hashes().isEmpty() && !limit.allows(tool.release(), hashes -> Hashes.hasAny(sdist, hashes))) {
+ throw new AsamanException(new Problem.HashMismatch(tool.sdist().fileName() + " and your build constraint " + limit.requirement(),
+   limit.hashes().stream().map(Hash::toString).toList(), "sha256:" + tool.sdist().digest().hash()));
+ }
     }
   }
 

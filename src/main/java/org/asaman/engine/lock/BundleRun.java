@@ -36,7 +36,6 @@ import org.asaman.formats.config.PackageConfig.ExtraSource;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
-import org.asaman.formats.problem.Problem;
 
 /// Fetches all that the builds of a lock need: every sdist, the extra sources, and the wheels of
 /// the build requirements; of these only the seeds and those allowed when the rest is to be built.
@@ -89,14 +88,11 @@ public final class BundleRun {
       pins.removeIf(pin -> lock.requirement(pin.release()).binary().isEmpty());
     }
     List<ValueOrProblem.Step<ValueOrProblem<String>>> fetches = new ArrayList<>();
-    packages.forEach(planned -> sources(planned, planned.installer().config(), fetches));
+    packages.forEach(planned -> sources(planned, fetches));
     for (PublishedPlan wheel : published) {
       if (wheel.locked().isEmpty()) {
-        throw new AsamanException(
-            new Problem.StaleLock(
-                first.pinFile(),
-                "the published wheel of " + wheel.subject() + " is not locked",
-                ""));
+        throw AsamanException.staleLock(
+            first.pinFile(), "the published wheel of " + wheel.subject() + " is not locked");
       }
     }
     publishedWheels
@@ -145,9 +141,8 @@ public final class BundleRun {
 
   /// The sdist of a package, and the extra sources that its settings name.
   private void sources(
-      PackagePlan planned,
-      Config config,
-      List<ValueOrProblem.Step<ValueOrProblem<String>>> fetches) {
+      PackagePlan planned, List<ValueOrProblem.Step<ValueOrProblem<String>>> fetches) {
+    Config config = planned.installer().config();
     LockedPackage entry = entry(planned);
     fetches.add(() ->
         fetch(

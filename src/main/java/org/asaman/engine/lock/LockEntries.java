@@ -86,7 +86,7 @@ public record LockEntries(
           boolean here = file.filename().equals(installed.fileName());
           Set<Hash> hashes = new TreeSet<>(file.hashes());
           if (here) {
-            hashes.add(new Hash("sha256", installed.digest().hash()));
+            hashes.add(Hash.sha256(installed.digest().hash()));
           }
           return hashes.isEmpty()
               ? Stream.empty()

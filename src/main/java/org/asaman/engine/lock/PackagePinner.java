@@ -43,7 +43,6 @@ import org.asaman.formats.requirements.Release;
 /// gives both.
 public final class PackagePinner {
   private final Map<Release, LockedRequirement> requirements = new ConcurrentHashMap<>();
-  private final BuildTools tools;
   private final WheelBuilder builder;
   private final Preparation preparation;
   private final LockEntries entries;
@@ -57,7 +56,6 @@ public final class PackagePinner {
       PinFile file,
       Listener listener) {
     this.file = file;
-    this.tools = builder.tools();
     this.builder = builder;
     this.preparation = preparation;
     this.entries = entries;
@@ -130,6 +128,7 @@ public final class PackagePinner {
     public void work(int task, SourcePackage source, Supplier<Optional<Instant>> newest)
         throws InterruptedException {
       PackagePlan plan = plans.get(task);
+      BuildTools tools = builder.tools();
       RequirementSource from =
           tools.of(
               plan,

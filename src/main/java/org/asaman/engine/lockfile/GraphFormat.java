@@ -12,7 +12,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import tools.jackson.databind.SerializationFeature;
@@ -50,8 +49,8 @@ public enum GraphFormat {
         .filter(release -> release.name().equals(name))
         .forEach(release -> tree.add(release, ""));
     if (tree.text.isEmpty()) {
-      throw new AsamanException(
-          new Problem.NotFound(name.value(), "in " + file, "asaman lock --graph shows what is"));
+      throw AsamanException.notFound(
+          name.value(), "in " + file, "asaman lock --graph shows what is");
     }
     return tree.text.toString();
   }

@@ -88,7 +88,9 @@ public final class LockFile {
   public static PackageChoice choice(Path file) {
     return Files.exists(file)
         ? FileSnapshot.parse(
-            file, PackageChoice.class, () -> LockSummary.recorded(file.toString(), text(file)))
+            file,
+            PackageChoice.class,
+            () -> LockSummary.recorded(file.toString(), ProjectFiles.text(file)))
         : PackageChoice.DEFAULT;
   }
 
@@ -99,12 +101,8 @@ public final class LockFile {
     try {
       return content.get().map(lock -> LockSummary.of(choice(file), lock)).orElse(LockSummary.NONE);
     } catch (AsamanException _) {
-      return LockSummary.ofDamaged(choice(file), text(file));
+      return LockSummary.ofDamaged(choice(file), ProjectFiles.text(file));
     }
-  }
-
-  private static String text(Path file) {
-    return ProjectFiles.start(file, (int) Table.LOCK_LIMIT);
   }
 
   /// The lock of a requirements file as it would be read from its file.

@@ -90,9 +90,7 @@ public final class LockWriter {
     if (hasTargets) {
       text.append("\n[[targets]]\n");
     }
-    if (!lock.published().isEmpty()) {
-      lines("only-binary", lock.published(), this::file);
-    }
+    linesIfAny("only-binary", lock.published(), this::file);
     header("[%s]", "interpreter");
     string("implementation", lock.interpreter().implementation());
     string("version", lock.interpreter().version());
@@ -121,36 +119,22 @@ public final class LockWriter {
       line("sdist", file(locked.sdist()));
     }
     string("build-backend", locked.backend());
-    if (!locked.backendPath().isEmpty()) {
-      line("backend-path", TomlText.array(locked.backendPath()));
-    }
+    arrayIfAny("backend-path", locked.backendPath());
     line("requires", TomlText.array(locked.requires()));
     line("dynamic-requires", TomlText.array(locked.dynamicRequires()));
     if (locked.asOf().isPresent()) {
       line("as-of", locked.asOf().get().instant().toString());
       string("as-of-reason", locked.asOf().get().reason());
     }
-    if (!locked.undated().isEmpty()) {
-      line("undated", TomlText.array(locked.undated()));
-    }
+    arrayIfAny("undated", locked.undated());
     if (!hasTargets) {
       lines("build-requirements", locked.buildRequirements(), TomlText::string);
     }
-    if (!locked.crates().crates().isEmpty()) {
-      lines("crates", locked.crates().crates(), TomlText::string);
-    }
-    if (!locked.crates().madeLocks().isEmpty()) {
-      lines("cargo-locks", locked.crates().madeLocks().entrySet(), LockWriter::cargoLock);
-    }
-    if (!locked.pins().packages().isEmpty()) {
-      lines("toolchain", locked.pins().packages(), TomlText::string);
-    }
-    if (!locked.pins().switches().isEmpty()) {
-      line("switches", TomlText.array(locked.pins().switches()));
-    }
-    if (!locked.pins().wraps().isEmpty()) {
-      lines("wraps", locked.pins().wraps(), TomlText::string);
-    }
+    linesIfAny("crates", locked.crates().crates(), TomlText::string);
+    linesIfAny("cargo-locks", locked.crates().madeLocks().entrySet(), LockWriter::cargoLock);
+    linesIfAny("toolchain", locked.pins().packages(), TomlText::string);
+    arrayIfAny("switches", locked.pins().switches());
+    linesIfAny("wraps", locked.pins().wraps(), TomlText::string);
     if (!locked.settings().isEmpty()) {
       lock.rules()
           .defaults()
@@ -158,9 +142,7 @@ public final class LockWriter {
           .forEach(reason -> text.append("# With asaman's defaults. " + reason + "\n"));
       lines("settings", locked.settings(), TomlText::string);
     }
-    if (!locked.installer().all().isEmpty()) {
-      lines("installer-settings", locked.installer().all(), TomlText::string);
-    }
+    linesIfAny("installer-settings", locked.installer().all(), TomlText::string);
     if (hasTargets) {
       lock.pins(locked)
           .forEach(pin ->
@@ -230,6 +212,18 @@ public final class LockWriter {
 
   private <T> void lines(String key, Collection<T> values, Function<T, String> toml) {
     line(key, TomlText.lines(values.stream().map(toml).toList()));
+  }
+
+  private <T> void linesIfAny(String key, Collection<T> values, Function<T, String> toml) {
+    if (!values.isEmpty()) {
+      lines(key, values, toml);
+    }
+  }
+
+  private void arrayIfAny(String key, Collection<?> values) {
+    if (!values.isEmpty()) {
+      line(key, TomlText.array(values));
+    }
   }
 
   private void string(String key, Object value) {

@@ -108,7 +108,7 @@ public record LockedPackage(
       case Target.ArchivePath path -> {
         try {
           Digest digest = Digest.of(Files.readAllBytes(path.path()));
-          yield sdist.hashes().contains(new Hash("sha256", digest.hash()));
+          yield sdist.hashes().contains(Hash.sha256(digest.hash()));
         } catch (IOException _) {
           yield true; // that it cannot be read is told when it is built
         }

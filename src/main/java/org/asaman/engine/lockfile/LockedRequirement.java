@@ -46,8 +46,7 @@ public record LockedRequirement(
   /// @param before the moment as of which it was resolved; empty if all files count
   BuildPin pin(Optional<Instant> before) {
     if (isFromProject()) { // No file of an index may stand for it, and none has this hash.
-      return new BuildPin(
-          release.name(), release.version(), List.of(new Hash("sha256", "0".repeat(64))));
+      return new BuildPin(release.name(), release.version(), List.of(Hash.sha256("0".repeat(64))));
     }
     return new BuildPin(
         release.name(),

@@ -30,13 +30,11 @@ public record LockedSettings(Store store, PinFile file) {
     List<String> extra = new ArrayList<>();
     for (InstallerSettings.Setting locked : entry.installer().additions().all()) {
       Digest key =
-          Digest.ofUtf8(
-              String.join(
-                  "\n",
-                  "given setting 1",
-                  file.path().toAbsolutePath().normalize().toString(),
-                  entry.release().toString(),
-                  locked.toString()));
+          Digest.ofLines(
+              "given setting 1",
+              file.path().toAbsolutePath().normalize().toString(),
+              entry.release().toString(),
+              locked.toString());
       if (now.all().contains(locked)) {
         store.cache(key, key);
       } else if (now.all().stream().noneMatch(locked::hasNameOf) && store.cached(key).isEmpty()) {
@@ -44,13 +42,11 @@ public record LockedSettings(Store store, PinFile file) {
       }
     }
     if (!extra.isEmpty() && file.kind() != PinFile.Kind.BUNDLE) {
-      throw new AsamanException(
-          new Problem.StaleLock(
-              file,
-              (entry.source().isPresent() ? entry.release().subject() : "the project")
-                  + " has extra settings that your own do not give: "
-                  + Wording.some(extra, 10),
-              ""));
+      throw AsamanException.staleLock(
+          file,
+          (entry.source().isPresent() ? entry.release().subject() : "the project")
+              + " has extra settings that your own do not give: "
+              + Wording.some(extra, 10));
     }
   }
 

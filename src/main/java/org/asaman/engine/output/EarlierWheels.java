@@ -39,12 +39,7 @@ public final class EarlierWheels {
   /// @param tags asked for when needed
   Optional<Outcome.Wheel> find(SourcePackage source, Supplier<Set<Tag>> tags) {
     return wheels.getOrDefault(Source.of(source), List.of()).stream()
-        .filter(wheel -> fits(wheel, tags.get()))
+        .filter(wheel -> WheelName.of(wheel.file()).tags().stream().anyMatch(tags.get()::contains))
         .findFirst();
-  }
-
-  private static boolean fits(Outcome.Wheel wheel, Set<Tag> tags) {
-    return WheelName.parse(String.valueOf(wheel.file().getFileName())).tags().stream()
-        .anyMatch(tags::contains);
   }
 }

@@ -36,8 +36,7 @@ public final class MissingDependencies {
   public static SortedMap<ProjectName, List<ProjectName>> of(
       List<Path> wheels, Map<String, String> markers) {
     Map<ProjectName, Path> built = new TreeMap<>();
-    wheels.forEach(
-        file -> built.put(WheelName.parse(String.valueOf(file.getFileName())).name(), file));
+    wheels.forEach(file -> built.put(WheelName.of(file).name(), file));
     SortedMap<ProjectName, List<ProjectName>> missing = new TreeMap<>();
     built.forEach((project, file) ->
         missing.put(

@@ -25,7 +25,7 @@ import org.asaman.engine.store.WholeFile;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Attempt;
 
 /// The folder that wheels go to: every file in it is whole, at any moment.
 public final class OutputFolder {
@@ -33,6 +33,7 @@ public final class OutputFolder {
       Set.of(PosixFilePermission.GROUP_WRITE, PosixFilePermission.OTHERS_WRITE);
 
   private static final Duration LONG_AGO = Duration.ofDays(1);
+  private static final String HINT = "correct that, or choose another output folder";
 
   private final Path folder;
   private final Path records;
@@ -53,7 +54,7 @@ public final class OutputFolder {
       user = Permissions.user();
       sweep(folder, Instant.now().minus(LONG_AGO));
     } catch (IOException e) {
-      throw failed(folder, e);
+      throw AsamanException.badFile(folder, "cannot be written", e, HINT);
     }
   }
 
@@ -64,11 +65,9 @@ public final class OutputFolder {
   public Path place(String fileName, Digest wheel, Digest record) {
     Digest other = placed.putIfAbsent(fileName, wheel);
     if (other != null && !other.equals(wheel)) {
-      throw new AsamanException(
-          new Problem.BadWheel(
-              fileName,
-              "",
-              "was built twice with different content; keep only one of the two requirements"));
+      throw AsamanException.badWheel(
+          fileName,
+          "was built twice with different content; keep only one of the two requirements");
     }
     Path beside = place(records.resolve(fileName + BuildRecord.SUFFIX), record);
     if (!records.equals(folder)) {
@@ -108,11 +107,8 @@ public final class OutputFolder {
     if (isOwn(target) && isThere(target, content)) {
       return target;
     }
-    try {
-      WholeFile.publish(target, out -> Files.copy(store.path(content), out));
-    } catch (IOException e) {
-      throw failed(target, e);
-    }
+    Attempt.write(
+        target, HINT, () -> WholeFile.publish(target, out -> Files.copy(store.path(content), out)));
     return target;
   }
 
@@ -173,10 +169,5 @@ public final class OutputFolder {
     } catch (IOException _) {
       // Another run was faster, or it is not this user's to remove.
     }
-  }
-
-  private static AsamanException failed(Path path, IOException e) {
-    return AsamanException.badFile(
-        path, "cannot be written", e, "correct that, or choose another output folder");
   }
 }

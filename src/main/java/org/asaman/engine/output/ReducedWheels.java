@@ -133,9 +133,7 @@ public final class ReducedWheels {
       return List.of(known.get().split("\0"));
     }
     Digest none =
-        Digest.ofUtf8(
-            String.join(
-                "\n", question, sdistIndex.places(), LocalDate.now(ZoneOffset.UTC).toString()));
+        Digest.ofLines(question, sdistIndex.places(), LocalDate.now(ZoneOffset.UTC).toString());
     if (unreached.get() || store.cached(none).isPresent()) {
       return List.of();
     }
@@ -164,7 +162,7 @@ public final class ReducedWheels {
   /// A folder of `--find-links` may hold your own wheels, so it counts only without an index.
   private Optional<DistributionFile> wheel(SourcePackage source) {
     PackageIndex index = sdistIndex.isOffline() ? sdistIndex : sdistIndex.withoutLinks();
-    List<Hash> hash = List.of(new Hash("sha256", source.sdist().digest().hash()));
+    List<Hash> hash = List.of(Hash.sha256(source.sdist().digest().hash()));
     List<DistributionFile> files =
         index.files(source.name()).stream().filter(file -> file.isOf(source.release())).toList();
     return files.stream().anyMatch(file -> !file.isWheel() && file.mayHave(hash))

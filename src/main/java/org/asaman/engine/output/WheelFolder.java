@@ -81,7 +81,7 @@ public record WheelFolder(
         if (foreign && built.contains(release(file))) {
           throw new IllegalArgumentException("asaman built another wheel of this release");
         }
-        WheelName name = WheelName.parse(String.valueOf(file.getFileName()));
+        WheelName name = WheelName.of(file);
         Release release = name.release();
         wheels.add(release, () -> check(file, requirements, release, foreign));
       } catch (IllegalArgumentException e) {
@@ -151,8 +151,7 @@ public record WheelFolder(
             "is not the wheel that asaman built (its build record differs)",
             "build it again");
       }
-      return new Checked(
-          file, digest.size(), new Hash("sha256", digest.hash()), foreign, record, true);
+      return new Checked(file, digest.size(), Hash.sha256(digest.hash()), foreign, record, true);
     } catch (IOException _) {
       throw AsamanException.badFile(file, "cannot be read", "check who may read it");
     }

@@ -81,8 +81,7 @@ public record WheelOutput(
   private Outcome tried(Outcome taken) throws InterruptedException {
     if (taken instanceof Outcome.Published wheel) {
       try {
-        loadTest.runPublished(
-            WheelName.parse(String.valueOf(wheel.file().getFileName())), wheel.digest(), wheels);
+        loadTest.runPublished(WheelName.of(wheel.file()), wheel.digest(), wheels);
       } catch (AsamanException e) {
         listener.warn(wheel.subject() + ": not tried: " + Wording.oneLine(e.problem()));
       }
@@ -113,8 +112,7 @@ public record WheelOutput(
 
   /// The outcome of a published wheel that cannot be fetched.
   public static Outcome failure(PublishedPlan wanted, Problem problem) {
-    return new Outcome.Failed(
-        wanted.subject(), wanted.line().project(), problem, Duration.ZERO, Optional.empty());
+    return new Outcome.Failed(wanted.subject(), wanted.line().project(), problem, Duration.ZERO);
   }
 
   @Override

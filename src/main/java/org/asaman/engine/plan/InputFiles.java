@@ -29,6 +29,7 @@ import org.asaman.formats.config.Config;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
@@ -42,7 +43,6 @@ import org.asaman.formats.snapshot.FileSnapshot;
 /// use it.
 public final class InputFiles {
   private final Once<Path, InputReader.Parsed> parsed = new Once<>();
-  private final Once<Path, List<RequirementLine>> buildable = new Once<>();
   private final Once<Path, Config> settings = new Once<>();
   private final Once<Path, BuildLock> bundles = new Once<>();
   private final Map<Path, Lock> locks = new ConcurrentHashMap<>();
@@ -69,11 +69,7 @@ public final class InputFiles {
 
     /// A lock that is replaced need not be sound.
     public Optional<LockTargets> readable() {
-      try {
-        return toRenew.get();
-      } catch (AsamanException _) {
-        return Optional.empty();
-      }
+      return Attempt.find(toRenew);
     }
 
     Optional<BuildLock> of(Interpreter python) {
@@ -99,13 +95,8 @@ public final class InputFiles {
               pins,
               new Lazy<>(() -> LockFile.summary(file, content)),
               content,
-              new Lazy<>(() -> {
-                try {
-                  return content.get();
-                } catch (AsamanException _) {
-                  return LockFile.read(file, input, true);
-                }
-              }));
+              new Lazy<>(
+                  () -> Attempt.get(content).orElseGet(() -> LockFile.read(file, input, true))));
         });
   }
 
@@ -176,12 +167,12 @@ public final class InputFiles {
             });
   }
 
-  public List<RequirementLine> buildable(Path file) {
-    return buildable.get(file, parsed(file)::buildable);
-  }
-
   Config settings(Path file) {
     return settings.get(file, () -> Owners.settings(file));
+  }
+
+  public RequirementsInput select(Path path, boolean noHash, Map<String, String> markers) {
+    return select(List.of(path), noHash, markers).getFirst();
   }
 
   /// What applies to an interpreter. Throws with everything that is wrong in all the files.

@@ -139,18 +139,11 @@ public record LockPlan(
                 line,
                 renewed ? Optional.empty() : usable.map(one -> one.published().get(line)),
                 Optional.of(beside.file())));
-      } else if (before.isPresent()) {
-        requested.add(
-            new PackagePlan(
-                new SdistRequest.Line(line, config, Optional.of(before.get().sdist())),
-                new Pins.Locked(beside.file(), old.orElseThrow(), before.get()),
-                input.installer()));
       } else {
-        lines.add(
-            new PackagePlan(
-                new SdistRequest.Line(line, config, Optional.empty()),
-                new Pins.None(),
-                input.installer()));
+        Optional<Pins.Locked> pins =
+            before.map(entry -> new Pins.Locked(beside.file(), old.orElseThrow(), entry));
+        List<PackagePlan> plans = pins.isPresent() ? requested : lines;
+        plans.add(PackagePlan.of(line, config, pins, input.installer()));
       }
     }
     return new LockPlan(

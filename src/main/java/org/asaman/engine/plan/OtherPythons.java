@@ -20,6 +20,7 @@ import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.python.PythonRequest;
 import org.asaman.engine.store.HostFiles;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.requirements.Version;
 
 /// The interpreters of a system beside the one that was named: of this machine those on PATH, and
@@ -67,17 +68,11 @@ record OtherPythons(Map<String, String> environment, HostFiles files, Optional<R
   }
 
   List<Interpreter> all() {
-    List<Interpreter> all = new ArrayList<>();
-    root.map(OtherPythons::programs)
+    // A program is left out if it is too old, or a shim without a version behind it.
+    return root.map(OtherPythons::programs)
         .orElseGet(this::programs)
-        .forEach(program -> {
-          try {
-            all.add(probe(program.toString()));
-          } catch (AsamanException _) {
-            // It is too old, or a shim without a version behind it.
-          }
-        });
-    return all;
+        .flatMap(program -> Attempt.get(() -> probe(program.toString())).stream())
+        .toList();
   }
 
   private static Stream<Path> programs(RootSystem system) {

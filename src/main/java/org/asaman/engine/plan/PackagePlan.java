@@ -7,14 +7,27 @@ import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.formats.config.Config;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementLine;
 
 /// One package to build.
 public record PackagePlan(SdistRequest wanted, Pins pins, InstallerConfig installer) {
   public PackagePlan(SdistRequest wanted, Optional<Pins.Locked> locked, InstallerConfig installer) {
     this(wanted, locked.map(Pins.class::cast).orElseGet(Pins.None::new), installer);
+  }
+
+  /// The plan for a line of a requirements file, with its entry of asaman's lock if it has one.
+  public static PackagePlan of(
+      RequirementLine line,
+      Config config,
+      Optional<Pins.Locked> locked,
+      InstallerConfig installer) {
+    SdistRequest wanted =
+        new SdistRequest.Line(line, config, locked.map(pins -> pins.entry().sdist()));
+    return new PackagePlan(wanted, locked, installer);
   }
 
   public Optional<Pins.Locked> locked() {

@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.event.Listener;
-import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockFile;
@@ -26,7 +25,6 @@ import org.asaman.engine.request.ToolchainOptions;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -58,16 +56,14 @@ record PackagePlanner(
             ? request.packages()
             : request.packages().withPublishedOf(lock.stream().toList(), input.lines());
     List<RequirementLine> lines = new ArrayList<>();
-    List<PublishedPlan> published = new ArrayList<>();
     for (RequirementLine line : input.lines()) {
       Optional<DistributionFile> wheel = lock.flatMap(one -> one.published(line));
       if (input.takesPublished(line, choice, interpreter.target().platform())) {
-        published.add(new PublishedPlan(line, wheel, Optional.of(pinFile())));
+        taken.add(new PublishedPlan(line, wheel, Optional.of(pinFile())));
       } else {
         lines.add(line);
       }
     }
-    taken.addAll(published);
     if (lock.isEmpty()) {
       if (request.lockedBy().isPresent()) {
         throw AsamanException.badFile(
@@ -75,7 +71,8 @@ record PackagePlanner(
             "not found, and " + request.lockedBy().get() + " needs it",
             "make it with " + command());
       }
-      lines.forEach(line -> built.add(plan(line, Optional.empty())));
+      lines.forEach(line ->
+          built.add(PackagePlan.of(line, input.config(), Optional.empty(), input.installer())));
       return;
     }
     Path shown = pinFile().path();
@@ -107,15 +104,12 @@ record PackagePlanner(
     }
     lock.get().otherPython(interpreter).ifPresent(text -> listener.warn(shown + " " + text));
     status.warnings(shown).forEach(listener::warn);
-    lines.forEach(line ->
-        built.add(
-            plan(
-                line,
-                Optional.of(
-                    new Pins.Locked(
-                        pinFile(),
-                        lock.get(),
-                        Objects.requireNonNull(status.entries().get(line)))))));
+    for (RequirementLine line : lines) {
+      Pins.Locked pins =
+          new Pins.Locked(
+              pinFile(), lock.get(), Objects.requireNonNull(status.entries().get(line)));
+      built.add(PackagePlan.of(line, input.config(), Optional.of(pins), input.installer()));
+    }
   }
 
   private AsamanException otherToolchain(Path shown, BuildLock lock) {
@@ -128,13 +122,6 @@ record PackagePlanner(
         "run " + command() + " " + asked.options());
   }
 
-  private PackagePlan plan(RequirementLine line, Optional<Pins.Locked> locked) {
-    return new PackagePlan(
-        new SdistRequest.Line(line, input.config(), locked.map(one -> one.entry().sdist())),
-        locked,
-        input.installer());
-  }
-
   private Optional<BuildLock> lock(Path file) {
     Optional<BuildLock> own = beside.of(interpreter);
     if (bundled.isEmpty()) {
@@ -143,8 +130,7 @@ record PackagePlanner(
     if (own.isPresent()
         && !LockWriter.portable(own.get().only(bundled.get().packages().keySet()))
             .equals(LockWriter.portable(bundled.get()))) {
-      throw new AsamanException(
-          new Problem.StaleLock(pinFile(), "it was made with a different " + file, ""));
+      throw AsamanException.staleLock(pinFile(), "it was made with a different " + file);
     }
     return bundled;
   }

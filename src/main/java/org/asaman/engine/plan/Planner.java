@@ -109,7 +109,8 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
             published,
             request.projects().stream()
                 .map(folder ->
-                    project(plan, folder, installer(plan, folder), request.lockedBy(), false))
+                    new ProjectPlanner(plan, files, listener)
+                        .plan(folder, installer(plan, folder), request.lockedBy(), false))
                 .toList());
     return with(whole, ToolchainPlanner.of(whole), false);
   }
@@ -193,12 +194,12 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
         List.of(),
         folders.stream()
             .map(folder ->
-                project(
-                    plan,
-                    folder,
-                    packages.getFirst().installer(),
-                    Optional.of("asaman verify"),
-                    true))
+                new ProjectPlanner(plan, files, listener)
+                    .plan(
+                        folder,
+                        packages.getFirst().installer(),
+                        Optional.of("asaman verify"),
+                        true))
             .toList());
   }
 
@@ -384,16 +385,6 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
         .stated()
         .map(stated -> new OutputInputs(stated.output(), lines).limit(index))
         .orElse(index);
-  }
-
-  private ProjectPlan project(
-      BuildPlan plan,
-      Path folder,
-      InstallerConfig installer,
-      Optional<String> lockedBy,
-      boolean strict) {
-    return new ProjectPlanner(plan.request().settings(), plan.python(), listener)
-        .plan(folder, installer, files.lockOfProject(folder), lockedBy, strict);
   }
 
   /// The installer's settings in a project's folder; warns of those that are not applied.

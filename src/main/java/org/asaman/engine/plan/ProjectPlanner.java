@@ -12,17 +12,15 @@ import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.Settings;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 
 /// Decides what the lock of a project folder means for a run.
-record ProjectPlanner(Settings settings, Interpreter python, Listener listener) {
+record ProjectPlanner(BuildPlan run, InputFiles files, Listener listener) {
   /// @param lockedBy the option or command that needs the lock
   ProjectPlan plan(
-      Path folder,
-      InstallerConfig installer,
-      InputFiles.Lock found,
-      Optional<String> lockedBy,
-      boolean strict) {
+      Path folder, InstallerConfig installer, Optional<String> lockedBy, boolean strict) {
+    Settings settings = run.request().settings();
+    Interpreter python = run.python();
+    InputFiles.Lock found = files.lockOfProject(folder);
     Path file = found.file().path();
     BuildLock lock = settings.isolation() ? found.of(python).orElse(null) : null;
     if (lock == null) {
@@ -63,8 +61,7 @@ record ProjectPlanner(Settings settings, Interpreter python, Listener listener) 
       status.requireUsable(found.file());
       status.warnings(file).forEach(listener::warn);
     } else if (lockedBy.isPresent() || lock.toolchain().isPresent()) {
-      throw new AsamanException(
-          new Problem.StaleLock(found.file(), "it is for " + lock.interpreter(), ""));
+      throw AsamanException.staleLock(found.file(), "it is for " + lock.interpreter());
     } else {
       listener.warn(
           file

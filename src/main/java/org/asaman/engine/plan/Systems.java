@@ -36,6 +36,7 @@ import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.engine.toolchain.Rattler;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;
 
 /// Finds the interpreters of a run, and opens its systems.
@@ -102,13 +103,9 @@ public final class Systems {
         new OtherPythons(project.trustedEnvironment(), host.files(), Optional.empty());
     Predicate<Interpreter> fits = wanted.and(python -> python.minorVersion().equals(minor));
     for (String program : List.of(project.defaultProgram(), minor)) {
-      try {
-        Interpreter found = pythons.named(program);
-        if (fits.test(found)) {
-          return Optional.of(found);
-        }
-      } catch (AsamanException _) {
-        // PATH lacks it.
+      Optional<Interpreter> onPath = Attempt.get(() -> pythons.named(program)).filter(fits);
+      if (onPath.isPresent()) {
+        return onPath;
       }
     }
     return pythons.all().stream().filter(fits).findFirst();
@@ -255,11 +252,7 @@ public final class Systems {
         new ProjectPython(List.of(), host.environment()).trustedEnvironment();
     OtherPythons pythons = new OtherPythons(trusted, host.files(), Optional.empty());
     List<Interpreter> all = new ArrayList<>(pythons.all());
-    try {
-      all.add(pythons.named(BuildRequest.DEFAULT_PYTHON));
-    } catch (AsamanException _) {
-      // PATH has no python3.
-    }
+    Attempt.get(() -> pythons.named(BuildRequest.DEFAULT_PYTHON)).ifPresent(all::add);
     return all;
   }
 }

@@ -17,6 +17,7 @@ import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.LocalProjects;
@@ -159,14 +160,11 @@ public record ExpectedInputs(
   }
 
   static BuildRules rules(BuildRecord.Inputs recorded) {
-    try {
-      return recorded
-          .pinnedToolchain()
-          .map(pinned -> ToolchainSpec.parse(pinned.spec()).rules())
-          .orElse(BuildRules.FIRST);
-    } catch (IllegalArgumentException _) {
-      return BuildRules.FIRST; // a rebuild refuses such a record
-    }
+    // A rebuild refuses a record whose toolchain is malformed.
+    return recorded
+        .pinnedToolchain()
+        .flatMap(pinned -> Attempt.parse(() -> ToolchainSpec.parse(pinned.spec()).rules()))
+        .orElse(BuildRules.FIRST);
   }
 
   /// The installer's settings. The lock decides, if there is one.

@@ -31,6 +31,7 @@ import org.asaman.formats.config.Config;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.requirements.GitSource;
 import org.asaman.formats.requirements.Hash;
@@ -213,13 +214,9 @@ public final class RecordComparison {
   private static Map<String, String> condaPackages(List<String> lines) {
     return byName(
         lines,
-        line -> {
-          try {
-            return CondaPackage.parse(line).fullName();
-          } catch (IllegalArgumentException _) {
-            return "with a malformed line";
-          }
-        },
+        line ->
+            Attempt.parse(() -> CondaPackage.parse(line).fullName())
+                .orElse("with a malformed line"),
         line -> line);
   }
 

@@ -247,7 +247,7 @@ public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, boole
     return new DistributionFile(
         sdist.filename(),
         PackageIndex.stated(run.sdistUrl().map(URI::create)),
-        List.of(new Hash("sha256", sdist.sha256())),
+        List.of(Hash.sha256(sdist.sha256())),
         run.sdistUploadTime().map(Instant::parse),
         OptionalLong.of(sdist.size()));
   }
@@ -257,6 +257,6 @@ public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, boole
     return new BuildPin(
         ProjectName.of(installed.name()),
         Version.parse(installed.version()),
-        List.of(new Hash("sha256", installed.sha256())));
+        List.of(Hash.sha256(installed.sha256())));
   }
 }

@@ -23,7 +23,7 @@ import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.otherlocks.Selection;
-import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.wheel.WheelName;
@@ -109,15 +109,10 @@ public final class UserLocks {
   /// Reads all groups and extras. If one of them cannot be built, the user's selection counts.
   private RequirementsInput read(
       Path file, Map<String, String> markers, Map<String, String> environment) {
-    try {
-      return new InputFiles(environment, Selection.TO_BUILD.withAll(true, true))
-          .select(List.of(file), true, markers)
-          .getFirst();
-    } catch (AsamanException _) {
-      return new InputFiles(environment, request.packages().selection())
-          .select(List.of(file), true, markers)
-          .getFirst();
-    }
+    InputFiles all = new InputFiles(environment, Selection.TO_BUILD.withAll(true, true));
+    InputFiles selected = new InputFiles(environment, request.packages().selection());
+    return Attempt.get(() -> all.select(file, true, markers))
+        .orElseGet(() -> selected.select(file, true, markers));
   }
 
   public boolean isEmpty() {

@@ -107,7 +107,7 @@ public record BuildRequest(
   /// The same for these targets of a hermetic lock.
   public BuildRequest withTargets(List<PythonTarget> targets) {
     List<Platform> platforms = targets.stream().map(PythonTarget::platform).distinct().toList();
-    return with(requirements, settings.with(settings.toolchain().with(platforms)))
+    return with(requirements, settings.with(settings.asOf(), settings.toolchain().with(platforms)))
         .withPythons(targets.stream().map(PythonTarget::python).distinct().toList());
   }
 

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.index.Index;
 import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.IndexSource;
-import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.requirements.RequirementsFile;
 
 /// What the user says about indexes, beside what the requirements files and pip's configuration do.
@@ -65,19 +65,15 @@ public record IndexChoice(
   }
 
   private static URI location(String link) {
-    return read(IndexOptions::location, link, "--find-links", "name a folder or an address");
+    return Attempt.parseArgument(
+        () -> IndexOptions.location(link),
+        "--find-links cannot be used: ",
+        "name a folder or an address");
   }
 
   private static Index index(String url) {
-    return read(Index::of, url, "an index", "name a URL of a simple index");
-  }
-
-  private static <T> T read(Function<String, T> reader, String text, String what, String hint) {
-    try {
-      return reader.apply(text);
-    } catch (IllegalArgumentException e) {
-      throw AsamanException.usage(what + " cannot be used: " + e.getMessage(), hint);
-    }
+    return Attempt.parseArgument(
+        () -> Index.of(url), "an index cannot be used: ", "name a URL of a simple index");
   }
 
   private static List<IndexSource> logins(List<IndexSource> sources) {

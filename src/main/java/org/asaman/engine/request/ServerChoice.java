@@ -18,7 +18,7 @@ import org.asaman.engine.remote.Address;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.RemoteConfig;
-import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 
 /// Which remote execution server is used, and how: the command line, the environment, then the
 /// settings beside the requirements. The first of them that names a server says all of it; the
@@ -186,7 +186,9 @@ public record ServerChoice(
     Stream.of(certificates, own, ownKey).flatMap(Optional::stream).forEach(ServerChoice::readable);
     refuseIf(
         ownKey.isPresent() && own.isEmpty(), "--remote-key is without --remote-cert", "name both");
-    Address address = address(text);
+    // A text with credentials in it is not repeated.
+    Address address =
+        Attempt.parseArgument(() -> Address.parse(text), "the address of the server ", "");
     refuseIf(
         !address.tls() && (certificates.isPresent() || own.isPresent()),
         address + " is not encrypted, and certificates are given",
@@ -201,15 +203,6 @@ public record ServerChoice(
         executes,
         (int) atOnce,
         from);
-  }
-
-  private static Address address(String text) {
-    try {
-      return Address.parse(text);
-    } catch (IllegalArgumentException e) {
-      // A text with credentials in it is not repeated.
-      throw AsamanException.usage("the address of the server " + e.getMessage(), "");
-    }
   }
 
   private static void readable(Path file) {

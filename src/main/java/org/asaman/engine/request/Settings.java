@@ -70,29 +70,18 @@ public record Settings(
     return toRebuild(folder, epoch, buildDeps, repair);
   }
 
-  Settings with(ToolchainOptions other) {
-    return new Settings(
-        epoch, output, jobs, asOf, timeout, raw, isolation, buildDeps, layout, repair, other);
-  }
-
   public boolean fromSource() {
     return buildDeps == BuildDeps.SOURCE;
   }
 
   /// The same, as of another moment.
   public Settings withAsOf(AsOf other) {
+    return with(Optional.of(other), toolchain);
+  }
+
+  Settings with(Optional<AsOf> moment, ToolchainOptions pins) {
     return new Settings(
-        epoch,
-        output,
-        jobs,
-        Optional.of(other),
-        timeout,
-        raw,
-        isolation,
-        buildDeps,
-        layout,
-        repair,
-        toolchain);
+        epoch, output, jobs, moment, timeout, raw, isolation, buildDeps, layout, repair, pins);
   }
 
   /// The same, with another SOURCE_DATE_EPOCH.

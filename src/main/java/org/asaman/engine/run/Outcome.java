@@ -67,6 +67,11 @@ public sealed interface Outcome {
     return failures;
   }
 
+  /// The wheels among them that were built.
+  static List<Wheel> wheels(List<Outcome> all) {
+    return all.stream().filter(Wheel.class::isInstance).map(Wheel.class::cast).toList();
+  }
+
   /// There is no wheel, and why.
   ///
   /// @param project empty if its input names none
@@ -77,5 +82,9 @@ public sealed interface Outcome {
       Problem problem,
       Duration time,
       Optional<LoadResult> load)
-      implements Outcome {}
+      implements Outcome {
+    public Failed(String subject, Optional<ProjectName> project, Problem problem, Duration time) {
+      this(subject, project, problem, time, Optional.empty());
+    }
+  }
 }

@@ -184,14 +184,9 @@ public final class Pipeline {
       SdistRequest wanted = plans.get(task).wanted();
       Problem problem = problem(subject, e);
       listener.on(new Event.Finished(subject, Event.Outcome.FAILED, ""));
-      steps.failed(
-          task,
-          new Outcome.Failed(
-              subject,
-              wanted.project(),
-              located ? wanted.located(problem) : problem,
-              Duration.ofNanos(System.nanoTime() - began),
-              Optional.empty()));
+      Problem shown = located ? wanted.located(problem) : problem;
+      Duration time = Duration.ofNanos(System.nanoTime() - began);
+      steps.failed(task, new Outcome.Failed(subject, wanted.project(), shown, time));
     }
   }
 

@@ -349,6 +349,11 @@ public final class BuildService implements AutoCloseable {
       PackageIndex index,
       Servers servers)
       implements AutoCloseable {
+    /// The interpreter that the wheels are for.
+    public Interpreter python() {
+      return builds.getFirst().interpreter();
+    }
+
     @Override
     public void close() {
       servers.close();

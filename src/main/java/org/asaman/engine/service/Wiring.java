@@ -86,7 +86,6 @@ final class Wiring {
   private final Indexes indexes;
   private final Sources archives;
   private final IndexWheels offered;
-  private final Environments environments;
   private final ActionRunner runner;
   private final BuildActions actions;
   private final BuildLogs logs;
@@ -128,7 +127,7 @@ final class Wiring {
             : new PinnedFiles(store, indexes.tools(), listener);
     published = new PublishedWheels(archives, listedSdists, plan.python(), listener);
 
-    environments = new Environments(indexes.uv(), python);
+    Environments environments = new Environments(indexes.uv(), python);
     runner = new ActionRunner(system, server, archives, environments, listener);
     actions = new BuildActions(host, system, settings, plan.request().sandbox());
     logs =
@@ -169,6 +168,9 @@ final class Wiring {
         new GitDependency(store, archives, host.environment(), offline, system, tools, frontend);
     sources =
         new PackageSources(archives, commits, system, listedSdists, listedTools, refresh, listener);
+    RepairActions repairActions =
+        new RepairActions(store, system, actions, runner, settings.timeout());
+    Repairs repairs = new Repairs(system, repairTools(), environments, repairActions, listener);
     builder =
         new WheelBuilder(
             host,
@@ -177,7 +179,7 @@ final class Wiring {
             frontend,
             logs,
             new CanonicalForms(store, settings.epoch()),
-            repairs(),
+            repairs,
             new RecordMaker(host, system, settings, actions.fixed(), runner::toolchains),
             system,
             settings.raw(),
@@ -217,15 +219,6 @@ final class Wiring {
 
   private RepairTools repairTools() {
     return new RepairTools(store, system, offered, plan.request().offline());
-  }
-
-  private Repairs repairs() {
-    return new Repairs(
-        system,
-        repairTools(),
-        environments,
-        new RepairActions(store, system, actions, runner, settings.timeout()),
-        listener);
   }
 
   ProjectBuild projects() {

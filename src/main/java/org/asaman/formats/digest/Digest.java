@@ -45,6 +45,11 @@ public record Digest(String hash, long size) {
     return of(content.getBytes(StandardCharsets.UTF_8));
   }
 
+  /// The digest of these lines, as for a cache key.
+  public static Digest ofLines(String... lines) {
+    return ofUtf8(String.join("\n", lines));
+  }
+
   public static Digest ofFile(Path file) throws IOException {
     MessageDigest sha256 = sha256();
     long size = 0;

@@ -66,6 +66,25 @@ public final class AsamanException extends RuntimeException {
     return new AsamanException(new Problem.BadArchive(archive.toString(), member, what));
   }
 
+  /// A wheel that is rejected as a whole.
+  public static AsamanException badWheel(Object wheel, String what) {
+    return new AsamanException(new Problem.BadWheel(wheel.toString(), "", what));
+  }
+
+  /// A generated file or folder that is not up to date.
+  public static AsamanException outdated(
+      Object file, String what, List<String> differences, String hint) {
+    return new AsamanException(new Problem.Outdated(file.toString(), what, differences, hint));
+  }
+
+  public static AsamanException notFound(String what, String where, String hint) {
+    return new AsamanException(new Problem.NotFound(what, where, hint));
+  }
+
+  public static AsamanException staleLock(PinFile lock, String what) {
+    return new AsamanException(new Problem.StaleLock(lock, what, ""));
+  }
+
   /// The same for another package that waited for the same build requirements.
   public AsamanException about(String subject) {
     return problem instanceof Problem.Unresolved u && !u.subject().equals(subject)

@@ -31,6 +31,31 @@ public final class Attempt {
     }
   }
 
+
+
+  /// Parses a value of the command line, or throws a usage error that starts with `prefix`.
+  public static <T> T parseArgument(Supplier<T> parser, String prefix, String hint) {
+    try {
+      return parser.get();
+    } catch (IllegalArgumentException e) {
+      throw AsamanException.usage(prefix + e.getMessage(), hint);
+    }
+  }
+
+  /// Returns what `step` finds, or empty if it throws an [AsamanException].
+  public static <T> Optional<T> find(Supplier<Optional<T>> step) {
+    try {
+      return step.get();
+    } catch (AsamanException _) {
+      return Optional.empty();
+    }
+  }
+
+  /// Returns the result of `step`, or empty if it throws an [AsamanException].
+  public static <T> Optional<T> get(Supplier<T> step) {
+    return find(() -> Optional.of(step.get()));
+  }
+
   /// Empty if `parser` throws an [IllegalArgumentException].
   public static <T> Optional<T> parse(Supplier<T> parser) {
     try {

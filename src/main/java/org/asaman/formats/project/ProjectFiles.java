@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.toml.Table;
 
 /// Finds the files that say what a project installs.
 public final class ProjectFiles {
@@ -119,6 +120,11 @@ public final class ProjectFiles {
     }
     return Attempt.read(
         file, () -> new String(FileSnapshot.read(file, most), UTF_8).replaceFirst("^\uFEFF", ""));
+  }
+
+  /// The [#start] of a file, up to the size of the largest lock.
+  public static String text(Path file) {
+    return start(file, (int) Table.LOCK_LIMIT);
   }
 
   private static Optional<Path> first(Path folder, String... names) {

@@ -38,6 +38,10 @@ public record Hash(String algorithm, String hex) implements Comparable<Hash> {
     return new Hash(text.substring(0, colon), text.substring(colon + 1));
   }
 
+  public static Hash sha256(String hex) {
+    return new Hash("sha256", hex);
+  }
+
   @Override
   public int compareTo(Hash other) {
     return toString().compareTo(other.toString());

@@ -1,5 +1,6 @@
 package org.asaman.formats.wheel;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -51,6 +52,10 @@ public record WheelName(
         parts.size() == 6 ? Optional.of(BuildTag.parse(parts.get(2))) : Optional.empty(),
         Tag.parseSet(String.join("-", parts.subList(tagsFrom, parts.size()))),
         fileName);
+  }
+
+  public static WheelName of(Path wheel) {
+    return parse(String.valueOf(wheel.getFileName()));
   }
 
   /// The name that indexes expect: the project in lower case with underscores, and the version in

@@ -25,6 +25,7 @@ import org.asaman.engine.plan.InputFiles;
 import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.Owners;
+import org.asaman.engine.store.ScratchFolder;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.config.AcceptedFile;
 import org.asaman.formats.config.Config;
@@ -76,15 +77,14 @@ public final class BaselineReader {
     Set<Release> renewed = new HashSet<>();
     Map<Path, Set<List<?>>> byProject = new HashMap<>();
     for (RequirementsInput input : inputs) {
-      Path scratch = store.temporaryFolder("since");
-      try {
+      try (ScratchFolder scratch = store.scratchFolder("since")) {
         Path absolute = input.path().toAbsolutePath();
         Path today =
             absolute
                 .resolveSibling("")
                 .toRealPath()
                 .resolve(String.valueOf(absolute.getFileName()));
-        Baseline.Earlier earlier = baseline.of(today, scratch.toRealPath());
+        Baseline.Earlier earlier = baseline.of(today, scratch.path().toRealPath());
         List<Dependency> own =
             earlier.revision().isPresent()
                 ? ofRevision(input, today, earlier)
@@ -98,8 +98,6 @@ public final class BaselineReader {
         }
       } catch (IOException e) {
         throw AsamanException.unreadable(baseline.reference(), e);
-      } finally {
-        store.discard(scratch);
       }
     }
     // Another project may have accepted what is new in this one.
@@ -216,9 +214,7 @@ public final class BaselineReader {
         selection.withAll(
             settings.isOn(VerifySwitch.ALL_GROUPS), settings.isOn(VerifySwitch.ALL_EXTRAS));
     RequirementsInput input =
-        new InputFiles(baseline.environment(), chosen)
-            .select(List.of(file), true, python.markers())
-            .getFirst();
+        new InputFiles(baseline.environment(), chosen).select(file, true, python.markers());
     lines.addAll(input.lines());
     return !behindMarkers.isEmpty()
         ? new RequirementsInput(

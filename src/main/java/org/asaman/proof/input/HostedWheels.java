@@ -57,8 +57,7 @@ public record HostedWheels(Store store, PackageIndex index) {
 
   /// The newest setuptools that had a wheel at a moment.
   public Optional<Version> setuptools(Instant moment) {
-    return index.project(SETUPTOOLS).stream()
-        .flatMap(project -> project.files().stream())
+    return index.files(SETUPTOOLS).stream()
         .filter(file -> file.isWheel() && file.yanked().isEmpty())
         .filter(file -> file.uploadTime().filter(moment::isAfter).isPresent())
         .flatMap(file -> file.version(SETUPTOOLS).stream())
@@ -111,13 +110,11 @@ public record HostedWheels(Store store, PackageIndex index) {
   private Files listed(Original.Published wheel) {
     ProjectName name = wheel.release().name();
     Hash source =
-        new Hash(
-            "sha256",
+        Hash.sha256(
             wheel
                 .source()
-                .orElseThrow(() ->
-                    new AsamanException(
-                        new Problem.NotFound(Problem.NotFound.SDIST, index.places(), ""))));
+                .orElseThrow(
+                    () -> AsamanException.notFound(Problem.NotFound.SDIST, index.places(), "")));
     List<DistributionFile> all = index.everywhere(name);
     String version = wheel.release().version().toString();
     SpecifierSet pin = SpecifierSet.pinnedTo(Version.parse(version.replaceFirst("\\+.*", "")));
@@ -139,7 +136,7 @@ public record HostedWheels(Store store, PackageIndex index) {
         index.everywhere(wheel.release().name()).stream()
             .filter(file -> file.filename().equals(wheel.filename()))
             .toList(),
-        new Hash("sha256", wheel.sha256()),
+        Hash.sha256(wheel.sha256()),
         wheel.filename());
   }
 
@@ -155,7 +152,7 @@ public record HostedWheels(Store store, PackageIndex index) {
                     files.size() == 1
                         || index.download(file, List.of(), store).hash().equals(hash.hex()))
                 .findFirst())
-        .orElseThrow(() -> new AsamanException(new Problem.NotFound(what, index.places(), "")))
+        .orElseThrow(() -> AsamanException.notFound(what, index.places(), ""))
         .with(hash);
   }
 
@@ -166,8 +163,7 @@ public record HostedWheels(Store store, PackageIndex index) {
 
   /// The SHA-256 of the hosted wheel of a file's name, if there is one.
   public Optional<String> sha256(WheelName name) {
-    return index.project(name.name()).stream()
-        .flatMap(project -> project.files().stream())
+    return index.files(name.name()).stream()
         .filter(file -> file.filename().equals(name.fileName()))
         .findFirst()
         .map(file -> file.sha256().orElseGet(() -> fetch(name.name(), file).hash()));
@@ -211,35 +207,10 @@ public record HostedWheels(Store store, PackageIndex index) {
 
   /// The hosted wheel of a file's name, if there is one, and the sdist of its release.
   private Files named(WheelName name) {
-    Optional<DistributionFile> wheel =
-        wheels(name.release()).stream()
-            .filter(file -> file.filename().equals(name.fileName()))
-            .findFirst();
-    return files(name.release(), wheel);
-  }
-
-  /// The wheel and the sdist that a recipe names.
-  private Files stated(Recipe recipe) {
-    List<DistributionFile> known = project(ProjectName.of(recipe.name())).files();
-    return new Files(
-        Optional.of(stated(recipe.wheel(), known)), stated(recipe.sdist(), known), false);
-  }
-
-  /// Refuses a file that no index has: nothing shows that it is the project's.
-  private static DistributionFile stated(Recipe.ListedFile file, List<DistributionFile> known) {
-    Hash hash = new Hash("sha256", file.sha256());
-    if (known.stream()
-        .noneMatch(one -> one.filename().equals(file.filename()) && one.hashes().contains(hash))) {
-      throw new AsamanException(
-          new Problem.BadArchive(file.filename(), "", "is a file that the index does not have"));
-    }
-    URI url = PackageIndex.stated(file.url());
-    return new DistributionFile(
-        file.filename(), url, List.of(hash), Optional.empty(), OptionalLong.empty());
-  }
-
-  private Files files(Release release, Optional<DistributionFile> wheel) {
+    Release release = name.release();
     List<DistributionFile> wheels = wheels(release);
+    Optional<DistributionFile> wheel =
+        wheels.stream().filter(file -> file.filename().equals(name.fileName())).findFirst();
     try {
       Sdist sdist =
           new SdistFinder(index).pinned(release.name(), release.version(), List.of()).getFirst();
@@ -253,14 +224,33 @@ public record HostedWheels(Store store, PackageIndex index) {
     }
   }
 
+  /// The wheel and the sdist that a recipe names.
+  private Files stated(Recipe recipe) {
+    List<DistributionFile> known = project(ProjectName.of(recipe.name())).files();
+    return new Files(
+        Optional.of(stated(recipe.wheel(), known)), stated(recipe.sdist(), known), false);
+  }
+
+  /// Refuses a file that no index has: nothing shows that it is the project's.
+  private static DistributionFile stated(Recipe.ListedFile file, List<DistributionFile> known) {
+    Hash hash = Hash.sha256(file.sha256());
+    if (known.stream()
+        .noneMatch(one -> one.filename().equals(file.filename()) && one.hashes().contains(hash))) {
+      throw new AsamanException(
+          new Problem.BadArchive(file.filename(), "", "is a file that the index does not have"));
+    }
+    URI url = PackageIndex.stated(file.url());
+    return new DistributionFile(
+        file.filename(), url, List.of(hash), Optional.empty(), OptionalLong.empty());
+  }
+
   private Project project(ProjectName name) {
     index.refuseQuarantined(name);
     return index
         .project(name)
         .orElseThrow(() ->
-            new AsamanException(
-                new Problem.NotFound(
-                    name.value(), "in the index", "check its name and which index is configured")));
+            AsamanException.notFound(
+                name.value(), "in the index", "check its name and which index is configured"));
   }
 
   private List<DistributionFile> wheels(Release release) {
@@ -272,9 +262,8 @@ public record HostedWheels(Store store, PackageIndex index) {
     for (DistributionFile wheel : wheels) {
       DistributionFile other = known.putIfAbsent(wheel.filename(), wheel);
       if (other != null && !other.hashes().equals(wheel.hashes())) {
-        throw new AsamanException(
-            new Problem.BadWheel(
-                wheel.filename(), "", "is listed twice, with different hashes; do not install it"));
+        throw AsamanException.badWheel(
+            wheel.filename(), "is listed twice, with different hashes; do not install it");
       }
     }
     return wheels;

@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.LockedIndex;
@@ -104,6 +103,6 @@ record LockBinding(List<MissingFile> missing, List<String> otherPlatforms, List<
   private static AsamanException contradiction(Dependency dependency, Hash hash, String file) {
     String what =
         "is listed with " + hash + ", which the index has for no " + file + "; do not install it";
-    return new AsamanException(new Problem.BadWheel(dependency.release().subject(), "", what));
+    return AsamanException.badWheel(dependency.release().subject(), what);
   }
 }

@@ -79,7 +79,7 @@ public record LockDiff(
   }
 
   private static boolean lists(Dependency dependency, String sha256) {
-    return dependency.hashes().contains(new Hash("sha256", sha256));
+    return dependency.hashes().contains(Hash.sha256(sha256));
   }
 
   /// Without upload times, which a newer tool adds to the same lock.

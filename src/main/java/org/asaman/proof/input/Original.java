@@ -59,7 +59,7 @@ public sealed interface Original {
 
     public static OnDisk of(Path path) {
       try {
-        return new OnDisk(path, WheelName.parse(String.valueOf(path.getFileName())));
+        return new OnDisk(path, WheelName.of(path));
       } catch (IllegalArgumentException e) {
         throw AsamanException.badFile(path, String.valueOf(e.getMessage()), "");
       }

@@ -10,6 +10,7 @@ import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.RequirementLine;
@@ -48,14 +49,10 @@ final class OtherPlatforms {
     List<RequirementLine> pins = new ArrayList<>();
     for (RequirementLine constraint : file.constraints()) {
       if (constraint.target().name().equals(line.target().name())) {
-        try {
-          pins.add(
-              new RequirementsFile(
-                      file.path(), List.of(), List.of(), List.of(constraint), List.of())
-                  .constrained(line, Marker.ANY_PLATFORM));
-        } catch (AsamanException _) {
-          // No platform installs the line under this constraint.
-        }
+        RequirementsFile limit =
+            new RequirementsFile(file.path(), List.of(), List.of(), List.of(constraint), List.of());
+        // After an error, no platform installs the line under this constraint.
+        Attempt.get(() -> limit.constrained(line, Marker.ANY_PLATFORM)).ifPresent(pins::add);
       }
     }
     pins.removeIf(pin -> Dependency.of(pin).isEmpty());

@@ -1,7 +1,5 @@
 package org.asaman.proof.input;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -89,9 +87,9 @@ public record UnlistedDependencies(
   /// One requirement on each line. It is cached, so that later runs open no wheel.
   private String requiresDist(Artifact wheel, boolean download) {
     Store store = hosted.store();
-    Optional<byte[]> known = store.cached(key(wheel.sha256()));
+    Optional<String> known = store.cachedText(key(wheel.sha256()));
     if (known.isPresent()) {
-      return new String(known.get(), UTF_8);
+      return known.get();
     }
     if (!download && store.named(wheel.sha256()).isEmpty()) {
       return "";
@@ -111,7 +109,7 @@ public record UnlistedDependencies(
         metadata.all("Requires-Dist").stream()
             .map(field -> field.replaceAll("\\R", " "))
             .collect(Collectors.joining("\n"));
-    store.cache(key(sha256), text.getBytes(UTF_8));
+    store.cache(key(sha256), text);
     return text;
   }
 }

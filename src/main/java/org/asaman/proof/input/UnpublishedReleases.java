@@ -40,7 +40,7 @@ record UnpublishedReleases(PackageIndex index, Store store) {
     return new DistributionFile(
         String.valueOf(file.getFileName()),
         file.toUri(),
-        List.of(new Hash("sha256", content.hash())),
+        List.of(Hash.sha256(content.hash())),
         Optional.empty(),
         OptionalLong.of(content.size()));
   }

@@ -117,12 +117,7 @@ public final class VerifyTargets {
       BuildService.HostedBuilds builds, Selection selection, Store store, Listener listener) {
     diff =
         baseline.map(earlier ->
-            new BaselineReader(
-                    earlier,
-                    builds.builds().getFirst().interpreter(),
-                    selection,
-                    behindMarkers,
-                    listener)
+            new BaselineReader(earlier, builds.python(), selection, behindMarkers, listener)
                 .compare(builds.inputs(), store));
     List<Dependency> unchanged =
         diff.stream().flatMap(one -> dependencies.stream().filter(one::isUnchanged)).toList();
@@ -327,8 +322,7 @@ public final class VerifyTargets {
   /// Adds what the files list, and the newest release of each project that was named alone.
   public void resolve(BuildService.HostedBuilds builds, Listener listener) {
     for (ProjectName name : newest) {
-      Release release =
-          NewestRelease.of(name, builds.index(), builds.builds().getFirst().interpreter());
+      Release release = NewestRelease.of(name, builds.index(), builds.python());
       listener.note("verifying " + release.subject() + ", the newest release for this Python");
       dependencies.add(Dependency.of(release));
     }

@@ -14,14 +14,12 @@ import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Hashes;
 import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.index.Project;
 import org.asaman.engine.index.Sdist;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Printable;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedIndex;
 import org.asaman.formats.requirements.ProjectName;
@@ -129,7 +127,7 @@ public record WheelSelector(
                     .map(wheel ->
                         new MissingFile(
                             wheel.filename(),
-                            List.of(new Hash("sha256", sha256(wheel))),
+                            List.of(Hash.sha256(sha256(wheel))),
                             Optional.empty())))
             .toList(),
         chosen.stream()
@@ -212,8 +210,7 @@ public record WheelSelector(
   public List<DistributionFile> listed(Dependency dependency) {
     Release release = dependency.release();
     List<DistributionFile> files =
-        ofRelease(release, index.project(release.name()).map(Project::files).orElse(List.of()))
-            .stream()
+        ofRelease(release, index.files(release.name())).stream()
             .filter(file -> !file.isWheel() || names.isInstallable(file))
             .map(file -> dependency.listedAt().isPresent() ? hashed(file, dependency) : file)
             .toList();
@@ -225,11 +222,8 @@ public record WheelSelector(
   /// `==1.0` also permits `1.0+local`.
   private List<DistributionFile> ofRelease(Release release, List<DistributionFile> files) {
     if (files.isEmpty()) {
-      throw new AsamanException(
-          new Problem.NotFound(
-              release.name().value(),
-              "in the index",
-              "check its name and which index is configured"));
+      throw AsamanException.notFound(
+          release.name().value(), "in the index", "check its name and which index is configured");
     }
     SpecifierSet pin = SpecifierSet.pinnedTo(release.version());
     return files.stream()

@@ -19,6 +19,7 @@ import org.asaman.engine.records.ExpectedInputs;
 import org.asaman.engine.records.RecordedBuild;
 import org.asaman.engine.records.RecordedWheel;
 import org.asaman.engine.service.BuildService;
+import org.asaman.engine.store.ScratchFolder;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
@@ -144,7 +145,7 @@ record BuildRecordCheck(
 
   /// What trusted builders signed, if that takes the place of a rebuild.
   private Optional<VerificationResult> signed(RecordedBuild build, Votes said) {
-    Hash sdist = new Hash("sha256", build.wheel().record().inputs().sdist().sha256());
+    Hash sdist = Hash.sha256(build.wheel().record().inputs().sdist().sha256());
     boolean known =
         build
                 .expected()
@@ -203,8 +204,7 @@ record BuildRecordCheck(
   private VerificationResult compared(
       VerificationResult result, Path own, String builder, Digest other) {
     Store store = service.store();
-    Path folder = store.temporaryFolder("other");
-    try {
+    try (ScratchFolder folder = store.scratchFolder("other")) {
       Path theirs = folder.resolve("other.whl");
       store.place(other, theirs, false);
       Map<String, List<Difference>> byMember =
@@ -223,8 +223,6 @@ record BuildRecordCheck(
       return result; // the builder published something that is no wheel
     } catch (IOException e) {
       throw AsamanException.unreadable(own, e);
-    } finally {
-      store.discard(folder);
     }
   }
 

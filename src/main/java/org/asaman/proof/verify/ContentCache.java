@@ -51,13 +51,11 @@ record ContentCache(Store store, String program) {
   }
 
   private Digest key(Original.Published wheel) {
-    return Digest.ofUtf8(
-        String.join(
-            "\n",
-            "contents by rules " + Rule.VERSION,
-            program,
-            wheel.filename(),
-            wheel.sha256(),
-            wheel.source().orElse("")));
+    return Digest.ofLines(
+        "contents by rules " + Rule.VERSION,
+        program,
+        wheel.filename(),
+        wheel.sha256(),
+        wheel.source().orElse(""));
   }
 }

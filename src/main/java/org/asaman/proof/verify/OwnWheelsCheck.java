@@ -218,9 +218,7 @@ final class OwnWheelsCheck {
   }
 
   private VerificationResult equal(WheelFolder.Checked wheel) {
-    Artifact artifact =
-        Artifact.of(
-            WheelName.parse(String.valueOf(wheel.file().getFileName())), wheel.hash().hex());
+    Artifact artifact = Artifact.of(WheelName.of(wheel.file()), wheel.hash().hex());
     List<Cause> causes =
         WheelFolder.hasRecord(wheel.file()) || folder.fetched().test(wheel.file())
             ? List.of()

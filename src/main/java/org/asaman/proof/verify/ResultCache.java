@@ -1,7 +1,5 @@
 package org.asaman.proof.verify;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.Optional;
@@ -22,8 +20,9 @@ import org.asaman.proof.model.VerificationResult;
 record ResultCache(Store store, String conditions, String scope, Supplier<String> toolchain) {
   Optional<VerificationResult> find(Original wheel) {
     return identity(wheel)
-        .flatMap(text -> store.cached(key(text, true)).or(() -> store.cached(key(text, false))))
-        .map(bytes -> ResultJson.read(new String(bytes, UTF_8)));
+        .flatMap(
+            text -> store.cachedText(key(text, true)).or(() -> store.cachedText(key(text, false))))
+        .map(ResultJson::read);
   }
 
   void keep(Original wheel, VerificationResult result) {
@@ -33,30 +32,24 @@ record ResultCache(Store store, String conditions, String scope, Supplier<String
       keepAsLatest(wheel, result);
       boolean good =
           result.result().compareTo(Result.COMPILED) <= 0 && !result.has(Cause.NOT_PROVEN);
-      identity(wheel)
-          .ifPresent(
-              text -> store.cache(key(text, good), ResultJson.write(result).getBytes(UTF_8)));
+      identity(wheel).ifPresent(text -> store.cache(key(text, good), ResultJson.write(result)));
     }
   }
 
   /// The last rebuild that could be compared, whatever Pythons and compilers it had.
   Optional<VerificationResult> latest(Original wheel) {
-    return latestKey(wheel)
-        .flatMap(store::cached)
-        .map(bytes -> ResultJson.read(new String(bytes, UTF_8)));
+    return latestKey(wheel).flatMap(store::cachedText).map(ResultJson::read);
   }
 
   void keepAsLatest(Original wheel, VerificationResult result) {
     if (result.result() != Result.UNKNOWN) {
-      latestKey(wheel).ifPresent(key -> store.cache(key, ResultJson.write(result).getBytes(UTF_8)));
+      latestKey(wheel).ifPresent(key -> store.cache(key, ResultJson.write(result)));
     }
   }
 
   private Optional<Digest> latestKey(Original wheel) {
     return identity(wheel)
-        .map(text ->
-            Digest.ofUtf8(
-                String.join("\n", "latest rebuild by rules " + Rule.VERSION, scope, text)));
+        .map(text -> Digest.ofLines("latest rebuild by rules " + Rule.VERSION, scope, text));
   }
 
   private static Optional<String> identity(Original wheel) {
@@ -82,12 +75,10 @@ record ResultCache(Store store, String conditions, String scope, Supplier<String
 
   /// A good result stays. Any other is checked again the next day, or when the compilers change.
   private Digest key(String identity, boolean good) {
-    return Digest.ofUtf8(
-        String.join(
-            "\n",
-            "rebuild by rules " + Rule.VERSION,
-            conditions,
-            identity,
-            good ? "" : LocalDate.now(ZoneOffset.UTC) + toolchain.get()));
+    return Digest.ofLines(
+        "rebuild by rules " + Rule.VERSION,
+        conditions,
+        identity,
+        good ? "" : LocalDate.now(ZoneOffset.UTC) + toolchain.get());
   }
 }

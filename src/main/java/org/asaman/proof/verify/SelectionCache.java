@@ -58,12 +58,10 @@ final class SelectionCache {
   WheelSelector.Selected select(Dependency dependency) {
     ProjectName name = dependency.release().name();
     Digest key =
-        Digest.ofUtf8(
-            String.join(
-                "\n",
-                "selection by rules " + Rule.VERSION,
-                conditions,
-                dependency.release() + " " + dependency.hashes() + dependency.files()));
+        Digest.ofLines(
+            "selection by rules " + Rule.VERSION,
+            conditions,
+            dependency.release() + " " + dependency.hashes() + dependency.files());
     Optional<Entry> known =
         store
             .cached(key)
@@ -111,7 +109,7 @@ final class SelectionCache {
         && selected.wheels().stream()
             .allMatch(wheel ->
                 wheel.source().isPresent()
-                    && dependency.hashes().contains(new Hash("sha256", wheel.sha256())));
+                    && dependency.hashes().contains(Hash.sha256(wheel.sha256())));
   }
 
   private WheelSelector.Selected keep(

@@ -9,7 +9,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.formats.config.Accepted;
-import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.compare.TextLines;
 import org.asaman.proof.input.HostedWheels;
@@ -110,15 +110,12 @@ record SinceAccepted(HostedWheels hosted, Policy policy) {
   }
 
   private Optional<ReleaseFiles> fetch(ProjectName project, String filename) {
-    try {
-      return hosted.index().allReleases(project).stream()
-          .filter(file -> file.filename().equals(filename))
-          .findFirst()
-          .map(file ->
-              ReleaseFiles.read(
-                  filename, hosted.store().path(hosted.fetch(project, file)), hosted.store()));
-    } catch (AsamanException _) {
-      return Optional.empty();
-    }
+    return Attempt.find(() ->
+        hosted.index().allReleases(project).stream()
+            .filter(file -> file.filename().equals(filename))
+            .findFirst()
+            .map(file ->
+                ReleaseFiles.read(
+                    filename, hosted.store().path(hosted.fetch(project, file)), hosted.store())));
   }
 }

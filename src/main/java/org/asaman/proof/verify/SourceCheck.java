@@ -125,8 +125,7 @@ final class SourceCheck {
       for (Sdist sdist :
           new SdistFinder(hosted.index()).pinned(release.name(), release.version(), hashes)) {
         Digest content = hosted.index().download(sdist.file(), hashes, hosted.store());
-        ScreenedSource source =
-            screen(release, sdist.file().with(new Hash("sha256", content.hash())));
+        ScreenedSource source = screen(release, sdist.file().with(Hash.sha256(content.hash())));
         Optional<CommitProof> proof = source.rest().proof();
         outcomes.add(
             source

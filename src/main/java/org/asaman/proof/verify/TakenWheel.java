@@ -39,7 +39,7 @@ record TakenWheel(SyncedWheels.Published wheel) {
       return refused("has no hash of " + line.origin());
     }
     if (!pinned && line.target() instanceof Target.ArchivePath own) {
-      pinned = Hashes.hasAny(own.path(), List.of(new Hash("sha256", wheel.sha256())));
+      pinned = Hashes.hasAny(own.path(), List.of(Hash.sha256(wheel.sha256())));
     }
     boolean ofIndex = line.target() instanceof Target.Named;
     if (wheel.stated() && pinned && line.listsOnlyWheels() && !(withCommit && ofIndex)) {
@@ -79,7 +79,7 @@ record TakenWheel(SyncedWheels.Published wheel) {
     Optional<String> source = listed.get().source();
     // A hash without a name may be that of an sdist which the index has dropped.
     boolean lost =
-        source.filter(sha256 -> dependency.hashes().contains(new Hash("sha256", sha256))).isEmpty()
+        source.filter(sha256 -> dependency.hashes().contains(Hash.sha256(sha256))).isEmpty()
             && selected.missing().stream().anyMatch(file -> !ArchiveName.isWheel(file.filename()));
     if (lost) {
       return refused(

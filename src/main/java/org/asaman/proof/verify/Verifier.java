@@ -185,11 +185,7 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
 
   private WheelSelector selector(BuildService.HostedBuilds builds) {
     return new WheelSelector(
-        service.store(),
-        builds.index(),
-        builds.builds().getFirst().interpreter(),
-        HostedWheels.Kind.BEST,
-        true);
+        service.store(), builds.index(), builds.python(), HostedWheels.Kind.BEST, true);
   }
 
   private static List<UnrecordedWheel> unrecorded(

@@ -92,9 +92,8 @@ final class AutoFixer {
   private List<Outcome.Failed> failures(BuildResults attempt) {
     failedOn.putAll(attempt.failedOn());
     List<Outcome.Failed> all = new ArrayList<>(attempt.failures());
-    for (Outcome outcome : attempt.outcomes()) {
-      if (outcome instanceof Outcome.Wheel wheel
-          && tried.containsKey(ProjectName.of(wheel.name()))) {
+    for (Outcome.Wheel wheel : Outcome.wheels(attempt.outcomes())) {
+      if (tried.containsKey(ProjectName.of(wheel.name()))) {
         wheel
             .checks()
             .load()
@@ -120,11 +119,7 @@ final class AutoFixer {
 
   private static Set<ProjectName> withWheels(BuildResults attempt) {
     return Stream.concat(
-            attempt.outcomes().stream()
-                .flatMap(outcome ->
-                    outcome instanceof Outcome.Wheel wheel
-                        ? Stream.of(ProjectName.of(wheel.name()))
-                        : Stream.empty()),
+            Outcome.wheels(attempt.outcomes()).stream().map(wheel -> ProjectName.of(wheel.name())),
             attempt.plan().wheels(PlannedWheel.Action.KEEP).stream()
                 .flatMap(planned -> planned.release().stream())
                 .map(Release::name))

@@ -71,8 +71,7 @@ final class BuildAnnouncer implements Listener {
     long fetched =
         packages.values().stream()
             .filter(planned ->
-                !planned.isMissing()
-                    && planned.wheel().orElseThrow().origin() != WheelFile.Origin.KEPT)
+                !planned.isMissing() && planned.chosenWheel().origin() != WheelFile.Origin.KEPT)
             .count();
     listener.on(
         new Event.Overview(
@@ -96,10 +95,7 @@ final class BuildAnnouncer implements Listener {
   /// and must not announce them.
   void rememberFinished(List<Outcome> outcomes) {
     Set<String> done =
-        outcomes.stream()
-            .filter(Outcome.Wheel.class::isInstance)
-            .map(outcome -> ((Outcome.Wheel) outcome).name())
-            .collect(Collectors.toSet());
+        Outcome.wheels(outcomes).stream().map(Outcome.Wheel::name).collect(Collectors.toSet());
     plan.wheels(PlannedWheel.Action.BUILD).stream()
         .filter(planned ->
             planned

@@ -34,10 +34,6 @@ public record BuildResults(
     return line.project().filter(failedOn::containsKey).isPresent();
   }
 
-  BuildResults with(SyncPlan newPlan) {
-    return new BuildResults(newPlan, outcomes, failedOn);
-  }
-
   /// Adds what the engine returned for a target.
   BuildResults with(PythonTarget target, List<Outcome> added, Store store) {
     Map<ProjectName, Platform> failed = new HashMap<>(failedOn);

@@ -22,7 +22,6 @@ import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.TargetPlan;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
@@ -45,8 +44,8 @@ public record BuildStep(BuildService engine, Planner planner) {
                     .filter(planned -> !planned.isMissing())
                     .collect(
                         Collectors.toMap(
-                            planned -> planned.release().orElseThrow(),
-                            planned -> planned.wheel().orElseThrow().file(),
+                            PlannedWheel::lockedRelease,
+                            planned -> planned.chosenWheel().file(),
                             (first, _) -> first))));
   }
 
@@ -64,7 +63,7 @@ public record BuildStep(BuildService engine, Planner planner) {
       List<PublishedPlan> published = new ArrayList<>();
       for (PlannedWheel planned : plan.wheels(target)) {
         if (planned.action() == PlannedWheel.Action.BUILD && !results.hasFailed(planned.line())) {
-          packages.putIfAbsent(planned.release().orElseThrow(), planned.toBuild(verifies));
+          packages.putIfAbsent(planned.lockedRelease(), planned.toBuild(verifies));
         } else if (planned.action() == PlannedWheel.Action.DOWNLOAD
             && !results.hasFailed(planned.line())
             && !verifies) {
@@ -117,11 +116,9 @@ public record BuildStep(BuildService engine, Planner planner) {
   private void checkPython(SyncPlan plan, BuildLock lock, Interpreter python) {
     PinFile file = planner.files().lockOf(plan.request().input()).file();
     if (!lock.isFor(python)) {
-      throw new AsamanException(
-          new Problem.StaleLock(
-              file,
-              "it is for " + lock.interpreter() + ", and this is " + LockedInterpreter.of(python),
-              ""));
+      throw AsamanException.staleLock(
+          file,
+          "it is for " + lock.interpreter() + ", and this is " + LockedInterpreter.of(python));
     }
     lock.otherPython(python).ifPresent(text -> planner.listener().warn(file.path() + " " + text));
   }

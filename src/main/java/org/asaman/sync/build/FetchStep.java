@@ -131,10 +131,7 @@ public final class FetchStep {
             WheelFile.inCache(
                 store,
                 file.filename(),
-                indexes
-                    .get()
-                    .sdists()
-                    .downloadKnown(planned.release().orElseThrow().name(), file, store),
+                indexes.get().sdists().downloadKnown(planned.lockedRelease().name(), file, store),
                 WheelFile.Origin.DOWNLOADED));
   }
 

@@ -22,14 +22,14 @@ final class HashCheck {
   static List<Outcome.Failed> failures(SyncPlan plan) {
     List<Outcome.Failed> failures = new ArrayList<>();
     for (PlannedWheel planned : plan.wheels(PlannedWheel.Action.KEEP)) {
-      WheelFile wheel = planned.wheel().orElseThrow();
+      WheelFile wheel = planned.chosenWheel();
       VerifiedFileIndex listed = plan.project().listed();
       if (wheel.record().isPresent()
           && !listed.has(wheel)
           && listed.has(wheel.release())
           && !planned.usesOwnTool()
           && hasSameInputs(plan.project(), planned, wheel)) {
-        Release release = planned.release().orElseThrow();
+        Release release = planned.lockedRelease();
         Problem problem =
             new Problem.BadWheel(
                 wheel.fileName(),
@@ -42,11 +42,7 @@ final class HashCheck {
                         release.name()));
         failures.add(
             new Outcome.Failed(
-                release.subject(),
-                Optional.of(release.name()),
-                problem,
-                Duration.ZERO,
-                Optional.empty()));
+                release.subject(), Optional.of(release.name()), problem, Duration.ZERO));
       }
     }
     return failures;
@@ -66,7 +62,7 @@ final class HashCheck {
         ? project
             .committedLock()
             .flatMap(lock -> lock.find(planned.target().key()))
-            .filter(old -> old.pinsAlike(planned.release().orElseThrow(), planned.target().lock()))
+            .filter(old -> old.pinsAlike(planned.lockedRelease(), planned.target().lock()))
             .isPresent()
         : oldInputs.contains(wheel.inputs().orElseThrow());
   }

@@ -63,10 +63,9 @@ record LockStep(BuildService engine, Planner planner, SyncLog log) {
     }
     LockTargets lock = new LockTargets(locks);
     planner.warnOfUnusedNames(request.build(), upgrade, lock);
-    return results.with(
-        results
-            .plan()
-            .with(ProjectReader.withLock(project, new PythonFinder(request, planner), lock)));
+    SyncProject relocked =
+        ProjectReader.withLock(project, new PythonFinder(request, planner), lock);
+    return new BuildResults(results.plan().with(relocked), results.outcomes(), results.failedOn());
   }
 
   /// Plans one target. A package is locked without a build if its existing wheel may still match
@@ -88,7 +87,7 @@ record LockStep(BuildService engine, Planner planner, SyncLog log) {
                 .filter(file -> !outdated.contains(file)),
             results.outcomes().stream().flatMap(outcome -> outcome.placed().stream()))
         .forEach(file -> {
-          WheelName name = WheelName.parse(String.valueOf(file.getFileName()));
+          WheelName name = WheelName.of(file);
           if (python.installs(name)) {
             existing.put(name.release(), file);
           }

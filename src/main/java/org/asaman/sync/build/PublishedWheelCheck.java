@@ -33,22 +33,12 @@ record PublishedWheelCheck(BuildService engine, Listener log) {
   void run(SyncPlan plan) throws InterruptedException {
     Map<Path, SyncedWheels.Published> added = new TreeMap<>();
     for (PlannedWheel planned : plan.wheels()) {
-      planned
-          .wheel()
-          .filter(wheel ->
-              planned.published().isPresent()
-                  && !planned.line().listsOnlyWheels()
-                  && !plan.project().listed().has(wheel))
-          .ifPresent(wheel ->
-              added.put(
-                  wheel.file(),
-                  new SyncedWheels.Published(
-                      planned.line(),
-                      wheel.file(),
-                      wheel.name(),
-                      wheel.digest().hash(),
-                      true,
-                      false)));
+      if (planned.published().isPresent() && !planned.line().listsOnlyWheels()) {
+        planned
+            .wheel()
+            .filter(wheel -> !plan.project().listed().has(wheel))
+            .ifPresent(wheel -> added.put(wheel.file(), planned.toVerify(true, false)));
+      }
     }
     if (added.isEmpty()) {
       return;

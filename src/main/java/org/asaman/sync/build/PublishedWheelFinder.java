@@ -12,7 +12,6 @@ import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.plan.Planner;
 import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.WheelName;
@@ -96,11 +95,10 @@ final class PublishedWheelFinder {
             && publishedFor(planned.line())
                 .filter(all -> all.stream().noneMatch(planned.target().python()::mayInstall))
                 .isPresent()) {
-          throw new AsamanException(
-              new Problem.NotFound(
-                  "a wheel of " + planned.subject() + " for Python " + planned.target().key(),
-                  "for " + plan.request().input(),
-                  "take " + name + " out of --only-binary"));
+          throw AsamanException.notFound(
+              "a wheel of " + planned.subject() + " for Python " + planned.target().key(),
+              "for " + plan.request().input(),
+              "take " + name + " out of --only-binary");
         }
       }
     }

@@ -35,7 +35,6 @@ import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementsFile;
-import org.asaman.formats.toml.Table;
 import org.asaman.proof.evidence.Witnesses;
 import org.asaman.proof.model.Result;
 import org.asaman.sync.plan.PlannedWheel;
@@ -90,7 +89,7 @@ public record GenerateRun(
         path,
         format.text(
             syncedSelection(input).isPresent()
-                ? content.replacing(ProjectFiles.start(path, (int) Table.LOCK_LIMIT))
+                ? content.replacing(ProjectFiles.text(path))
                 : content,
             path));
     return new Generated(path, content);

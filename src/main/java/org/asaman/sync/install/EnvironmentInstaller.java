@@ -22,9 +22,11 @@ import org.asaman.engine.plan.Indexes;
 import org.asaman.engine.plan.OutputInputs;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.store.ScratchFolder;
 import org.asaman.engine.system.BuildHost;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.LocalFolder;
@@ -187,12 +189,9 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
   private Path writeSetuptoolsConfig() {
     Path folder = host.store().temporaryFolder("setuptools").toAbsolutePath();
     Path file = folder.resolve("extra.cfg");
-    try {
-      return Files.writeString(
-          file, "[build]\nbuild_base = " + folder.toString().replace("%", "%%") + "\n");
-    } catch (IOException e) {
-      throw AsamanException.badFile(file, "cannot be written", e, "choose another --cache-dir");
-    }
+    String text = "[build]\nbuild_base = " + folder.toString().replace("%", "%%") + "\n";
+    Attempt.write(file, "choose another --cache-dir", () -> Files.writeString(file, text));
+    return file;
   }
 
   /// Returns the Poetry executable if Poetry must install the root project, which may have no build
@@ -233,22 +232,20 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
 
   /// Runs uv offline and ignores the user's uv settings, as `no-binary` would reject the wheels.
   private void runUvOffline(String failure, List<String> arguments, String input) {
-    Path home = host.store().temporaryFolder("uv").toAbsolutePath();
-    SortedMap<String, String> variables = new TreeMap<>();
-    variables.put("PATH", "/usr/bin:/bin");
-    variables.put("UV_NO_CONFIG", "1");
-    variables.put("UV_OFFLINE", "1");
-    variables.put("UV_CACHE_DIR", home.resolve("cache").toString());
-    variables.put("TMPDIR", home.toString());
-    variables.put("NO_COLOR", "1");
-    try {
+    try (ScratchFolder scratch = host.store().scratchFolder("uv")) {
+      Path home = scratch.path().toAbsolutePath();
+      SortedMap<String, String> variables = new TreeMap<>();
+      variables.put("PATH", "/usr/bin:/bin");
+      variables.put("UV_NO_CONFIG", "1");
+      variables.put("UV_OFFLINE", "1");
+      variables.put("UV_CACHE_DIR", home.resolve("cache").toString());
+      variables.put("TMPDIR", home.toString());
+      variables.put("NO_COLOR", "1");
       requireSuccess(
           run(host.uv(), arguments, python.libraryPath().addTo(variables), home, input),
           environment.folder(),
           failure,
           "correct that or delete it, and run asaman sync again");
-    } finally {
-      host.store().discard(home);
     }
   }
 

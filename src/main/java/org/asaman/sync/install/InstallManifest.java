@@ -2,7 +2,6 @@ package org.asaman.sync.install;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -15,12 +14,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.asaman.engine.store.WholeFile;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.toml.Table;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -47,7 +45,7 @@ final class InstallManifest {
   InstallManifest(Path environment, Path input) {
     this.file = environment.resolve(VirtualEnvironment.MANIFEST);
     this.input = PortablePath.between(RealPath.of(environment), RealPath.ofEntry(input));
-    this.saved = ProjectFiles.start(file, (int) Table.LOCK_LIMIT);
+    this.saved = ProjectFiles.text(file);
     try {
       JsonNode root = JsonMapper.shared().readTree(saved);
       root.path("packages").forEachEntry((name, entries) -> packages.put(name, strings(entries)));
@@ -67,8 +65,7 @@ final class InstallManifest {
 
   /// Identifies an install by its release and `RECORD` hash, which differs between installers.
   private static String identity(VirtualEnvironment environment, Release release) {
-    String record =
-        ProjectFiles.start(environment.info(release).resolve("RECORD"), (int) Table.LOCK_LIMIT);
+    String record = ProjectFiles.text(environment.info(release).resolve("RECORD"));
     return release + " " + Digest.ofUtf8(record).hash();
   }
 
@@ -141,11 +138,10 @@ final class InstallManifest {
     if (text.equals(saved)) {
       return;
     }
-    try {
-      WholeFile.publish(file, out -> out.write(text.getBytes(UTF_8)));
-      saved = text;
-    } catch (IOException e) {
-      throw AsamanException.badFile(file, "cannot be written", e, "check its folder's permissions");
-    }
+    Attempt.write(
+        file,
+        "check its folder's permissions",
+        () -> WholeFile.publish(file, out -> out.write(text.getBytes(UTF_8))));
+    saved = text;
   }
 }

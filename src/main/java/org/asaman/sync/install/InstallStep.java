@@ -17,7 +17,6 @@ import org.asaman.engine.python.Interpreter;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Printable;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.LocalFolder;
 import org.asaman.formats.requirements.ProjectName;
@@ -72,8 +71,7 @@ public final class InstallStep {
     this.log = log;
     this.planned = plan.files();
     this.project = plan.project();
-    this.input =
-        planner.files().select(List.of(request.input()), true, python.markers()).getFirst();
+    this.input = planner.files().select(request.input(), true, python.markers());
     this.wanted =
         WheelsToInstall.of(
             target.select(input.lines()),
@@ -281,12 +279,11 @@ public final class InstallStep {
 
   private void failIfAny(List<String> errors) {
     if (!errors.isEmpty()) {
-      throw new AsamanException(
-          new Problem.Outdated(
-              venv.folder().toString(),
-              "has files that your wheels do not explain",
-              errors,
-              "find out who wrote them, delete them or the environment, and run asaman sync again"));
+      throw AsamanException.outdated(
+          venv.folder(),
+          "has files that your wheels do not explain",
+          errors,
+          "find out who wrote them, delete them or the environment, and run asaman sync again");
     }
   }
 

@@ -2,7 +2,6 @@ package org.asaman.sync.install;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -22,7 +21,7 @@ import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.platform.Platform;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.formats.config.OnlyBinary;
-import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.project.DirectUrl;
 import org.asaman.formats.project.ProjectFiles;
@@ -156,20 +155,18 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
   void writeDirectUrls(List<WheelFile> installed, Supplier<VirtualEnvironment> environment) {
     for (WheelFile wheel : installed) {
       Entry entry = Objects.requireNonNull(byName.get(wheel.name().name()));
-      DirectUrl.of(entry.line())
-          .ifPresent(json -> {
-            Path info = environment.get().info(entry.release());
-            try {
-              Files.writeString(
-                  info.resolve("RECORD"),
-                  info.getFileName() + "/" + DirectUrl.FILE + ",,\n",
-                  StandardOpenOption.APPEND);
-              Files.writeString(info.resolve(DirectUrl.FILE), json);
-            } catch (IOException e) {
-              throw AsamanException.badFile(
-                  info, "cannot be written", e, "correct that, and run asaman sync again");
-            }
-          });
+      Optional<String> json = DirectUrl.of(entry.line());
+      if (json.isPresent()) {
+        Path info = environment.get().info(entry.release());
+        String line = info.getFileName() + "/" + DirectUrl.FILE + ",,\n";
+        Attempt.write(
+            info,
+            "correct that, and run asaman sync again",
+            () -> {
+              Files.writeString(info.resolve("RECORD"), line, StandardOpenOption.APPEND);
+              Files.writeString(info.resolve(DirectUrl.FILE), json.get());
+            });
+      }
     }
   }
 }

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.output.RunMemory;
+import org.asaman.engine.service.BuildService;
 import org.asaman.formats.requirements.Release;
 
 /// Receives the messages and changes of a sync, shows them, and records them for the "nothing
@@ -16,7 +17,7 @@ public final class SyncLog implements Listener {
   private final Listener console;
   private final Consumer<SyncChange> changes;
   private final boolean quiet;
-  private final Set<Event> messages = ConcurrentHashMap.newKeySet();
+  private final Listener withoutRepeats = BuildService.once(this::show);
   private final Set<String> built = ConcurrentHashMap.newKeySet();
   private volatile Listener observer = _ -> {};
   private volatile boolean worked;
@@ -66,12 +67,10 @@ public final class SyncLog implements Listener {
 
   @Override
   public void on(Event event) {
-    if ((event instanceof Event.Note
-            || event instanceof Event.Warning
-            || event instanceof Event.Remark)
-        && !messages.add(event)) {
-      return;
-    }
+    withoutRepeats.on(event);
+  }
+
+  private void show(Event event) {
     observer.on(event);
     if (event instanceof Event.Warning || event instanceof Event.Detail) {
       warned = true;

@@ -2,7 +2,6 @@ package org.asaman.sync.plan;
 
 import java.util.List;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.project.LfsPointer;
 import org.asaman.sync.read.SyncProject;
@@ -42,12 +41,11 @@ public final class PlanCheck {
           request.verifiedFile(), project.listed().text().isEmpty() ? List.of() : unlisted);
     }
     if (!request.sources().mayBuild() && !project.outdated().isEmpty()) {
-      throw new AsamanException(
-          new Problem.Outdated(
-              request.lockFile().toString(),
-              "is not up to date, and locking starts builds",
-              project.lockDifferences(),
-              "run asaman sync without --no-build, and commit what it changes"));
+      throw AsamanException.outdated(
+          request.lockFile(),
+          "is not up to date, and locking starts builds",
+          project.lockDifferences(),
+          "run asaman sync without --no-build, and commit what it changes");
     }
   }
 
@@ -57,14 +55,13 @@ public final class PlanCheck {
   public static void requireMayBuild(
       SyncRequest request, List<String> packages, List<String> reasons) {
     if (!request.sources().mayBuild() && !packages.isEmpty()) {
-      throw new AsamanException(
-          new Problem.Outdated(
-              request.output().toString(),
-              "lacks " + Wording.some(packages, MOST_NAMED) + ", and --no-build builds nothing",
-              reasons,
-              request.sources().hasWheelhouse()
-                  ? "run asaman sync without --no-build, commit what it changes, and upload the wheels"
-                  : "name your wheelhouse with --wheels-from"));
+      throw AsamanException.outdated(
+          request.output(),
+          "lacks " + Wording.some(packages, MOST_NAMED) + ", and --no-build builds nothing",
+          reasons,
+          request.sources().hasWheelhouse()
+              ? "run asaman sync without --no-build, commit what it changes, and upload the wheels"
+              : "name your wheelhouse with --wheels-from");
     }
   }
 }

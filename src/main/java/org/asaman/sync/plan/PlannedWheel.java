@@ -1,7 +1,6 @@
 package org.asaman.sync.plan;
 
 import java.util.Optional;
-import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.lockfile.LockFile;
@@ -14,6 +13,7 @@ import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.input.SyncedWheels;
 import org.asaman.proof.model.Dependency;
 import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.WheelFile;
@@ -56,6 +56,16 @@ public record PlannedWheel(
         .or(() -> published().map(file -> WheelName.parse(file.filename()).release()));
   }
 
+  /// Returns the release of a package that asaman's lock has.
+  public Release lockedRelease() {
+    return release().orElseThrow();
+  }
+
+  /// Returns the wheel of a package that has one.
+  public WheelFile chosenWheel() {
+    return wheel.orElseThrow();
+  }
+
   /// Returns the package's name for messages, such as `six==1.16.0`.
   public String subject() {
     return release()
@@ -79,15 +89,19 @@ public record PlannedWheel(
   /// @param strict whether a pin that the index cannot confirm is an error
   public PackagePlan toBuild(boolean strict) {
     InstallerConfig installer = target.input().installer();
-    return new PackagePlan(
-        new SdistRequest.Line(line, installer.config(), entry().map(LockedPackage::sdist)),
-        pins(strict),
-        installer);
+    return PackagePlan.of(line, installer.config(), Optional.of(pins(strict)), installer);
   }
 
   /// Returns the engine's plan to download the published wheel.
   public PublishedPlan toDownload() {
     return new PublishedPlan(line, published(), Optional.of(lockFile(false)));
+  }
+
+  /// Describes the published wheel to a verifier.
+  public SyncedWheels.Published toVerify(boolean stated, boolean rebuilds) {
+    WheelFile file = chosenWheel();
+    return new SyncedWheels.Published(
+        line, file.file(), file.name(), file.digest().hash(), stated, rebuilds);
   }
 
   private Pins.Locked pins(boolean strict) {

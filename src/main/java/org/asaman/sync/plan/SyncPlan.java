@@ -40,9 +40,7 @@ public final class SyncPlan {
       new Lazy<>(() ->
           wheels.stream()
               .filter(planned -> planned.wheel().isPresent())
-              .collect(
-                  Collectors.groupingBy(
-                      planned -> planned.release().orElseThrow().withoutLocal())));
+              .collect(Collectors.groupingBy(planned -> planned.lockedRelease().withoutLocal())));
 
   private SyncPlan(
       SyncProject project,
@@ -120,7 +118,7 @@ public final class SyncPlan {
 
   private Optional<PlannedWheel> fromThisRun(PlannedWheel missing) {
     return built.getOrDefault(missing.target().key(), List.of()).stream()
-        .filter(wheel -> wheel.release().isBuildOf(missing.release().orElseThrow()))
+        .filter(wheel -> wheel.release().isBuildOf(missing.lockedRelease()))
         .findFirst()
         .map(wheel -> missing.with(PlannedWheel.Action.KEEP, Optional.of(wheel)));
   }
@@ -193,7 +191,7 @@ public final class SyncPlan {
         .collect(
             Collectors.toMap(
                 planned -> planned.target().key(),
-                planned -> planned.wheel().orElseThrow().hash(),
+                planned -> planned.chosenWheel().hash(),
                 (first, _) -> first));
   }
 

@@ -43,7 +43,7 @@ public final class WheelMatcher {
 
   /// Returns the release's wheels that the target can install, with the best match first.
   List<WheelFile> candidates(PlannedWheel planned) {
-    Release release = planned.release().orElseThrow();
+    Release release = planned.lockedRelease();
     return Stream.concat(
             project.wheelsOf(release).stream(),
             fetched.getOrDefault(release.withoutLocal(), List.of()).stream())
@@ -74,13 +74,10 @@ public final class WheelMatcher {
     }
     ExpectedInputs expected = planned.expectedInputs(wheel.name());
     return wheel
-        .record()
-        .filter(record ->
-            expected.differences(record.inputs()).isEmpty()
-                && hasOptions(
-                    new RecordedWheel(wheel.file(), wheel.digest(), record, false),
-                    expected,
-                    project.request()))
+        .recorded()
+        .filter(recorded ->
+            expected.differences(recorded.record().inputs()).isEmpty()
+                && hasOptions(recorded, expected, project.request()))
         .map(_ -> wheel);
   }
 
@@ -100,7 +97,7 @@ public final class WheelMatcher {
 
   /// The listed files that [#match] could accept.
   List<Wheelhouse.Wanted> listedFiles(PlannedWheel planned) {
-    Release release = planned.release().orElseThrow();
+    Release release = planned.lockedRelease();
     List<Wheelhouse.Wanted> files = new ArrayList<>();
     for (Hash hash : new TreeSet<>(listed.hashesOf(release))) {
       if (planned.published().isPresent()) {
@@ -130,7 +127,7 @@ public final class WheelMatcher {
   }
 
   private String seal(PlannedWheel planned, Hash hash) {
-    return planned.target().seal(planned.release().orElseThrow(), hash, project.request());
+    return planned.target().seal(planned.lockedRelease(), hash, project.request());
   }
 
   /// Whether the package's pins stay as they are, so that an earlier build of it still counts.

@@ -9,7 +9,6 @@ import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.otherlocks.LockDrift;
 import org.asaman.formats.otherlocks.Omissions;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Release;
 
@@ -52,9 +51,8 @@ record ProjectCheck(SyncProject project, Listener listener) {
             : "lacks what " + manifest + " requires of " + Wording.some(drift.unmet(), 3);
     String hint = "run " + request.installer().program() + " lock";
     if (request.locked()) {
-      throw new AsamanException(
-          new Problem.Outdated(
-              request.input().toString(), problem, List.of(), hint + ", and then asaman sync"));
+      throw AsamanException.outdated(
+          request.input(), problem, List.of(), hint + ", and then asaman sync");
     }
     listener.warn(request.input() + " " + problem + "; " + hint);
   }
@@ -72,7 +70,7 @@ record ProjectCheck(SyncProject project, Listener listener) {
     }
     if (SettingsUpdate.pending(project, request).isPresent()) {
       // This throws now, and not after the builds, if the file cannot take the change.
-      String _ = update.text();
+      String _ = SettingsUpdate.edited(update.file(), update.edits());
     } else if (project.committedLock().isPresent()) {
       update.warn(request.lockFile(), listener);
     }

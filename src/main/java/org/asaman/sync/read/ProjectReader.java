@@ -24,6 +24,7 @@ import org.asaman.engine.system.Repair;
 import org.asaman.formats.config.SyncTable;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Release;
 
@@ -47,11 +48,9 @@ public final class ProjectReader {
     SyncRequest request;
     List<SyncTarget> targets;
     try {
-      request = new SyncOptionsResolver(options, planner, environment).resolve();
-      targets =
-          new PythonFinder(options, planner)
-              .selector()
-              .select(request, files.lockOf(layout.input()).readable());
+      PythonFinder pythons = new PythonFinder(options, planner);
+      request = new SyncOptionsResolver(options, planner, pythons, environment).resolve();
+      targets = pythons.selector().select(request, files.lockOf(layout.input()).readable());
     } catch (AsamanException e) {
       Selection stored = layout.storedChoice().selection();
       if (stored.hasNames()) {
@@ -104,7 +103,9 @@ public final class ProjectReader {
         || !kind.pythons().stream().allMatch(SyncTable::isPython)) {
       return Optional.empty();
     }
-    VerifiedFileIndex listed = listedOrNone(layout);
+    VerifiedFileIndex listed =
+        Attempt.get(() -> VerifiedFileIndex.read(layout.verifiedFile(), layout.input()))
+            .orElse(VerifiedFileIndex.NONE);
     Map<Release, List<WheelFile>> wheels = WheelFile.readAll(base.settings().output());
     Settings settings = base.settings().with(layout.settings());
     BuildRequest build =
@@ -126,14 +127,6 @@ public final class ProjectReader {
     return Optional.of(project(request, files, selector.select(request, lock), listed, wheels));
   }
 
-  private static VerifiedFileIndex listedOrNone(ProjectLayout layout) {
-    try {
-      return VerifiedFileIndex.read(layout.verifiedFile(), layout.input());
-    } catch (AsamanException _) {
-      return VerifiedFileIndex.NONE;
-    }
-  }
-
   /// Before the settings had a table, only the build records kept `--source-date-epoch` and
   /// `--repair`.
   private static Settings withRecordedOptions(
@@ -142,11 +135,7 @@ public final class ProjectReader {
         wheels.values().stream()
             .flatMap(List::stream)
             .filter(listed::has)
-            .flatMap(wheel ->
-                wheel
-                    .record()
-                    .map(record -> new RecordedWheel(wheel.file(), wheel.digest(), record, false))
-                    .stream())
+            .flatMap(wheel -> wheel.recorded().stream())
             .toList();
     return recorded.isEmpty()
         ? settings

@@ -185,10 +185,6 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit tools) {
     lines().forEach(line -> listener.on(new Event.Detail(line)));
   }
 
-  String text() {
-    return edited(file, edits());
-  }
-
   /// The text that a settings file would have after these edits.
   public static String edited(Path file, List<TomlEdit> edits) {
     return TomlEdit.applyAll(edits, file, Files.exists(file) ? Table.text(file, LIMIT, "") : "");

@@ -26,22 +26,15 @@ import org.asaman.proof.check.installed.VirtualEnvironment;
 
 /// Decides which Pythons, platforms and published wheels a sync uses. Options come first, then the
 /// settings, then the project's own files. It downloads nothing.
-final class SyncOptionsResolver {
+///
+/// @param environment finds the project's virtual environment, which may start its tool
+record SyncOptionsResolver(
+    SyncRequest request,
+    Planner planner,
+    PythonFinder pythons,
+    Supplier<Optional<Path>> environment) {
   private static final int OLDEST_MINOR = 10;
   private static final int HIGHEST_MINOR = 40;
-
-  private final SyncRequest request;
-  private final Planner planner;
-  private final PythonFinder pythons;
-  private final Supplier<Optional<Path>> environment;
-
-  /// @param environment finds the project's virtual environment, which may start its tool
-  SyncOptionsResolver(SyncRequest request, Planner planner, Supplier<Optional<Path>> environment) {
-    this.request = request;
-    this.planner = planner;
-    this.pythons = new PythonFinder(request, planner);
-    this.environment = environment;
-  }
 
   SyncRequest resolve() {
     LockKind stored = storedKind();

@@ -39,7 +39,7 @@ public record SyncProject(
 
   /// The lines of all groups and extras that could be built.
   public List<RequirementLine> buildableLines() {
-    return files.buildable(request.input());
+    return input().buildable();
   }
 
   /// The options that the committed lock records.

@@ -18,7 +18,6 @@ import org.asaman.engine.system.Repair;
 import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.otherlocks.InstallPart;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 
 /// The options of one run, combined with the project's settings.
 ///
@@ -136,11 +135,10 @@ public record SyncRequest(
 
   /// The error of `--locked` for a file that a plain sync would change.
   public static AsamanException wouldChange(Path file, List<String> differences) {
-    return new AsamanException(
-        new Problem.Outdated(
-            file.toString(),
-            Files.exists(file) ? "is not up to date" : "not found",
-            differences,
-            "run asaman sync without --locked, and commit what it changes"));
+    return AsamanException.outdated(
+        file,
+        Files.exists(file) ? "is not up to date" : "not found",
+        differences,
+        "run asaman sync without --locked, and commit what it changes");
   }
 }

@@ -102,9 +102,7 @@ record TargetSelector(
 
   private RequirementsInput requirements(SyncRequest request, LockedInterpreter python) {
     RequirementsInput input =
-        files
-            .select(List.of(request.input()), request.build().noHash(), python.markers(host))
-            .getFirst();
+        files.select(request.input(), request.build().noHash(), python.markers(host));
     OutputInputs folder = new OutputInputs(request.output(), input.lines());
     for (RequirementLine line : input.lines()) {
       if (request.usesTable()

@@ -15,6 +15,7 @@ import org.asaman.formats.archive.Limits;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.MetadataHeaders;
@@ -72,24 +73,14 @@ public record WheelFile(
   }
 
   private static WheelFile read(Path file) {
-    try {
-      RecordedWheel wheel = RecordedWheel.read(file, false);
-      return new WheelFile(
-          file,
-          wheel.digest(),
-          Optional.of(wheel.record()),
-          Optional.of(wheel.record().inputs().lockedDigest()),
-          Origin.KEPT,
-          true);
-    } catch (AsamanException _) {
-      return new WheelFile(
-          file,
-          RecordedWheel.digest(file),
-          Optional.empty(),
-          Optional.empty(),
-          Origin.KEPT,
-          WheelFolder.hasRecord(file));
-    }
+    Optional<RecordedWheel> recorded = Attempt.get(() -> RecordedWheel.read(file, false));
+    return new WheelFile(
+        file,
+        recorded.map(RecordedWheel::digest).orElseGet(() -> RecordedWheel.digest(file)),
+        recorded.map(RecordedWheel::record),
+        recorded.map(wheel -> wheel.record().inputs().lockedDigest()),
+        Origin.KEPT,
+        WheelFolder.hasRecord(file));
   }
 
   public WheelName name() {
@@ -105,11 +96,16 @@ public record WheelFile(
   }
 
   public Hash hash() {
-    return new Hash("sha256", digest.hash());
+    return Hash.sha256(digest.hash());
   }
 
   public WheelFile withInputs(String digestOfInputs) {
     return new WheelFile(file, digest, record, Optional.of(digestOfInputs), origin, hasRecordFile);
+  }
+
+  /// The wheel with its build record, if it has one.
+  public Optional<RecordedWheel> recorded() {
+    return record.map(build -> new RecordedWheel(file, digest, build, false));
   }
 
   /// Whether the project built it, and did not take it as published.

@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 import org.asaman.engine.event.Listener;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Printable;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.toml.Table;
 import org.asaman.sync.verified.OutputFormat;
 import org.asaman.sync.verified.VerifiedFileCheck;
@@ -54,7 +53,8 @@ public record GeneratedFile(
   /// @param command what writes the file
   public void requireSameText(String command, Listener listener) {
     if (Files.isSymbolicLink(path)) {
-      throw outdated(
+      throw AsamanException.outdated(
+          path,
           "is a link, which may lead elsewhere for an installer",
           List.of(),
           "replace it with the file");
@@ -63,7 +63,8 @@ public record GeneratedFile(
         ? difference(new VerifiedFileCheck(path, format.get(), command).text(), requireSameMeaning(command, listener))
         : unknownComment(Table.text(path, Table.LOCK_LIMIT, "")).map(comment -> "it has the comment " + quote(comment));
     if (difference.isPresent()) {
-      throw outdated(
+      throw AsamanException.outdated(
+          path,
           "is not as asaman writes it",
           List.of(difference.get()),
           "see what changed, then run " + command);
@@ -121,9 +122,5 @@ public record GeneratedFile(
 
   private static String quote(String line) {
     return "'" + Printable.cut(Printable.of(line.strip()), LONGEST_QUOTE) + "'";
-  }
-
-  private AsamanException outdated(String problem, List<String> differences, String hint) {
-    return new AsamanException(new Problem.Outdated(path.toString(), problem, differences, hint));
   }
 }

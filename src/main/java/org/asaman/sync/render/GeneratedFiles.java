@@ -29,14 +29,12 @@ import org.asaman.sync.verified.WheelNote;
 /// `--locked` and `asaman verify wheels` compare them with the project's files.
 ///
 /// @param pylock `pylock.verified.toml`, which only `asaman-generate --format pylock` writes
-public record GeneratedFiles(
-    Supplier<GeneratedFile> lock, GeneratedFile verified, Supplier<GeneratedFile> pylock) {
+public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pylock) {
   /// Renders the files of a plan that has a wheel for each requirement.
   public static GeneratedFiles render(SyncPlan plan) {
     Map<String, WheelNote> notes = notes(plan);
     WheelFolder wheels = wheels(plan);
     return new GeneratedFiles(
-        () -> lock(plan.project()),
         verified(plan, wheels, notes, OutputFormat.REQUIREMENTS),
         () -> verified(plan, wheels, notes, OutputFormat.PYLOCK));
   }
@@ -44,7 +42,6 @@ public record GeneratedFiles(
   /// Returns a copy whose verified file must give each hash the marker of its target.
   public GeneratedFiles withoutOlderForm() {
     return new GeneratedFiles(
-        lock,
         new GeneratedFile(verified.path(), verified.format(), verified.text(), verified::text),
         pylock);
   }
@@ -105,7 +102,7 @@ public record GeneratedFiles(
     Set<Path> published =
         plan.wheels().stream()
             .filter(planned -> planned.published().isPresent())
-            .map(planned -> planned.wheel().orElseThrow().file())
+            .map(planned -> planned.chosenWheel().file())
             .collect(Collectors.toSet());
     for (WheelFile wheel : plan.files()) {
       folder.add(
@@ -127,10 +124,9 @@ public record GeneratedFiles(
   private static Map<String, WheelNote> notes(SyncPlan plan) {
     Map<String, WheelNote> notes = new HashMap<>();
     for (PlannedWheel planned : plan.wheels()) {
-      WheelFile wheel = planned.wheel().orElseThrow();
+      WheelFile wheel = planned.chosenWheel();
       if (planned.action() != PlannedWheel.Action.SHARE && planned.entry().isPresent()) {
-        String seal =
-            planned.target().seal(planned.release().orElseThrow(), wheel.hash(), plan.request());
+        String seal = planned.target().seal(planned.lockedRelease(), wheel.hash(), plan.request());
         boolean assumed =
             wheel.record().isEmpty() && plan.project().listed().assumedSeals().contains(seal);
         notes.putIfAbsent(

@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.store.WholeFile;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.requirements.HashedPins;
 import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.formats.toml.Table;
@@ -130,10 +131,6 @@ public enum OutputFormat {
 
   /// Whether the text parses back to the same entries. It may not if a marker contains ` #`.
   private boolean roundTrips(VerifiedFile file, Path target, String text) {
-    try {
-      return listed(target, text).equals(PackageEntry.of(file));
-    } catch (AsamanException _) {
-      return false;
-    }
+    return Attempt.get(() -> listed(target, text)).equals(Optional.of(PackageEntry.of(file)));
   }
 }

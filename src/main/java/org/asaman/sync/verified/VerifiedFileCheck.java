@@ -14,7 +14,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.engine.output.WheelFolder;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.HashedPins;
@@ -35,8 +34,7 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
   /// @throws AsamanException if the file is missing, too large or not a regular file
   public VerifiedFileCheck {
     if (Files.notExists(file)) {
-      throw new AsamanException(
-          new Problem.Outdated(file.toString(), "not found", List.of(), "run " + command));
+      throw AsamanException.outdated(file, "not found", List.of(), "run " + command);
     }
     if (!Files.isRegularFile(file) || file.toFile().length() > MAX_BYTES) {
       throw AsamanException.badFile(
@@ -102,12 +100,8 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
     if (differences.size() > MAX_DIFFERENCES) {
       details.add("and " + (differences.size() - MAX_DIFFERENCES) + " more");
     }
-    return new AsamanException(
-        new Problem.Outdated(
-            file.toString(),
-            "is not up to date",
-            details,
-            "see what changed, then run " + command));
+    return AsamanException.outdated(
+        file, "is not up to date", details, "see what changed, then run " + command);
   }
 
   private List<String> differences(String expected, String text) {

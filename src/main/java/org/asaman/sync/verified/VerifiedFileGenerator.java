@@ -142,13 +142,11 @@ public record VerifiedFileGenerator(
     }
     boolean published = Hashes.hasAny(wheel.file(), line.wheelHashes());
     if (wheel.foreign() && !published) {
-      throw new AsamanException(
-          new Problem.BadWheel(
-              wheel.file().toString(),
-              "",
-              "has neither a build record nor a hash of "
-                  + line.origin()
-                  + "; delete it, and run asaman build again"));
+      throw AsamanException.badWheel(
+          wheel.file(),
+          "has neither a build record nor a hash of "
+              + line.origin()
+              + "; delete it, and run asaman build again");
     }
     return published;
   }
@@ -169,10 +167,7 @@ public record VerifiedFileGenerator(
       listener.note(subject + " is left out: there is no wheel, and its marker is false here");
       return Optional.empty();
     }
-    throw new AsamanException(
-        new Problem.NotFound(
-            line.origin() + ": wheel of " + resolved.label(),
-            "in " + wheels.place(),
-            wheels.hint()));
+    throw AsamanException.notFound(
+        line.origin() + ": wheel of " + resolved.label(), "in " + wheels.place(), wheels.hint());
   }
 }

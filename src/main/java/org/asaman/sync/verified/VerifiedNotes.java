@@ -22,7 +22,6 @@ import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.project.ProjectFiles;
-import org.asaman.formats.toml.Table;
 import org.asaman.formats.wheel.WheelName;
 
 /// Reads and writes the comments in which a verified file records its options, build inputs and
@@ -119,10 +118,7 @@ public final class VerifiedNotes {
 
   /// Returns a predicate that tests whether any of these verified files lists a wheel as built.
   public static Predicate<Path> noted(List<Path> files) {
-    String text =
-        files.stream()
-            .map(file -> ProjectFiles.start(file, (int) Table.LOCK_LIMIT))
-            .collect(Collectors.joining("\n"));
+    String text = files.stream().map(ProjectFiles::text).collect(Collectors.joining("\n"));
     Set<String> names = wheels(text).stream().map(WheelNote::fileName).collect(Collectors.toSet());
     return wheel ->
         names.contains(String.valueOf(wheel.getFileName()))

@@ -22,6 +22,7 @@ import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.render.GeneratedFile;
+import org.asaman.sync.render.GeneratedFiles;
 import org.asaman.sync.verified.OutputFormat;
 
 /// Compares a project's generated files with their rendered text, and fails every file that an
@@ -38,7 +39,7 @@ record GeneratedFileComparer(
       input
           .files()
           .ifPresent(files -> {
-            compare(List.of(files.lock().get()), "asaman sync");
+            compare(List.of(GeneratedFiles.lock(project)), "asaman sync");
             compare(
                 List.of(files.verified()),
                 "asaman sync"

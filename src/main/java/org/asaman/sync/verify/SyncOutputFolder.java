@@ -18,6 +18,7 @@ import org.asaman.engine.store.Owners;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.SyncTable;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.ProjectRoot;
 import org.asaman.formats.project.RealPath;
@@ -85,18 +86,10 @@ public record SyncOutputFolder(
             mayBeShared
                 ? descendants(parent, folder, MAX_SEARCH_DEPTH).stream()
                     .filter(ProjectRoot::hasSettings)
-                    .flatMap(root -> tryWithTables(folder, root).stream())
+                    // Another project of the repository may have invalid settings.
+                    .flatMap(root -> Attempt.find(() -> withTables(folder, root)).stream())
                     .findFirst()
                 : Optional.empty());
-  }
-
-  /// Like [#withTables], but skips another project of the repository whose settings are invalid.
-  private static Optional<SyncOutputFolder> tryWithTables(Path folder, Path root) {
-    try {
-      return withTables(folder, root);
-    } catch (AsamanException _) {
-      return Optional.empty();
-    }
   }
 
   private static Optional<SyncOutputFolder> withTables(Path folder, Path root) {
@@ -241,7 +234,7 @@ public record SyncOutputFolder(
       Set<Hash> listed = VerifiedFileIndex.read(verified, folder).allHashes();
       return !listed.isEmpty()
           && ProjectFiles.matching(folder, "*.whl").stream()
-              .map(wheel -> new Hash("sha256", RecordedWheel.digest(wheel).hash()))
+              .map(wheel -> Hash.sha256(RecordedWheel.digest(wheel).hash()))
               .collect(Collectors.toSet())
               .containsAll(listed);
     } catch (AsamanException _) {

@@ -17,6 +17,7 @@ import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.lockfile.LockedSettings;
 import org.asaman.engine.request.Settings;
 import org.asaman.engine.store.Owners;
+import org.asaman.engine.store.ScratchFolder;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.otherlocks.InputReader;
@@ -55,9 +56,9 @@ record TrustedRevision(
       return nothing;
     }
     Path input = project.request().input();
-    Path scratch = store.temporaryFolder("since").toAbsolutePath();
-    try {
-      Baseline.Earlier copy = since.get().atTip(RealPath.ofEntry(input), scratch);
+    try (ScratchFolder scratch = store.scratchFolder("since")) {
+      Baseline.Earlier copy =
+          since.get().atTip(RealPath.ofEntry(input), scratch.path().toAbsolutePath());
       refuseIf(
           copy.revision().isEmpty(),
           "--since " + since.get() + " is a file, and says nothing of your wheels",
@@ -65,8 +66,6 @@ record TrustedRevision(
       return read(copy, project).orElse(nothing);
     } catch (IOException e) {
       throw AsamanException.unreadable(input, e);
-    } finally {
-      store.discard(scratch);
     }
   }
 
@@ -116,8 +115,8 @@ record TrustedRevision(
     if (old.isEmpty() || planned.action() != PlannedWheel.Action.KEEP || planned.usesOwnTool()) {
       return false;
     }
-    WheelFile wheel = planned.wheel().orElseThrow();
-    Release release = planned.release().orElseThrow();
+    WheelFile wheel = planned.chosenWheel();
+    Release release = planned.lockedRelease();
     RequirementLine line = planned.line();
     return listed.has(wheel)
         && listed.hashesOf(release).equals(project.listed().hashesOf(release))
@@ -144,7 +143,7 @@ record TrustedRevision(
   private boolean hasInstallerSettings(PlannedWheel planned) {
     BuildLock pins = planned.target().lock();
     PinFile file = project.files().lockOf(project.request().input()).file();
-    return pins.withSourceTools(planned.release().orElseThrow()).stream()
+    return pins.withSourceTools(planned.lockedRelease()).stream()
         .flatMap(release -> Stream.ofNullable(pins.packages().get(release)))
         .allMatch(entry ->
             LockedSettings.outdated(
@@ -166,7 +165,7 @@ record TrustedRevision(
 
   /// Whether the revision has a note with this wheel's file name and this target's seal.
   private boolean isNoted(PlannedWheel planned, WheelFile wheel) {
-    Release release = planned.release().orElseThrow();
+    Release release = planned.lockedRelease();
     return listed
         .notesOf(release)
         .contains(

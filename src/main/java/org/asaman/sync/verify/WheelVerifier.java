@@ -37,6 +37,7 @@ import org.asaman.engine.service.TargetPlan;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.project.LfsPointer;
@@ -83,7 +84,7 @@ final class WheelVerifier {
 
   private record Key(PythonTarget target, Release release) {
     static Key of(PlannedWheel planned) {
-      return new Key(planned.target().key(), planned.release().orElseThrow());
+      return new Key(planned.target().key(), planned.lockedRelease());
     }
   }
 
@@ -122,9 +123,9 @@ final class WheelVerifier {
             isOutsideGit() ? listedOnly() : List.of(),
             planned ->
                 trusted.has(planned)
-                    || (planned.wheel().orElseThrow().exists()
+                    || (planned.chosenWheel().exists()
                         && (planned.published().isPresent()
-                            || (signed && planned.wheel().orElseThrow().record().isPresent()))));
+                            || (signed && planned.chosenWheel().record().isPresent()))));
     FetchStep fetcher = new FetchStep(plan, planner);
     List<PlannedWheel> absent =
         plan.wheels(PlannedWheel.Action.DOWNLOAD).stream()
@@ -137,7 +138,7 @@ final class WheelVerifier {
       ValueOrProblem<WheelFile> download = downloads.next();
       download
           .problem()
-          .ifPresent(problem -> problems.put(planned.release().orElseThrow().name(), problem));
+          .ifPresent(problem -> problems.put(planned.lockedRelease().name(), problem));
       plan = plan.withBuilt(planned.target().key(), download.value().stream().toList());
     }
     return plan;
@@ -245,7 +246,7 @@ final class WheelVerifier {
     return project
         .listed()
         .hashesOf(wheel.name().release())
-        .contains(new Hash("sha256", wheel.digest().hash()));
+        .contains(Hash.sha256(wheel.digest().hash()));
   }
 
   private Optional<WheelFile> fileInFolder(PlannedWheel planned) {
@@ -272,16 +273,12 @@ final class WheelVerifier {
   private boolean isKeptByAnotherInput(WheelFile wheel) {
     return others.stream()
         .flatMap(plan -> plan.wheels(PlannedWheel.Action.KEEP).stream())
-        .anyMatch(planned -> planned.wheel().orElseThrow().file().equals(wheel.file()));
+        .anyMatch(planned -> planned.chosenWheel().file().equals(wheel.file()));
   }
 
+  /// Ignores a bad record, which [#results] reports.
   private Optional<RecordedWheel> usableRecord(Key key) {
-    try {
-      return record(key);
-    } catch (AsamanException _) {
-      // `results` reports this error.
-      return Optional.empty();
-    }
+    return Attempt.find(() -> record(key));
   }
 
   /// Returns the wheels for the policy to judge, and adds a fault for each that cannot be judged.
@@ -290,7 +287,7 @@ final class WheelVerifier {
     List<SyncedWheels.Published> published = new ArrayList<>();
     Set<Key> seen = new HashSet<>();
     for (PlannedWheel planned : plan.wheels()) {
-      Release release = planned.release().orElseThrow();
+      Release release = planned.lockedRelease();
       if (project.request().layout().hasTable()
           && planned.line().target() instanceof Target.Named
           && Dependency.of(planned.line()).isEmpty()) {
@@ -310,7 +307,7 @@ final class WheelVerifier {
         if (!rebuilds.containsKey(Key.of(planned)) && trusted.has(planned)) {
           unchanged.accept(
               new Coverage.LeftOut(
-                  Coverage.Reason.UNCHANGED_WHEEL, planned.wheel().orElseThrow().fileName()));
+                  Coverage.Reason.UNCHANGED_WHEEL, planned.chosenWheel().fileName()));
         } else if (fileInFolder(planned).isEmpty() && !isOutsideGit()) {
           faults.add(
               release,
@@ -370,7 +367,7 @@ final class WheelVerifier {
   }
 
   private Optional<SyncedWheels.Published> published(PlannedWheel planned) {
-    Release release = planned.release().orElseThrow();
+    Release release = planned.lockedRelease();
     WheelFile wheel = planned.wheel().filter(WheelFile::exists).orElse(null);
     if (wheel == null) {
       addMissing(planned);
@@ -388,18 +385,12 @@ final class WheelVerifier {
         planned.target().lock().hermetic().isEmpty()
             || planned.target().key().platform() == Platform.BUILDER
             || wheel.name().tags().stream().anyMatch(Tag::isAnyPlatform);
-    return Optional.of(
-        new SyncedWheels.Published(
-            planned.line(),
-            wheel.file(),
-            wheel.name(),
-            wheel.digest().hash(),
-            layout.hasTable() || layout.settings().onlyBinary().contains(release.name()),
-            canRebuild));
+    boolean stated = layout.hasTable() || layout.settings().onlyBinary().contains(release.name());
+    return Optional.of(planned.toVerify(stated, canRebuild));
   }
 
   private void addMissing(PlannedWheel planned) {
-    Release release = planned.release().orElseThrow();
+    Release release = planned.lockedRelease();
     faults.add(
         release,
         Optional.ofNullable(problems.get(release.name()))

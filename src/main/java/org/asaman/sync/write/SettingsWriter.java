@@ -2,11 +2,10 @@ package org.asaman.sync.write;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.asaman.engine.store.WholeFile;
-import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.toml.TomlEdit;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
@@ -31,11 +30,8 @@ public final class SettingsWriter {
 
   public static SyncChange save(Path file, List<TomlEdit> edits) {
     byte[] text = SettingsUpdate.edited(file, edits).getBytes(UTF_8);
-    try {
-      WholeFile.save(file, out -> out.write(text));
-    } catch (IOException e) {
-      throw AsamanException.badFile(file, "cannot be written", e, "check its folder's permissions");
-    }
+    Attempt.write(
+        file, "check its folder's permissions", () -> WholeFile.save(file, out -> out.write(text)));
     return new SyncChange.Chosen(file, edits);
   }
 }

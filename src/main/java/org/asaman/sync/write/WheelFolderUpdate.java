@@ -22,6 +22,7 @@ import org.asaman.engine.store.Store;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.toml.Table;
@@ -47,7 +48,7 @@ record WheelFolderUpdate(
     Set<Path> withOwnTools =
         plan.wheels().stream()
             .filter(PlannedWheel::usesOwnTool)
-            .map(planned -> planned.wheel().orElseThrow().file())
+            .map(planned -> planned.chosenWheel().file())
             .collect(Collectors.toSet());
     List<Path> changed = new ArrayList<>(outdated.stream().map(WheelFile::file).toList());
     for (WheelFile wheel : added) {
@@ -146,7 +147,7 @@ record WheelFolderUpdate(
 
   /// The error for a file that has the name of a new wheel, and that asaman may not replace.
   private Optional<Problem> obstacle(PlannedWheel planned) {
-    WheelFile wheel = planned.wheel().orElseThrow();
+    WheelFile wheel = planned.chosenWheel();
     Optional<WheelFile> existing = existing(wheel);
     if (Files.notExists(destination(wheel), LinkOption.NOFOLLOW_LINKS)
         || existing
@@ -195,16 +196,11 @@ record WheelFolderUpdate(
   /// Whether the folder's record has the same wheel and inputs. Such a record stays, even if
   /// another machine wrote it.
   private boolean hasEqualRecord(WheelFile wheel) {
-    try {
-      BuildRecord old = BuildRecord.read(WheelFolder.record(destination(wheel)));
-      return wheel
-          .record()
-          .filter(
-              record -> record.wheel().equals(old.wheel()) && record.inputs().equals(old.inputs()))
-          .isPresent();
-    } catch (AsamanException _) {
-      return false;
-    }
+    Optional<BuildRecord> old =
+        Attempt.get(() -> BuildRecord.read(WheelFolder.record(destination(wheel))));
+    return old.isPresent()
+        && old.map(BuildRecord::wheel).equals(wheel.record().map(BuildRecord::wheel))
+        && old.map(BuildRecord::inputs).equals(wheel.record().map(BuildRecord::inputs));
   }
 
   /// Returns the given files that git tracks.

@@ -1,7 +1,5 @@
 package org.asaman.sync.write;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.File;
 import java.net.URI;
 import java.nio.file.Files;
@@ -21,7 +19,6 @@ import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.RealPath;
-import org.asaman.formats.toml.Table;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
@@ -63,10 +60,7 @@ public final class WheelOwnership {
                 + RealPath.ofEntry(request.lockFile())
                 + "\n"
                 + RealPath.ofEntry(request.output()));
-    this.remembered =
-        store.cached(key).stream()
-            .flatMap(bytes -> new String(bytes, UTF_8).lines())
-            .collect(Collectors.toSet());
+    this.remembered = store.cachedText(key).orElse("").lines().collect(Collectors.toSet());
   }
 
   /// The wheels that asaman wrote, and that neither the plan nor another verified file has.
@@ -90,7 +84,7 @@ public final class WheelOwnership {
             && Hashes.hasAny(old.file(), planned.line().wheelHashes())
             && planned.entry().filter(entry -> !folder.holds(entry.sdist().url())).isPresent();
     boolean changed =
-        old.record().isPresent() && old.inputs().equals(planned.wheel().orElseThrow().inputs());
+        old.record().isPresent() && old.inputs().equals(planned.chosenWheel().inputs());
     return (published || isOurs(old))
         && (listed.has(old)
             || remembered.contains(identity(old))
@@ -109,8 +103,7 @@ public final class WheelOwnership {
                     || remembered.contains(identity(wheel))
                     || origins(wheel).anyMatch(url -> IndexOptions.path(url).isEmpty()))
             .map(WheelOwnership::identity)
-            .collect(Collectors.joining("\n"))
-            .getBytes(UTF_8));
+            .collect(Collectors.joining("\n")));
   }
 
   /// Whether an earlier sync wrote this exact file, or the verified file has a note for it.
@@ -202,7 +195,7 @@ public final class WheelOwnership {
         .flatMap(parent -> ProjectFiles.matching(parent, "verified-*.txt").stream())
         .filter(file ->
             !RealPath.of(file).equals(RealPath.of(request.verifiedFile()))
-                && ProjectFiles.start(file, (int) Table.LOCK_LIMIT).contains(wheel.digest().hash()))
+                && ProjectFiles.text(file).contains(wheel.digest().hash()))
         .findFirst();
   }
 }

@@ -14,11 +14,9 @@ import org.asaman.engine.service.BuildService;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.toml.Table;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.SyncPlan;
@@ -42,7 +40,7 @@ public record WriteStep(BuildService engine, SyncLog log) {
       return;
     }
     GeneratedFile lock = GeneratedFiles.lock(project);
-    String actual = ProjectFiles.start(lock.path(), (int) Table.LOCK_LIMIT);
+    String actual = ProjectFiles.text(lock.path());
  if (project.newLock().isPresent() ? !lock.isCurrent(actual) : lock.unknownComment(actual).isPresent()) {
       OutputFormat.write(lock.path(), lock.text());
       log.wrote(
@@ -115,11 +113,8 @@ public record WriteStep(BuildService engine, SyncLog log) {
     Map<String, Digest> byName = new HashMap<>();
     for (WheelFile wheel : wheels) {
       if (!byName.computeIfAbsent(wheel.fileName(), _ -> wheel.digest()).equals(wheel.digest())) {
-        throw new AsamanException(
-            new Problem.BadWheel(
-                wheel.fileName(),
-                "",
-                "has another source for each Python; lock one source for all"));
+        throw AsamanException.badWheel(
+            wheel.fileName(), "has another source for each Python; lock one source for all");
       }
     }
   }
@@ -156,7 +151,7 @@ public record WriteStep(BuildService engine, SyncLog log) {
             .flatMap(target ->
                 MissingDependencies.of(
                     plan.wheels(target).stream()
-                        .map(planned -> planned.wheel().orElseThrow().file())
+                        .map(planned -> planned.chosenWheel().file())
                         .toList(),
                     target.markers())
                     .values()

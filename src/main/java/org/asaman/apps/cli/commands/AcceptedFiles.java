@@ -2,7 +2,6 @@ package org.asaman.apps.cli.commands;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,7 +12,7 @@ import java.util.Set;
 import org.asaman.engine.store.WholeFile;
 import org.asaman.formats.config.Accepted;
 import org.asaman.formats.config.AcceptedFile;
-import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.RealPath;
 import org.asaman.proof.input.VerifyTargets;
@@ -62,10 +61,7 @@ public final class AcceptedFiles {
       return;
     }
     byte[] text = AcceptedFile.read(file).changed(added, dropped).getBytes(UTF_8);
-    try {
-      WholeFile.save(file, out -> out.write(text));
-    } catch (IOException e) {
-      throw AsamanException.badFile(file, "cannot be written", e, "check its folder's permissions");
-    }
+    Attempt.write(
+        file, "check its folder's permissions", () -> WholeFile.save(file, out -> out.write(text)));
   }
 }

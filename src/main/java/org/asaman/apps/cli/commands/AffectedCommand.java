@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.ExitCode;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.proof.evidence.BuildTools;
 import picocli.CommandLine.Command;
@@ -45,12 +46,9 @@ public final class AffectedCommand extends ProgramCommand {
 
   @Override
   public Integer call() {
-    Requirement wanted;
-    try {
-      wanted = Requirement.parse(requirement);
-    } catch (IllegalArgumentException e) {
-      throw CommonOptions.usage(String.valueOf(e.getMessage()), "write it like setuptools==80.9.0");
-    }
+    Requirement wanted =
+        Attempt.parseArgument(
+            () -> Requirement.parse(requirement), "", "write it like setuptools==80.9.0");
     List<Path> places =
         folders.isEmpty()
             ? Stream.of("wheels", "evidence").map(Path::of).filter(Files::isDirectory).toList()

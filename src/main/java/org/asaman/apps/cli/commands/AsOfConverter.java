@@ -9,14 +9,10 @@ import picocli.CommandLine.TypeConversionException;
 final class AsOfConverter implements ITypeConverter<AsOf> {
   @Override
   public AsOf convert(String text) {
-    try {
-      AsOf asOf = AsOf.parse(text, Instant.now());
-      if (asOf.instant().isAfter(Instant.now())) {
-        throw new TypeConversionException("'" + text + "' lies in the future");
-      }
-      return asOf;
-    } catch (IllegalArgumentException e) {
-      throw new TypeConversionException(e.getMessage());
+    AsOf asOf = CommonOptions.convert(() -> AsOf.parse(text, Instant.now()));
+    if (asOf.instant().isAfter(Instant.now())) {
+      throw new TypeConversionException("'" + text + "' lies in the future");
     }
+    return asOf;
   }
 }

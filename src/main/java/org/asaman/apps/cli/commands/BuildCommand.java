@@ -139,14 +139,12 @@ public final class BuildCommand extends ProgramCommand {
 
   /// Beside each wheel, unless there is a folder for it.
   private void sign(BuildResult result, Author author) {
-    for (Outcome outcome : result.outcomes()) {
-      if (outcome instanceof Outcome.Wheel wheel) {
-        BuildRecord record = record(wheel);
-        if (evidence.folder.isPresent()) {
-          new EvidenceFolder(evidence.folder(), author).add(record, wheel.file());
-        } else {
-          EvidenceFolder.beside(amongRecords(wheel), record, author);
-        }
+    for (Outcome.Wheel wheel : Outcome.wheels(result.outcomes())) {
+      BuildRecord record = record(wheel);
+      if (evidence.folder.isPresent()) {
+        new EvidenceFolder(evidence.folder(), author).add(record, wheel.file());
+      } else {
+        EvidenceFolder.beside(amongRecords(wheel), record, author);
       }
     }
     if (!common.quiet) {

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.apps.cli.terminal.Help;
 import org.asaman.engine.environment.AsOf;
@@ -23,8 +24,10 @@ import org.asaman.engine.request.Settings;
 import org.asaman.engine.request.ToolchainOptions;
 import org.asaman.engine.system.Repair;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.requirements.ProjectName;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /// The options that the commands share: the index, the interpreter, how builds run.
 public final class CommonOptions {
@@ -187,16 +190,17 @@ public final class CommonOptions {
     refuseIf(verbose && quiet, "--verbose and --quiet cannot be combined", "use one");
   }
 
-  public static AsamanException usage(String what, String hint) {
-    return AsamanException.usage(what, hint);
+  /// Parses an option's value in a converter. picocli adds the option's name to the error.
+  static <T> T convert(Supplier<T> parser) {
+    try {
+      return parser.get();
+    } catch (IllegalArgumentException e) {
+      throw new TypeConversionException(String.valueOf(e.getMessage()));
+    }
   }
 
   static ProjectName project(String name) {
-    try {
-      return ProjectName.of(name);
-    } catch (IllegalArgumentException e) {
-      throw usage(String.valueOf(e.getMessage()), "name one project");
-    }
+    return Attempt.parseArgument(() -> ProjectName.of(name), "", "name one project");
   }
 
   static Set<ProjectName> projects(List<String> names) {
@@ -223,9 +227,16 @@ public final class CommonOptions {
     return folder
         .map(found -> found.resolve("asaman"))
         .orElseThrow(() ->
-            usage(
+            AsamanException.usage(
                 "neither " + variable + " nor HOME says where to remember things",
                 "name a folder with " + option));
+  }
+
+  /// What is asked of a run that only reads these requirements files.
+  public BuildRequest request(List<Path> requirements, ServerChoice servers) {
+    SourceOptions what = new SourceOptions();
+    what.requirements = requirements;
+    return request(what, Repair.NONE, servers);
   }
 
   /// What is asked of a run that brings no wheels to the user.

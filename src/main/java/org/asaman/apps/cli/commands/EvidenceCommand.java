@@ -19,7 +19,6 @@ import org.asaman.engine.request.ServerChoice;
 import org.asaman.engine.request.Settings;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.store.Store;
-import org.asaman.engine.system.Repair;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.evidence.SigningKey;
@@ -84,9 +83,7 @@ public final class EvidenceCommand extends VerifyCommand {
       Verification verification,
       SignedResults results,
       Optional<SigningKey> key) {
-    PackageIndex index =
-        service.index(
-            common.request(new SourceOptions(), Repair.NONE, ServerChoice.NONE), progress);
+    PackageIndex index = service.index(common.request(List.of(), ServerChoice.NONE), progress);
     Download download = new Download(index, service.store(), new TreeSet<>());
     EvidenceArchive archive =
         new EvidenceArchive(service.store(), download, EvidenceOptions.author(key));
@@ -130,7 +127,7 @@ public final class EvidenceCommand extends VerifyCommand {
           new DistributionFile(
               name,
               PackageIndex.stated(url),
-              List.of(new Hash("sha256", sha256)),
+              List.of(Hash.sha256(sha256)),
               Optional.empty(),
               OptionalLong.empty());
       try {

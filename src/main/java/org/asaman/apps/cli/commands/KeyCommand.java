@@ -80,7 +80,7 @@ public final class KeyCommand extends ProgramCommand {
     try {
       Permissions.privateFile(file);
     } catch (FileAlreadyExistsException _) {
-      throw CommonOptions.usage(file + " is there already", "name a new file");
+      throw AsamanException.usage(file + " is there already", "name a new file");
     } catch (IOException e) {
       throw AsamanException.badFile(file, "cannot be written", e, "name another file");
     }
@@ -116,7 +116,7 @@ public final class KeyCommand extends ProgramCommand {
         .filter(java.io.Console::isTerminal)
         .flatMap(terminal -> Optional.ofNullable(terminal.readPassword("%s", question)))
         .orElseThrow(() ->
-            CommonOptions.usage(
+            AsamanException.usage(
                 "there is no terminal to ask for the passphrase of the key", "set " + VARIABLE));
   }
 }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectFiles;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -43,8 +44,8 @@ final class OneRequirement {
     return all().stream()
         .findFirst()
         .or(OneRequirement::usual)
-        .orElseThrow(
-            () -> CommonOptions.usage("this folder has no requirements or lock file", "name one"));
+        .orElseThrow(() ->
+            AsamanException.usage("this folder has no requirements or lock file", "name one"));
   }
 
   /// The project that is named instead of a file, or this one if it has no such file.

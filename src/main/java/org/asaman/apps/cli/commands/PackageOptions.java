@@ -8,8 +8,7 @@ import java.util.TreeSet;
 import org.asaman.engine.lockfile.PackageChoice;
 import org.asaman.engine.platform.Platform;
 import org.asaman.formats.config.OnlyBinary;
-import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Attempt;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -35,7 +34,9 @@ final class PackageOptions {
         stored.orElseGet(
             () -> files.size() == 1 ? PackageChoice.of(files.getFirst()) : PackageChoice.DEFAULT);
     Set<OnlyBinary> published = new TreeSet<>();
-    SelectionOptions.names(onlyBinary).forEach(text -> published.add(parse(text)));
+    for (String text : SelectionOptions.names(onlyBinary)) {
+      published.add(Attempt.parseArgument(() -> parse(text), "--only-binary: ", ""));
+    }
     if (!onlyBinary.contains(SelectionOptions.NONE)) {
       published.addAll(before.onlyBinary());
     }
@@ -43,12 +44,8 @@ final class PackageOptions {
   }
 
   private static OnlyBinary parse(String text) {
-    try {
-      OnlyBinary taken = OnlyBinary.parse(text);
-      Optional<Platform> _ = taken.platform().map(Platform::parse);
-      return taken;
-    } catch (IllegalArgumentException e) {
-      throw new AsamanException(new Problem.Usage("--only-binary: " + e.getMessage(), ""), e);
-    }
+    OnlyBinary taken = OnlyBinary.parse(text);
+    Optional<Platform> _ = taken.platform().map(Platform::parse);
+    return taken;
   }
 }

@@ -1,6 +1,5 @@
 package org.asaman.apps.cli.commands;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -25,7 +24,6 @@ import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.plan.BuildPlan;
-import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.OutputLayout;
 import org.asaman.engine.request.ServerChoice;
@@ -39,7 +37,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.ProjectName;
@@ -111,8 +109,8 @@ final class ServeRun implements Jobs {
     this.listed = verifier(ServerChoice.NONE).builds();
 
     this.selector =
-        new WheelSelector(service.store(), listed.index(), interpreter(), HostedWheels.Kind.BEST);
-    BuildRequest request = options.common.request(new SourceOptions(), Repair.NONE, servers);
+        new WheelSelector(service.store(), listed.index(), listed.python(), HostedWheels.Kind.BEST);
+    BuildRequest request = options.common.request(List.of(), servers);
     BuildPlan plan = listed.builds().getFirst().plan();
     if (servers.equals(ServerChoice.NONE)
         || servers
@@ -123,18 +121,12 @@ final class ServeRun implements Jobs {
     }
   }
 
-  private Interpreter interpreter() {
-    return listed.builds().getFirst().interpreter();
-  }
-
   private Verifier verifier(ServerChoice where) {
-    SourceOptions what = new SourceOptions();
-    what.requirements = options.requirements;
     return new Verifier(
         service,
         VerifyOptions.ofServer(
             Version.text(),
-            options.common.request(what, Repair.NONE, where),
+            options.common.request(options.requirements, where),
             options.scope.selection(true, List.of(), List.of()),
             options.machineCode.enabled,
             policy),
@@ -187,7 +179,7 @@ final class ServeRun implements Jobs {
       while (server.isRunning()) {
         Thread.sleep(LOOK);
       }
-      throw CommonOptions.usage("the server stopped listening", "see how many files it may open");
+      throw AsamanException.usage("the server stopped listening", "see how many files it may open");
     }
   }
 
@@ -231,7 +223,7 @@ final class ServeRun implements Jobs {
     Coverage coverage =
         new InputCoverage(
                 listed.inputs(),
-                interpreter(),
+                listed.python(),
                 new HostedWheels(service.store(), listed.index()),
                 shown)
             .report(
@@ -304,7 +296,7 @@ final class ServeRun implements Jobs {
 
   @Override
   public org.asaman.formats.requirements.Version python() {
-    return org.asaman.formats.requirements.Version.parse(interpreter().version());
+    return org.asaman.formats.requirements.Version.parse(listed.python().version());
   }
 
   @Override
@@ -316,7 +308,20 @@ final class ServeRun implements Jobs {
   @Override
   public VerificationResult verify(Wheel wheel) throws InterruptedException {
     try (Store _ = inUse()) {
-      return verified(wheel);
+      boolean onlyRepository =
+          policy.requiresRepository()
+              && wheel.repository().map(RepositoryOutcome::isTemporary).orElse(true);
+      VerificationResult result =
+          verifier(servers)
+              .verify(
+                  WheelName.parse(wheel.filename()),
+                  wheel.sha256(),
+                  wheel.result().isPresent() && !onlyRepository);
+      synchronized (this) { // the pages of the folder list what is there
+        new SignedResults(List.of(result), List.of(), service.store())
+            .writeTo(new EvidenceFolder(evidence, EvidenceOptions.author(Optional.of(key))));
+      }
+      return result;
     } catch (AsamanException e) {
       String why = Wording.oneLine(e.problem());
       shown.warn(wheel.filename() + " was not verified: " + why);
@@ -329,70 +334,43 @@ final class ServeRun implements Jobs {
     return Store.open(service.store().root());
   }
 
-  private VerificationResult verified(Wheel wheel) throws InterruptedException {
-    boolean onlyRepository =
-        policy.requiresRepository()
-            && wheel.repository().map(RepositoryOutcome::isTemporary).orElse(true);
-    VerificationResult result =
-        verifier(servers)
-            .verify(
-                WheelName.parse(wheel.filename()),
-                wheel.sha256(),
-                wheel.result().isPresent() && !onlyRepository);
-    synchronized (this) { // the pages of the folder list what is there
-      new SignedResults(List.of(result), List.of(), service.store())
-          .writeTo(new EvidenceFolder(evidence, EvidenceOptions.author(Optional.of(key))));
-    }
-    return result;
-  }
-
   private DistributionFile file(Wheel wheel) {
-    return listed.index().project(ProjectName.of(wheel.project())).stream()
-        .flatMap(project -> project.files().stream())
+    return listed.index().files(ProjectName.of(wheel.project())).stream()
         .map(wheel::withHash)
         .filter(file -> file.sha256().equals(Optional.of(wheel.sha256())))
         .findFirst()
-        .orElseThrow(
-            () -> new AsamanException(new Problem.NotFound(wheel.filename(), "in the index", "")));
+        .orElseThrow(() -> AsamanException.notFound(wheel.filename(), "in the index", ""));
   }
 
   @Override
   public Path build(Wheel source, Path folder) throws InterruptedException {
     try (Store _ = inUse()) {
-      return built(source, folder);
+      DistributionFile file = file(source);
+      Digest content =
+          listed.index().downloadKnown(ProjectName.of(source.project()), file, service.store());
+      Path sdist = folder.resolve(file.filename());
+      Attempt.write(sdist, "", () -> service.store().place(content, sdist, false));
+      SourceOptions what = new SourceOptions();
+      what.sources = List.of(sdist);
+      BuildRequest request =
+          options
+              .common
+              .request(
+                  what, folder.resolve("wheels"), false, OutputLayout.WHEELS, Repair.NONE, servers)
+              .withPython(listed.python().executable())
+              .asOf(
+                  AsOf.choices(file.uploadTime(), Optional.empty(), listed.python(), Instant.now())
+                      .getFirst());
+      return switch (service.run(request, _ -> {}).outcomes().getFirst()) {
+        case Outcome.Published _ -> throw new IllegalStateException("only a source was asked for");
+        case Outcome.Wheel wheel -> {
+          String subject = source.project() + " " + source.version();
+          shown.on(new Event.Finished(subject, Event.Outcome.BUILT, "from source"));
+          yield wheel.file();
+        }
+        case Outcome.Failed failed -> throw new AsamanException(failed.problem());
+      };
     }
-  }
-
-  private Path built(Wheel source, Path folder) throws InterruptedException {
-    DistributionFile file = file(source);
-    Digest content =
-        listed.index().downloadKnown(ProjectName.of(source.project()), file, service.store());
-    Path sdist = folder.resolve(file.filename());
-    try {
-      service.store().place(content, sdist, false);
-    } catch (IOException e) {
-      throw AsamanException.badFile(sdist, "cannot be written", e, "");
-    }
-    SourceOptions what = new SourceOptions();
-    what.sources = List.of(sdist);
-    BuildRequest request =
-        options
-            .common
-            .request(
-                what, folder.resolve("wheels"), false, OutputLayout.WHEELS, Repair.NONE, servers)
-            .withPython(interpreter().executable())
-            .asOf(
-                AsOf.choices(file.uploadTime(), Optional.empty(), interpreter(), Instant.now())
-                    .getFirst());
-    return switch (service.run(request, _ -> {}).outcomes().getFirst()) {
-      case Outcome.Published _ -> throw new IllegalStateException("only a source was asked for");
-      case Outcome.Wheel wheel -> {
-        String subject = source.project() + " " + source.version();
-        shown.on(new Event.Finished(subject, Event.Outcome.BUILT, "from source"));
-        yield wheel.file();
-      }
-      case Outcome.Failed failed -> throw new AsamanException(failed.problem());
-    };
   }
 
   @Override

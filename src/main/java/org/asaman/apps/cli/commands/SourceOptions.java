@@ -229,7 +229,7 @@ public final class SourceOptions {
   private static AsamanException nothingToBuild(Path folder) {
     List<String> files =
         ProjectFiles.inRequirementsFolder(folder).stream().map(Path::toString).toList();
-    return CommonOptions.usage(
+    return AsamanException.usage(
         "this folder has neither a requirements or lock file nor a project",
         files.isEmpty()
             ? "name a file, a project folder or a source distribution"

@@ -20,6 +20,7 @@ import org.asaman.engine.source.BuildSystem;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.SigningKey;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.toml.Table;
 import org.asaman.proof.evidence.EvidenceFolder;
 import org.asaman.proof.stress.Stress;
@@ -158,7 +159,8 @@ public final class StressCommand extends ProgramCommand {
     Variation variation =
         Variation.named(name)
             .orElseThrow(() ->
-                CommonOptions.usage("--vary " + name + " is unknown", "see asaman stress --help"));
+                AsamanException.usage(
+                    "--vary " + name + " is unknown", "see asaman stress --help"));
     refuseIf(
         !naked && !Variation.DECIDING.contains(variation),
         "--vary " + name + " changes what asaman always sets to one value",

@@ -22,8 +22,7 @@ import org.asaman.engine.lockfile.LockKind;
 import org.asaman.engine.request.BuildDeps;
 import org.asaman.engine.request.OutputLayout;
 import org.asaman.formats.otherlocks.InstallPart;
-import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.requirements.ShellWords;
 import org.asaman.sync.Sync;
 import org.asaman.sync.SyncPreview;
@@ -240,19 +239,16 @@ public final class SyncCommand extends ProgramCommand {
   }
 
   private static URI wheelhouse(String text) {
-    try {
-      URI address = IndexOptions.location(text);
-      refuseIf(
-          address.getRawQuery() != null,
-          "--wheels-from takes no address with a query",
-          "put a login into your netrc file");
-      return address;
-    } catch (IllegalArgumentException e) {
-      throw new AsamanException(
-          new Problem.Usage(
-              "--wheels-from: " + e.getMessage(), "name an index, a folder or an address"),
-          e);
-    }
+    URI address =
+        Attempt.parseArgument(
+            () -> IndexOptions.location(text),
+            "--wheels-from: ",
+            "name an index, a folder or an address");
+    refuseIf(
+        address.getRawQuery() != null,
+        "--wheels-from takes no address with a query",
+        "put a login into your netrc file");
+    return address;
   }
 
   /// Hides the line of each finished wheel, as the list of changes names them at the end.

@@ -37,26 +37,18 @@ final class ToolchainOption {
   static final class PlatformConverter implements ITypeConverter<Platform> {
     @Override
     public Platform convert(String text) {
-      try {
-        return Platform.parse(text);
-      } catch (IllegalArgumentException e) {
-        throw new TypeConversionException(String.valueOf(e.getMessage()));
-      }
+      return CommonOptions.convert(() -> Platform.parse(text));
     }
   }
 
   static final class Converter implements ITypeConverter<ToolchainSpec> {
     @Override
     public ToolchainSpec convert(String text) {
-      try {
-        ToolchainSpec spec = ToolchainSpec.parse(text);
-        if (spec.isHermetic()) {
-          throw new TypeConversionException("to pin Python, use --hermetic with --python");
-        }
-        return spec;
-      } catch (IllegalArgumentException e) {
-        throw new TypeConversionException(String.valueOf(e.getMessage()));
+      ToolchainSpec spec = CommonOptions.convert(() -> ToolchainSpec.parse(text));
+      if (spec.isHermetic()) {
+        throw new TypeConversionException("to pin Python, use --hermetic with --python");
       }
+      return spec;
     }
   }
 }

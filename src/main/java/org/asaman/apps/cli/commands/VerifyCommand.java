@@ -27,7 +27,6 @@ import org.asaman.engine.output.WheelFolder;
 import org.asaman.engine.request.ServerChoice;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.store.Owners;
-import org.asaman.engine.system.Repair;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.ResultWord;
 import org.asaman.formats.config.TrustConfig;
@@ -340,8 +339,6 @@ public class VerifyCommand extends ProgramCommand {
     // Who signs here counts already.
     Optional<TrustConfig> trust =
         config.trust().map(all -> key.map(own -> all.without(own.verifying())).orElse(all));
-    SourceOptions what = new SourceOptions();
-    what.requirements = named.files;
     Projects projects =
         AcceptedFiles.read(
             named,
@@ -355,7 +352,7 @@ public class VerifyCommand extends ProgramCommand {
     VerifyOptions options =
         new VerifyOptions(
             Version.text(),
-            common.request(what, Repair.NONE, ServerChoice.NONE),
+            common.request(named.files, ServerChoice.NONE),
             selection.of(named.files, true),
             kind.orElse(HostedWheels.Kind.BEST),
             quick,

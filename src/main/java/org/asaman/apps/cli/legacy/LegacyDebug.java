@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.apps.cli.commands.CommonOptions;
 import org.asaman.apps.cli.commands.ProgramCommand;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.Help;
@@ -55,7 +54,7 @@ final class LegacyDebug extends ProgramCommand {
       case "man" -> commands().forEach(this::manPage);
       case "fish" -> commands().forEach(this::fish);
       default ->
-          throw CommonOptions.usage("unknown argument '" + what + "'", "see asaman debug --help");
+          throw AsamanException.usage("unknown argument '" + what + "'", "see asaman debug --help");
     }
     return ExitCode.OK;
   }
@@ -68,7 +67,7 @@ final class LegacyDebug extends ProgramCommand {
   private void manPage(CommandSpec command) {
     Path pages =
         folder.orElseThrow(
-            () -> CommonOptions.usage("no folder is named", "use asaman debug man DIR"));
+            () -> AsamanException.usage("no folder is named", "use asaman debug man DIR"));
     try {
       Files.createDirectories(pages);
     } catch (IOException e) {

@@ -2,8 +2,8 @@ package org.asaman.apps.cli.legacy;
 
 import java.nio.file.Path;
 import java.util.List;
-import org.asaman.apps.cli.commands.CommonOptions;
 import org.asaman.apps.cli.terminal.ResultFiles;
+import org.asaman.formats.problem.AsamanException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -42,7 +42,7 @@ final class LegacyReproduce extends LegacyVerification {
   public Integer call() {
     files.prepare(console);
     if (targets.isEmpty() && requirements.isEmpty()) {
-      throw CommonOptions.usage(
+      throw AsamanException.usage(
           "nothing to reproduce", "name NAME==VERSION, a wheel, a recipe or -r FILE");
     }
     Verified verified = verify(targets, output);

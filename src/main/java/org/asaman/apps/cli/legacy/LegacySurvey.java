@@ -11,7 +11,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.apps.cli.commands.SourceOptions;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.ResultFiles;
 import org.asaman.apps.cli.terminal.Version;
@@ -22,7 +21,6 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.ServerChoice;
-import org.asaman.engine.system.Repair;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Origin;
@@ -148,7 +146,7 @@ final class LegacySurvey extends LegacyVerification {
     } catch (IOException e) {
       throw AsamanException.badFile(output, "cannot be made", e, "name another --output");
     }
-    BuildRequest request = common.request(new SourceOptions(), Repair.NONE, ServerChoice.NONE);
+    BuildRequest request = common.request(List.of(), ServerChoice.NONE);
     Plan plan =
         engine(common, (service, progress) -> choose(names, key, service.index(request, progress)));
     ResultFiles.write(file, JsonMapper.shared().writeValueAsString(plan) + "\n", "--output");

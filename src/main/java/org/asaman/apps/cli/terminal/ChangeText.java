@@ -40,8 +40,7 @@ public final class ChangeText {
     return changes.stream()
         .filter(change ->
             !(change instanceof SyncChange.Removed(Path wheel)
-                && dropped.contains(
-                    WheelName.parse(String.valueOf(wheel.getFileName())).release())))
+                && dropped.contains(WheelName.of(wheel).release())))
         .flatMap(change -> of(change, listed, finished))
         .toList();
   }

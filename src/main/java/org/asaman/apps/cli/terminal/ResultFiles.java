@@ -2,13 +2,12 @@ package org.asaman.apps.cli.terminal;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.asaman.apps.report.Page;
 import org.asaman.engine.store.WholeFile;
-import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import picocli.CommandLine.Option;
 
 /// The files that a command leaves its result in, beside what it prints.
@@ -32,11 +31,10 @@ public final class ResultFiles {
 
   /// Writes the file that `option` names.
   public static void write(Path file, String text, String option) {
-    try {
-      WholeFile.write(file, out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
-    } catch (IOException e) {
-      throw AsamanException.badFile(file, "cannot be written", e, "name another " + option);
-    }
+    Attempt.write(
+        file,
+        "name another " + option,
+        () -> WholeFile.write(file, out -> out.write(text.getBytes(StandardCharsets.UTF_8))));
   }
 
   public boolean printsJson() {
