@@ -166,7 +166,11 @@ public record Report(
         release.subject() + ": " + outcome.word(), release.names(), "commit", lines, files);
   }
 
-boolean passes() { return run.passes(); }
+  boolean passes() {
+    return run.passes();
+  }
 
- Coverage coverage() { return run.coverage(); }
+  Coverage coverage() {
+    return run.coverage();
+  }
 }

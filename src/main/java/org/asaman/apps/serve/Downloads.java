@@ -66,7 +66,7 @@ record Downloads(
         .flatMap(hash ->
             index
                 .read(URI.create(file.url() + METADATA), LARGEST_METADATA)
-                .filter(content -> new Hash("sha256", Digest.of(content).hash()).equals(hash)));
+                .filter(content -> Hash.sha256(Digest.of(content).hash()).equals(hash)));
   }
 
   private void send(

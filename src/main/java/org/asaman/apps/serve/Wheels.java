@@ -257,8 +257,7 @@ where state = 'done' and report not like '%"not-proven"%'
   static byte[] content(Path file) {
     try {
       if (Files.size(file) > LARGEST) {
-        throw new AsamanException(
-            new Problem.BadWheel(String.valueOf(file.getFileName()), "", "is too large to keep"));
+        throw AsamanException.badWheel(String.valueOf(file.getFileName()), "is too large to keep");
       }
       return Files.readAllBytes(file);
     } catch (IOException e) {
@@ -307,7 +306,7 @@ where state = 'done' and report not like '%"not-proven"%'
       return new DistributionFile(
           filename,
           PLACE,
-          List.of(new Hash("sha256", sha256)),
+          List.of(Hash.sha256(sha256)),
           file.uploadTime(),
           OptionalLong.of(size),
           file.requiresPython(),

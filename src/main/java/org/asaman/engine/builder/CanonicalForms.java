@@ -49,16 +49,14 @@ public record CanonicalForms(Store store, long epoch) {
   }
 
   private Digest key(SourcePackage source, Backend.Built built) {
-    return Digest.ofUtf8(
-        String.join(
-            "\n",
-            "canonical wheel 4",
-            source.sdist().digest().toString(),
-            source.config().wheel().buildTag().toString(),
-            built.wheel().toString(),
-            built.fileName(),
-            source.subject(),
-            Long.toString(epoch)));
+    return Digest.ofLines(
+        "canonical wheel 4",
+        source.sdist().digest().toString(),
+        source.config().wheel().buildTag().toString(),
+        built.wheel().toString(),
+        built.fileName(),
+        source.subject(),
+        Long.toString(epoch));
   }
 
   private Form make(SourcePackage source, Backend.Built built) {

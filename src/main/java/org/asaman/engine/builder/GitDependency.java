@@ -31,7 +31,6 @@ import org.asaman.engine.store.Store;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.requirements.Version;
@@ -66,13 +65,8 @@ public record GitDependency(
       return source(wanted, target, Kind.COMMIT, bundled(wanted, target, version, offline.get()));
     }
     Digest key =
-        Digest.ofUtf8(
-            String.join(
-                "\n",
-                "commit 1",
-                target.source().commit(),
-                target.source().directory(),
-                version.toString()));
+        Digest.ofLines(
+            "commit 1", target.source().commit(), target.source().directory(), version.toString());
     Packed packed =
         CachedJson.find(store, key, Packed.class)
             .filter(one -> store.has(one.archive()))
@@ -94,8 +88,7 @@ public record GitDependency(
     DistributionFile file = wanted.known().orElseThrow();
     Optional<Digest> archive = file.content().filter(store::has);
     if (archive.isEmpty() || version.isEmpty()) {
-      throw new AsamanException(
-          new Problem.NotFound(target.toString(), where, "run asaman bundle again"));
+      throw AsamanException.notFound(target.toString(), where, "run asaman bundle again");
     }
     return new Packed(
         version.get().toString(), archive.get(), file.uploadTime().orElse(Instant.EPOCH));

@@ -79,15 +79,13 @@ public final class LockedTools {
     if (!source.buildSystem().backend().equals(entry.backend())
         || !entry.requires().containsAll(source.requires())
         || (!source.isFolder() && !requires(source).equals(entry.requires()))) {
-      throw new AsamanException(
-          new Problem.StaleLock(
-              file, "the project has another build backend or other build requirements", ""));
+      throw AsamanException.staleLock(
+          file, "the project has another build backend or other build requirements");
     }
     if (system.locksLibraries()
         && source.isFolder()
         && !source.config().libraryFacts().equals(entry.settings())) {
-      throw new AsamanException(
-          new Problem.StaleLock(file, "the project has other libraries in its settings", ""));
+      throw AsamanException.staleLock(file, "the project has other libraries in its settings");
     }
     return new BuildRequirements(List.of(), lock.pins(entry), entry.asOf(), new TreeSet<>());
   }

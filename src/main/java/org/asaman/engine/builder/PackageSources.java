@@ -1,8 +1,10 @@
 package org.asaman.engine.builder;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.problem.Problem;
 
 import java.nio.file.Path;
 import java.util.Optional;
-import org.asaman.engine.environment.Resolver;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.fetch.SourcePackage;
@@ -67,10 +69,14 @@ public record PackageSources(
   private void requireAllowed(SourcePackage tool, InstallerSettings settings) {
     Path sdist = sources.store().path(tool.sdist().digest());
     for (InstallerSettings.Constraint limit : settings.constraints(system.toolPython().markers())) {
-      if (!limit.hashes().isEmpty() && !limit.allows(tool.release(), hashes -> Hashes.hasAny(sdist, hashes))) {
- throw new AsamanException(new Problem.HashMismatch(tool.sdist().fileName() + " and your build constraint " + limit.requirement(),
-   limit.hashes().stream().map(Hash::toString).toList(), "sha256:" + tool.sdist().digest().hash()));
- }
+      if (!limit.hashes().isEmpty()
+          && !limit.allows(tool.release(), hashes -> Hashes.hasAny(sdist, hashes))) {
+        throw new AsamanException(
+            new Problem.HashMismatch(
+                tool.sdist().fileName() + " and your build constraint " + limit.requirement(),
+                limit.hashes().stream().map(Hash::toString).toList(),
+                "sha256:" + tool.sdist().digest().hash()));
+      }
     }
   }
 

@@ -17,7 +17,6 @@ import org.asaman.engine.process.ValueOrProblem;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.ProjectName;
@@ -71,8 +70,7 @@ public record PublishedWheels(
       if (line.hashes().isEmpty()
           && line.target() instanceof Target.ArchivePath own
           && Files.exists(own.path())) {
-        Hashes.check(
-            own.path().toString(), own.path(), List.of(new Hash("sha256", content.hash())));
+        Hashes.check(own.path().toString(), own.path(), List.of(Hash.sha256(content.hash())));
       }
       if (wanted.locked().isPresent()
           && line.hashes().isEmpty()
@@ -88,7 +86,7 @@ public record PublishedWheels(
       return new DistributionFile(
           file.filename(),
           PackageIndex.place(file.url()),
-          List.of(new Hash("sha256", content.hash())),
+          List.of(Hash.sha256(content.hash())),
           file.uploadTime(),
           OptionalLong.of(content.size()));
     } catch (AsamanException e) {
@@ -133,14 +131,13 @@ public record PublishedWheels(
         .pick(versions, sources.prereleases().test(name))
         .flatMap(version -> choice.best(new Release(name, version), permitted))
         .orElseThrow(() ->
-            new AsamanException(
-                new Problem.NotFound(
-                    "a wheel of "
-                        + line.target()
-                        + " for this Python"
-                        + (line.hashes().isEmpty() ? "" : " with a listed hash"),
-                    sources.index().places(),
-                    "check the hashes, or take " + name + " out of only-binary")));
+            AsamanException.notFound(
+                "a wheel of "
+                    + line.target()
+                    + " for this Python"
+                    + (line.hashes().isEmpty() ? "" : " with a listed hash"),
+                sources.index().places(),
+                "check the hashes, or take " + name + " out of only-binary"));
   }
 
   private static List<Hash> lockedHashes(RequirementLine line, DistributionFile wheel) {

@@ -274,11 +274,8 @@ public final class SourceTools {
     }
 
     AsamanException stale() {
-      return new AsamanException(
-          new Problem.StaleLock(
-              file,
-              "its build tool " + tool.subject() + " is not the one that your project names",
-              ""));
+      return AsamanException.staleLock(
+          file, "its build tool " + tool.subject() + " is not the one that your project names");
     }
   }
 

@@ -156,7 +156,7 @@ public record Crates(
   }
 
   private static Digest fetchedKey(String fileName, String sha256) {
-    return Digest.ofUtf8(String.join("\n", "fetched crate 1", fileName, sha256));
+    return Digest.ofLines("fetched crate 1", fileName, sha256);
   }
 
   /// Locks for the manifests of a source that has none; they are remembered, so that every build
@@ -168,14 +168,12 @@ public record Crates(
     for (int i = 0; i < manifests.size(); i++) {
       String path = lockOf(manifests.get(i));
       Digest key =
-          Digest.ofUtf8(
-              String.join(
-                  "\n",
-                  "cargo lock 2",
-                  order.source().toString(),
-                  path,
-                  cargo().identity(),
-                  salt + order.wanted().key()));
+          Digest.ofLines(
+              "cargo lock 2",
+              order.source().toString(),
+              path,
+              cargo().identity(),
+              salt + order.wanted().key());
       Optional<Digest> lock = store.cachedDigest(key).filter(store::has);
       if (lock.isEmpty()) {
         if (made.isEmpty()) {

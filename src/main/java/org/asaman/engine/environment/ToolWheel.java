@@ -37,6 +37,6 @@ public record ToolWheel(
 
   /// The pin that only this wheel meets.
   public BuildPin pin() {
-    return new BuildPin(name, version, List.of(new Hash("sha256", digest.hash())));
+    return new BuildPin(name, version, List.of(Hash.sha256(digest.hash())));
   }
 }

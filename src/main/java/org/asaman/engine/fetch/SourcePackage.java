@@ -68,7 +68,7 @@ public record SourcePackage(
 
   /// Takes the time from the entry with this sdist's hash.
   SourcePackage datedBy(List<LockedFile> files) {
-    Hash hash = new Hash("sha256", sdist.digest().hash());
+    Hash hash = Hash.sha256(sdist.digest().hash());
     Optional<Instant> time =
         files.stream()
             .filter(file -> file.hash().equals(hash))

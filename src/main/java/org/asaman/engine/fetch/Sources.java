@@ -173,7 +173,7 @@ public record Sources(
   /// Asks the index for an sdist that came from elsewhere, and remembers what it states.
   private Optional<Instant> askUploadTime(SourcePackage source) {
     SdistFile sdist = source.sdist();
-    Hash hash = new Hash("sha256", sdist.digest().hash());
+    Hash hash = Hash.sha256(sdist.digest().hash());
     Optional<DistributionFile> listed =
         index.files(source.name()).stream()
             .filter(file -> file.hashes().contains(hash) && file.uploadTime().isPresent())
@@ -215,11 +215,10 @@ public record Sources(
       case Target.Named(Requirement requirement) ->
           fromIndex(requirement.name(), requirement.specifier(), line.hashes());
       case Target.NoArchive other ->
-          throw new AsamanException(
-              new Problem.NotFound(
-                  "an sdist or a pinned git commit of " + other,
-                  "in this file",
-                  "lock one of these, or build its folder with asaman build FOLDER"));
+          throw AsamanException.notFound(
+              "an sdist or a pinned git commit of " + other,
+              "in this file",
+              "lock one of these, or build its folder with asaman build FOLDER");
       case Target.ArchivePath path -> local(path.path(), line.hashes());
       case Target.Url url -> {
         DistributionFile file = DistributionFile.of(url.uri());

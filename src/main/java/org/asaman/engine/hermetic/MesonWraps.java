@@ -102,7 +102,7 @@ public record MesonWraps(Sources sources, SourcePackage source, boolean anyHost)
                 new PackageConfig.ExtraSource(
                     download.name(),
                     new URI(url).parseServerAuthority(),
-                    List.of(new Hash("sha256", download.sha256())),
+                    List.of(Hash.sha256(download.sha256())),
                     false)));
       } catch (AsamanException e) {
         failure = failure.problem() instanceof Problem.HashMismatch ? failure : e;

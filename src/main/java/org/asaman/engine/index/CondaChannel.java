@@ -81,7 +81,7 @@ public final class CondaChannel {
     Path folder = store.temporaryFolder("download");
     Path target = folder.resolve("file");
     try (FileDownload download =
-        new FileDownload(file, List.of(new Hash("sha256", content.hash())), target, listener)) {
+        new FileDownload(file, List.of(Hash.sha256(content.hash())), target, listener)) {
       download.limit = LARGEST_FILE;
       get(file.url(), download);
       if (!download.digest().equals(content)) {

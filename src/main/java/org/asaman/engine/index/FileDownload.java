@@ -20,7 +20,6 @@ import org.asaman.engine.event.Listener;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Attempt;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 
 /// One file on its way to disk, taken up where it broke off if the server can do that. Closing
@@ -115,11 +114,10 @@ final class FileDownload implements Transport.Exchange<Void>, AutoCloseable {
   }
 
   static AsamanException missing(DistributionFile file, URI url) {
-    return new AsamanException(
-        new Problem.NotFound(
-            file.filename(),
-            "at " + Urls.shown(url),
-            "the index lists it but does not have it; try again later, or use another --index-url"));
+    return AsamanException.notFound(
+        file.filename(),
+        "at " + Urls.shown(url),
+        "the index lists it but does not have it; try again later, or use another --index-url");
   }
 
   private boolean goesOn(Transport.Answer answer) {

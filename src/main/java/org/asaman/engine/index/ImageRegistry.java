@@ -85,7 +85,7 @@ public record ImageRegistry(Transport transport, URI registry, String name, Stri
         new DistributionFile(
             "sha256:" + sha256,
             at(manifest ? "manifests" : "blobs", "sha256:" + sha256),
-            List.of(new Hash("sha256", sha256)),
+            List.of(Hash.sha256(sha256)),
             Optional.empty(),
             OptionalLong.empty());
     try (FileDownload download = new FileDownload(file, List.of(), target, _ -> {})) {

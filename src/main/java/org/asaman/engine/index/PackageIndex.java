@@ -23,6 +23,7 @@ import org.asaman.engine.store.Store;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.problem.Wording;
@@ -257,8 +258,7 @@ public final class PackageIndex {
 
   Digest download(DistributionFile file, List<Hash> expected, Path target) {
     if (offline.isPresent()) {
-      throw new AsamanException(
-          new Problem.NotFound(file.filename(), offline.get(), "run asaman bundle again"));
+      throw AsamanException.notFound(file.filename(), offline.get(), "run asaman bundle again");
     }
     try (FileDownload download = new FileDownload(file, expected, target, downloads)) {
       transport.get().get(file.url(), download);
@@ -339,11 +339,7 @@ public final class PackageIndex {
 
   /// The publisher in a file's attestation, such as `GitHub psf/requests`.
   public Optional<String> publisher(DistributionFile file) {
-    try {
-      return attestation(file, _ -> {}).map(Attestation::publisher);
-    } catch (AsamanException _) {
-      return Optional.empty();
-    }
+    return Attempt.find(() -> attestation(file, _ -> {}).map(Attestation::publisher));
   }
 
   /// Empty if the index has none, or it cannot be read.

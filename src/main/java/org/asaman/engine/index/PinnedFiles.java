@@ -115,15 +115,14 @@ public final class PinnedFiles {
       throw pin.notListed();
     }
     if (pin.from().strict() && project.isEmpty()) {
-      throw new AsamanException(new Problem.NotFound(pin.filename(), index.places(), REMEDY));
+      throw AsamanException.notFound(pin.filename(), index.places(), REMEDY);
     }
     requireHostOfIndex(pin, project);
     warn(pin);
   }
 
   private static Digest key(Pin pin, String places) {
-    return Digest.ofUtf8(
-        String.join("\n", "listed file 1", places, pin.release().toString(), pin.filename()));
+    return Digest.ofLines("listed file 1", places, pin.release().toString(), pin.filename());
   }
 
   /// A lock may spell the name of an sdist differently than the index.

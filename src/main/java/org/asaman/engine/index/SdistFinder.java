@@ -119,11 +119,8 @@ public record SdistFinder(PackageIndex index) {
     return index
         .project(project)
         .orElseThrow(() ->
-            new AsamanException(
-                new Problem.NotFound(
-                    project.value(),
-                    index.places(),
-                    "check its name and which index is configured")));
+            AsamanException.notFound(
+                project.value(), index.places(), "check its name and which index is configured"));
   }
 
   private static List<Sdist> sdists(

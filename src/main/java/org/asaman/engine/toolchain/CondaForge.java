@@ -193,7 +193,7 @@ public final class CondaForge {
   /// has never seen.
   public SequencedMap<CondaPackage, PackageContents> contents(PinnedToolchain toolchain) {
     Function<CondaPackage, Digest> key =
-        one -> Digest.ofUtf8(String.join("\n", "conda contents 1", origin(), one.toString()));
+        one -> Digest.ofLines("conda contents 1", origin(), one.toString());
     Map<CondaPackage, PackageContents> known = new HashMap<>();
     toolchain
         .on(toolchain.spec().platform())
@@ -330,13 +330,8 @@ public final class CondaForge {
   }
 
   private Digest rootKey(PinnedToolchain toolchain) {
-    return Digest.ofUtf8(
-        String.join(
-            "\n",
-            "pinned root 1",
-            RootLayout.additions(toolchain.spec()),
-            origin(),
-            toolchain.toString()));
+    return Digest.ofLines(
+        "pinned root 1", RootLayout.additions(toolchain.spec()), origin(), toolchain.toString());
   }
 
   private String origin() {
@@ -351,14 +346,12 @@ public final class CondaForge {
       boolean refresh,
       Function<List<String>, T> reader) {
     Digest key =
-        Digest.ofUtf8(
-            String.join(
-                "\n",
-                day.isEmpty() ? "conda 1" : "conda of a day 1",
-                client.source(),
-                task.name(),
-                items.toString(),
-                day));
+        Digest.ofLines(
+            day.isEmpty() ? "conda 1" : "conda of a day 1",
+            client.source(),
+            task.name(),
+            items.toString(),
+            day);
     Optional<String> known = refresh ? Optional.empty() : store.cachedText(key);
     if (known.isPresent()) {
       return reader.apply(known.get().lines().toList());

@@ -17,7 +17,6 @@ import org.asaman.engine.process.Parallel;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 
 /// Downloads and unpacks the packages that the cache lacks: each once, and many side by side.
@@ -150,13 +149,12 @@ final class PackageSupply {
   }
 
   private Digest downloadKey(CondaPackage one) {
-    return Digest.ofUtf8(String.join("\n", "conda download 1", client.source(), one.toString()));
+    return Digest.ofLines("conda download 1", client.source(), one.toString());
   }
 
   void requireNetwork(String what) {
     if (offline.isPresent()) {
-      throw new AsamanException(
-          new Problem.NotFound(what, offline.get(), "run asaman bundle again"));
+      throw AsamanException.notFound(what, offline.get(), "run asaman bundle again");
     }
   }
 }

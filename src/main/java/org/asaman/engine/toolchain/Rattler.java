@@ -137,7 +137,7 @@ public final class Rattler {
                         FILE,
                         "is needed for toolchains, and your index does not have it",
                         "name an index that has it with --with-index URL")));
-    return index.download(file, List.of(new Hash("sha256", WHEEL.hash())), store);
+    return index.download(file, List.of(Hash.sha256(WHEEL.hash())), store);
   }
 
   /// Asks the channel's index, and returns the lines of the answer.

@@ -31,8 +31,6 @@ public final class Attempt {
     }
   }
 
-
-
   /// Parses a value of the command line, or throws a usage error that starts with `prefix`.
   public static <T> T parseArgument(Supplier<T> parser, String prefix, String hint) {
     try {

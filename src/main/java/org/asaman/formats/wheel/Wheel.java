@@ -122,7 +122,7 @@ public final class Wheel implements AutoCloseable {
 
   private static WheelName nameOf(Path file) {
     try {
-      return WheelName.parse(String.valueOf(file.getFileName()));
+      return WheelName.of(file);
     } catch (IllegalArgumentException e) {
       throw new AsamanException(
           new Problem.BadWheel(file.toString(), "", String.valueOf(e.getMessage())), e);

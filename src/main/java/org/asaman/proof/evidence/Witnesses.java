@@ -25,6 +25,7 @@ import org.asaman.formats.evidence.RefusedException;
 import org.asaman.formats.evidence.Statement;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Hash;
@@ -207,7 +208,7 @@ public record Witnesses(
   }
 
   private Optional<Digest> fetch(TrustConfig.Builder builder, Votes.File wheel, Store store) {
-    Hash hash = new Hash("sha256", wheel.sha256());
+    Hash hash = Hash.sha256(wheel.sha256());
     DistributionFile file =
         new DistributionFile(
             wheel.sha256() + ".whl",
@@ -215,11 +216,7 @@ public record Witnesses(
             List.of(hash),
             Optional.empty(),
             OptionalLong.empty());
-    try {
-      return Optional.of(index.download(file, List.of(hash), store));
-    } catch (AsamanException _) {
-      return Optional.empty();
-    }
+    return Attempt.get(() -> index.download(file, List.of(hash), store));
   }
 
   /// What a statement says of the wheel, once every field is found to be about it.

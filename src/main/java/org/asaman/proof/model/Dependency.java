@@ -28,7 +28,7 @@ public record Dependency(
   }
 
   public static Dependency of(Release release, String sha256) {
-    List<Hash> hashes = List.of(new Hash("sha256", sha256));
+    List<Hash> hashes = List.of(Hash.sha256(sha256));
     return new Dependency(release, hashes, List.of(), Optional.empty(), Optional.empty());
   }
 

@@ -98,7 +98,7 @@ public record Recipe(
     }
 
     public BuildPin pin() {
-      List<Hash> hashes = List.of(new Hash("sha256", sha256));
+      List<Hash> hashes = List.of(Hash.sha256(sha256));
       return new BuildPin(ProjectName.of(name), Version.parse(version), hashes);
     }
   }

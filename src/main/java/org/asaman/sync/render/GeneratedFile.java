@@ -1,6 +1,4 @@
 package org.asaman.sync.render;
-import java.util.stream.Collectors;
-import java.util.regex.Pattern;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Listener;
 import org.asaman.formats.problem.AsamanException;
@@ -39,7 +39,8 @@ public record GeneratedFile(
           "# Written by asaman-generate: the hashes are those of wheels that were built from source.");
 
   /// A TOML string, or a comment as its first group.
-  private static final Pattern STRING_OR_COMMENT = Pattern.compile("\"(?:[^\"\\\\\\n]++|\\\\.)*+\"|'[^'\\n]*+'|(#[^\\r\\n]*+)");
+  private static final Pattern STRING_OR_COMMENT =
+      Pattern.compile("\"(?:[^\"\\\\\\n]++|\\\\.)*+\"|'[^'\\n]*+'|(#[^\\r\\n]*+)");
 
   private static final int LONGEST_QUOTE = 80;
 
@@ -59,9 +60,13 @@ public record GeneratedFile(
           List.of(),
           "replace it with the file");
     }
-    Optional<String> difference = format.isPresent()
-        ? difference(new VerifiedFileCheck(path, format.get(), command).text(), requireSameMeaning(command, listener))
-        : unknownComment(Table.text(path, Table.LOCK_LIMIT, "")).map(comment -> "it has the comment " + quote(comment));
+    Optional<String> difference =
+        format.isPresent()
+            ? difference(
+                new VerifiedFileCheck(path, format.get(), command).text(),
+                requireSameMeaning(command, listener))
+            : unknownComment(Table.text(path, Table.LOCK_LIMIT, ""))
+                .map(comment -> "it has the comment " + quote(comment));
     if (difference.isPresent()) {
       throw AsamanException.outdated(
           path,
@@ -86,12 +91,16 @@ public record GeneratedFile(
     return form;
   }
 
-  /// The first comment of a lock that asaman would not write. The lock's data needs no comparison, as
-  /// this text is rendered from it.
+  /// The first comment of a lock that asaman would not write. The lock's data needs no comparison,
+  /// as this text is rendered from it.
   public Optional<String> unknownComment(String actual) {
     Set<String> expected = text.lines().collect(Collectors.toSet());
-    return STRING_OR_COMMENT.matcher(actual).results().flatMap(match -> Stream.ofNullable(match.group(1)))
-        .filter(comment -> !expected.contains(comment) && !HEADERS.contains(comment)).findFirst();
+    return STRING_OR_COMMENT
+        .matcher(actual)
+        .results()
+        .flatMap(match -> Stream.ofNullable(match.group(1)))
+        .filter(comment -> !expected.contains(comment) && !HEADERS.contains(comment))
+        .findFirst();
   }
 
   /// Describes the first line in which two texts differ.

@@ -41,7 +41,9 @@ public record WriteStep(BuildService engine, SyncLog log) {
     }
     GeneratedFile lock = GeneratedFiles.lock(project);
     String actual = ProjectFiles.text(lock.path());
- if (project.newLock().isPresent() ? !lock.isCurrent(actual) : lock.unknownComment(actual).isPresent()) {
+    if (project.newLock().isPresent()
+        ? !lock.isCurrent(actual)
+        : lock.unknownComment(actual).isPresent()) {
       OutputFormat.write(lock.path(), lock.text());
       log.wrote(
           lock.path(),

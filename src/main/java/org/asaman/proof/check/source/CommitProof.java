@@ -107,8 +107,7 @@ public record CommitProof(
       if (WheelName.tryParse(made.fileName())
           .filter(name -> name.release().isBuildOf(release))
           .isEmpty()) {
-        throw new AsamanException(
-            new Problem.BadWheel(made.fileName(), "", "is not of this release"));
+        throw AsamanException.badWheel(made.fileName(), "is not of this release");
       }
       return new Built(ways.getFirst(), made);
     } catch (AsamanException e) {
