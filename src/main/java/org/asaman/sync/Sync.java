@@ -64,7 +64,7 @@ public record Sync(
 
     plan =
         new BuildCoordinator(engine, log, command)
-            .build(plan, settings -> plan(new ProjectLayout(layout.input(), settings), log));
+            .build(plan, settings -> plan(ProjectLayout.of(layout.input(), settings), log));
     watchLocalTools(plan, log);
     new WriteStep(engine, log).run(plan, GeneratedFiles.render(plan).verified());
     String installed =

@@ -1,7 +1,4 @@
 package org.asaman.engine.builder;
-import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.requirements.Hash;
-import org.asaman.formats.problem.Problem;
 
 import java.nio.file.Path;
 import java.util.Optional;
@@ -21,7 +18,10 @@ import org.asaman.engine.plan.ProjectPlan;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.requirements.Version;
 

@@ -2,6 +2,7 @@ package org.asaman.engine.crates;
 
 import java.util.List;
 import java.util.Optional;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.toml.Table;
 
 /// Reads the crates that a `Cargo.lock` takes from a registry or from git; those of the source
@@ -48,10 +49,7 @@ final class CargoLock {
             .orElseThrow(() ->
                 entry.refuse(
                     "name", "the crate " + name + " " + version + " has no checksum", HINT));
-    try {
-      return new Crate(name, version, checksum);
-    } catch (IllegalArgumentException e) {
-      throw entry.refuse("name", String.valueOf(e.getMessage()), HINT);
-    }
+    return Attempt.parse(
+        () -> new Crate(name, version, checksum), reason -> entry.refuse("name", reason, HINT));
   }
 }

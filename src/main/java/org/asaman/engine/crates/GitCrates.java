@@ -21,6 +21,7 @@ import org.asaman.engine.source.SdistReader;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.toml.Table;
 import org.asaman.formats.toml.TomlText;
@@ -101,14 +102,12 @@ record GitCrates(Store store, Map<String, String> environment, Optional<String> 
 
   /// Empty for a workspace, and for the broken manifests of tests and templates.
   private static String name(String manifest) {
-    try {
-      return Table.parse(MANIFEST, manifest, "")
-          .tableOrEmpty("package")
-          .textIfAny("name")
-          .orElse("");
-    } catch (AsamanException _) {
-      return "";
-    }
+    return Attempt.get(() ->
+            Table.parse(MANIFEST, manifest, "")
+                .tableOrEmpty("package")
+                .textIfAny("name")
+                .orElse(""))
+        .orElse("");
   }
 
   private Digest files(GitCrate crate) {

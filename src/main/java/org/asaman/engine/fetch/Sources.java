@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.asaman.engine.exec.InputFolder;
 import org.asaman.engine.exec.Tree;
 import org.asaman.engine.fetch.SourcePackage.Kind;
@@ -32,6 +31,7 @@ import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.config.PackageConfig.ExtraSource;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
@@ -362,11 +362,7 @@ public record Sources(
         .filter(i -> stem.charAt(i) == '-')
         .mapToObj(i -> stem.substring(0, i) + "==" + stem.substring(i + 1))
         .flatMap(text -> {
-          try {
-            return Stream.of(Release.parse(text));
-          } catch (IllegalArgumentException _) {
-            return Stream.empty();
-          }
+          return Attempt.parse(() -> Release.parse(text)).stream();
         })
         .toList();
   }

@@ -316,12 +316,10 @@ public final class PackageIndex {
   /// The same file where files are looked for now, `--find-links` first; none if the index cannot
   /// be asked.
   public Optional<DistributionFile> listed(ProjectName project, DistributionFile wanted) {
-    try {
-      return among(linked(project), wanted)
-          .or(() -> indexed(project).flatMap(found -> among(found.files(), wanted)));
-    } catch (AsamanException _) {
-      return Optional.empty(); // what is wrong with the file's own address is told
-    }
+    // What is wrong with the file's own address is told.
+    return Attempt.find(() ->
+        among(linked(project), wanted)
+            .or(() -> indexed(project).flatMap(found -> among(found.files(), wanted))));
   }
 
   /// The file that one of the hashes is stated for or, where none is stated, that has the name.
@@ -561,11 +559,10 @@ public final class PackageIndex {
 
   /// Storage buckets answer 403 for what they lack. A refused login must not pass for that.
   private boolean hidesUnknownProjects(Index index, ProjectName name) {
-    try {
-      return (indexes(name).size() > 1 && transport.get().login(index.url()).isEmpty())
-          || read(index.url(), 0).isPresent();
-    } catch (AsamanException _) {
-      return false; // the refusal is the error to report
-    }
+    // The refusal is the error to report.
+    return Attempt.get(() ->
+            (indexes(name).size() > 1 && transport.get().login(index.url()).isEmpty())
+                || read(index.url(), 0).isPresent())
+        .orElse(false);
   }
 }

@@ -13,6 +13,7 @@ import org.asaman.engine.process.Site;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.HostFiles;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;
 
 /// The indexes, certificates and proxy that pip is configured to use.
@@ -49,11 +50,8 @@ public final class PipConfiguration {
 
   private static Optional<Interpreter> find(
       String python, Map<String, String> environment, HostFiles files) {
-    try {
-      return Optional.of(Interpreter.probe(python, environment, Site.HOST, files));
-    } catch (AsamanException _) {
-      return Optional.empty(); // the files of the user and of the system still apply
-    }
+    // The files of the user and of the system still apply.
+    return Attempt.get(() -> Interpreter.probe(python, environment, Site.HOST, files));
   }
 
   private static Path pip(Interpreter python) {

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ArchiveName;
 import org.asaman.formats.requirements.Hash;
@@ -141,11 +142,7 @@ public record SdistFinder(PackageIndex index) {
 
   /// What cannot be read forbids nothing, as with pip.
   public static boolean allows(String requiresPython, Version python) {
-    try {
-      return SpecifierSet.parse(requiresPython).contains(python);
-    } catch (IllegalArgumentException _) {
-      return true;
-    }
+    return Attempt.parse(() -> SpecifierSet.parse(requiresPython).contains(python)).orElse(true);
   }
 
   /// The names of the wheels that a line allows. The index is asked only if the line names no

@@ -140,12 +140,10 @@ public final class OutputFolder {
   }
 
   private boolean isThere(Path target, Digest content) {
-    try {
-      return Files.size(target) == content.size()
-          && HostFiles.remembered(store).digest(target).equals(content);
-    } catch (IOException _) {
-      return false;
-    }
+    return Attempt.orEmpty(() ->
+            Files.size(target) == content.size()
+                && HostFiles.remembered(store).digest(target).equals(content))
+        .orElse(false);
   }
 
   /// Removes what runs left that were killed long ago. No file is opened: it may be anyone's, and a

@@ -12,6 +12,7 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Hashes;
 import org.asaman.engine.index.Index;
 import org.asaman.engine.index.IndexOptions;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.LockedIndex;
@@ -89,13 +90,12 @@ public record OutputInputs(Path output, List<RequirementLine> lines) {
 
   /// Whether an address, or a path that begins at `base`, lies in the folder.
   public boolean holds(String place, Path base) {
-    try {
-      return (place.contains("://") || place.startsWith("file:"))
-          ? holds(IndexOptions.location(place))
-          : holds(base.resolve(place));
-    } catch (IllegalArgumentException _) {
-      return false; // it leads nowhere
-    }
+    // It leads nowhere.
+    return Attempt.parse(() ->
+            (place.contains("://") || place.startsWith("file:"))
+                ? holds(IndexOptions.location(place))
+                : holds(base.resolve(place)))
+        .orElse(false);
   }
 
   public boolean holds(URI place) {

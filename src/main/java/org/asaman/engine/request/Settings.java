@@ -7,6 +7,7 @@ import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.system.Repair;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 
 /// What the user asked for, for every package of a run.
 ///
@@ -56,14 +57,13 @@ public record Settings(
   }
 
   public static Optional<Long> epochIn(Config config) {
-    try {
-      return config.option("--source-date-epoch").map(Settings::parseEpoch);
-    } catch (IllegalArgumentException _) {
-      throw AsamanException.badFile(
-          config.file(),
-          "has a source-date-epoch that is no time",
-          "write seconds, or a date such as 2024-01-31");
-    }
+    return Attempt.parse(
+        () -> config.option("--source-date-epoch").map(Settings::parseEpoch),
+        _ ->
+            AsamanException.badFile(
+                config.file(),
+                "has a source-date-epoch that is no time",
+                "write seconds, or a date such as 2024-01-31"));
   }
 
   public Settings withOutput(Path folder) {

@@ -84,11 +84,9 @@ final class Workspace implements AutoCloseable {
 
   /// Where several machines share a folder, the locks of one may not count on another.
   private static String machine() {
-    try {
-      return "@" + Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
-    } catch (IOException _) {
-      return "";
-    }
+    return Attempt.orEmpty(
+            () -> "@" + Files.readString(Path.of("/proc/sys/kernel/hostname")).strip())
+        .orElse("");
   }
 
   private static void sweepDead(Path file) {

@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.Table;
@@ -156,11 +157,7 @@ public final class AcceptedFile {
   }
 
   private static ProjectName name(Table all, String key) {
-    try {
-      return ProjectName.of(key);
-    } catch (IllegalArgumentException e) {
-      throw all.refuse(key, String.valueOf(e.getMessage()), "");
-    }
+    return Attempt.parse(() -> ProjectName.of(key), reason -> all.refuse(key, reason, ""));
   }
 
   /// Where the keys before a line end.

@@ -14,6 +14,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.requirements.ArchiveName;
 import org.asaman.formats.requirements.DirectReference;
 import org.asaman.formats.requirements.Hash;
@@ -223,11 +224,9 @@ final class LockedLines {
 
   static boolean holds(
       Table table, Marker marker, Map<String, String> markers, Map<String, Set<String>> sets) {
-    try {
-      return marker.evaluate(markers, sets);
-    } catch (IllegalArgumentException e) {
-      throw table.refuse("marker", "'marker': " + e.getMessage(), "");
-    }
+    return Attempt.parse(
+        () -> marker.evaluate(markers, sets),
+        reason -> table.refuse("marker", "'marker': " + reason, ""));
   }
 
   /// The marker with every condition on this variable taken as true.

@@ -3,6 +3,7 @@ package org.asaman.formats.problem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.commons.io.function.IOFunction;
 import org.apache.commons.io.function.IORunnable;
@@ -31,13 +32,19 @@ public final class Attempt {
     }
   }
 
-  /// Parses a value of the command line, or throws a usage error that starts with `prefix`.
-  public static <T> T parseArgument(Supplier<T> parser, String prefix, String hint) {
+  /// Returns what `parser` gives, or throws the error for the message of its
+  /// [IllegalArgumentException].
+  public static <T> T parse(Supplier<T> parser, Function<String, AsamanException> error) {
     try {
       return parser.get();
     } catch (IllegalArgumentException e) {
-      throw AsamanException.usage(prefix + e.getMessage(), hint);
+      throw error.apply(String.valueOf(e.getMessage()));
     }
+  }
+
+  /// Parses a value of the command line, or throws a usage error that starts with `prefix`.
+  public static <T> T parseArgument(Supplier<T> parser, String prefix, String hint) {
+    return parse(parser, reason -> AsamanException.usage(prefix + reason, hint));
   }
 
   /// Returns what `step` finds, or empty if it throws an [AsamanException].

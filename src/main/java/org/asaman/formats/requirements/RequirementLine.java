@@ -3,6 +3,7 @@ package org.asaman.formats.requirements;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;
 
 /// One requirement of a requirements file with all that its line says.
@@ -39,11 +40,9 @@ public record RequirementLine(
   ///
   /// @throws org.asaman.formats.problem.AsamanException if it compares what cannot be compared
   public boolean appliesTo(Map<String, String> markerEnvironment) {
-    try {
-      return target.marker().map(m -> m.evaluate(markerEnvironment)).orElse(true);
-    } catch (IllegalArgumentException e) {
-      throw origin.refuse(String.valueOf(e.getMessage()), "");
-    }
+    return Attempt.parse(
+        () -> target.marker().map(m -> m.evaluate(markerEnvironment)).orElse(true),
+        reason -> origin.refuse(reason, ""));
   }
 
   /// Whether nothing in it says which bytes are meant, though a hash could.

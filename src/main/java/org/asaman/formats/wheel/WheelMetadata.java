@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.asaman.formats.archive.Limits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
@@ -36,11 +35,7 @@ public final class WheelMetadata {
   public static List<Requirement> requirements(Path wheel) {
     return of(wheel).all("Requires-Dist").stream()
         .flatMap(text -> {
-          try {
-            return Stream.of(Requirement.parse(text));
-          } catch (IllegalArgumentException _) {
-            return Stream.empty();
-          }
+          return Attempt.parse(() -> Requirement.parse(text)).stream();
         })
         .toList();
   }

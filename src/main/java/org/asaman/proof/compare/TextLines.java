@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.proof.model.Difference;
 
 /// Texts, line by line.
@@ -29,12 +30,10 @@ public final class TextLines {
 
   /// The same, with CRLF read as LF. Empty unless both files are texts.
   public static List<Difference> ignoringLineEnds(String member, byte[] left, byte[] right) {
-    try {
-      return differences(
-          member, text(left).replace("\r\n", "\n"), text(right).replace("\r\n", "\n"));
-    } catch (IOException _) {
-      return List.of();
-    }
+    return Attempt.orEmpty(() ->
+            differences(
+                member, text(left).replace("\r\n", "\n"), text(right).replace("\r\n", "\n")))
+        .orElse(List.of());
   }
 
   private static List<Difference> differences(String member, String left, String right) {

@@ -58,11 +58,9 @@ public sealed interface Original {
     }
 
     public static OnDisk of(Path path) {
-      try {
-        return new OnDisk(path, WheelName.of(path));
-      } catch (IllegalArgumentException e) {
-        throw AsamanException.badFile(path, String.valueOf(e.getMessage()), "");
-      }
+      return Attempt.parse(
+          () -> new OnDisk(path, WheelName.of(path)),
+          reason -> AsamanException.badFile(path, reason, ""));
     }
 
     @Override

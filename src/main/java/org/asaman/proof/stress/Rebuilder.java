@@ -17,7 +17,6 @@ import org.asaman.engine.records.RecordedWheel;
 import org.asaman.engine.remote.Cluster;
 import org.asaman.engine.run.Outcome;
 import org.asaman.engine.run.WheelHandler;
-import org.asaman.engine.store.Store;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.compare.Influence;
 import org.asaman.proof.compare.InputDifference;
@@ -34,7 +33,6 @@ import org.asaman.proof.stress.Verdict.Rebuild;
 ///   enough for these
 /// @param clusters where wheels are built again, instead of here with all varied
 public record Rebuilder(
-    Store store,
     Rebuilds rebuilds,
     Set<Variation> asked,
     boolean naked,
@@ -95,7 +93,7 @@ public record Rebuilder(
     private final BuiltWheel ready;
     private final Release release;
     private final Rebuilt.Wheel base;
-    private final RebuildComparer comparer = new RebuildComparer(store, false);
+    private final RebuildComparer comparer = new RebuildComparer(rebuilds.store(), false);
 
     /// The rebuilds that decided the verdict.
     private final List<Rebuild> made = new ArrayList<>();
@@ -159,7 +157,8 @@ public record Rebuilder(
 
     /// What is built of the record's inputs is not the wheel that was given.
     private Verdict otherThan(RecordedWheel wheel, String fileName) throws InterruptedException {
-      Rebuilt.Wheel then = new Rebuilt.Wheel(fileName, store.putFile(wheel.wheel()), ready.raw());
+      Rebuilt.Wheel then =
+          new Rebuilt.Wheel(fileName, rebuilds.store().putFile(wheel.wheel()), ready.raw());
       made.add(new Rebuild("nothing", ready.digest().hash()));
       made.add(comparer.told("nothing", rebuilds.onceMore(ready)));
       List<StressFinding> causes =
@@ -289,7 +288,7 @@ public record Rebuilder(
         notes.add("a terminal was not tested: the Landlock sandbox has none");
       }
       VariedRebuilds varied = new VariedRebuilds(rebuilds, ready, true);
-      RebuildComparer raw = new RebuildComparer(store, true);
+      RebuildComparer raw = new RebuildComparer(rebuilds.store(), true);
       boolean same = true;
       for (Round round : Round.values()) {
         same = same && raw.same(base, varied.of(variations, round, false, 0));

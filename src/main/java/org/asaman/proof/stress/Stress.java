@@ -25,8 +25,7 @@ public record Stress(Set<Variation> vary, boolean naked, boolean fresh) {
             place,
             fresh,
             (rebuilds, servers) ->
-                new Rebuilder(
-                    service.store(), rebuilds, vary, naked, sandbox, Map.of(), servers, listener),
+                new Rebuilder(rebuilds, vary, naked, sandbox, Map.of(), servers, listener),
             listener)
         .stream()
         .flatMap(List::stream)

@@ -183,9 +183,7 @@ record BuildRecordCheck(
     boolean sandbox = batch.getFirst().request().sandbox() != SandboxChoice.NONE;
     return service.rebuild(
         batch,
-        rebuilds ->
-            new Rebuilder(
-                service.store(), rebuilds, Set.of(), false, sandbox, given, List.of(), progress),
+        rebuilds -> new Rebuilder(rebuilds, Set.of(), false, sandbox, given, List.of(), progress),
         progress);
   }
 

@@ -17,7 +17,6 @@ import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.lockfile.PackageChoice;
 import org.asaman.engine.output.WheelFolder;
 import org.asaman.engine.plan.InputFiles;
@@ -33,11 +32,9 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.proof.evidence.Witnesses;
 import org.asaman.proof.model.Result;
-import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.ProjectReader;
@@ -85,13 +82,10 @@ public record GenerateRun(
     List<Selected> targets = read(input, selection);
     Path path = path(targets.getFirst().file());
     VerifiedFile content = generate(targets, selection, path, ownWheels(input, plan));
-    OutputFormat.write(
-        path,
-        format.text(
-            syncedSelection(input).isPresent()
-                ? content.replacing(ProjectFiles.text(path))
-                : content,
-            path));
+    if (syncedSelection(input).isPresent()) {
+      content = content.replacing(ProjectFiles.text(path));
+    }
+    OutputFormat.write(path, format.text(content, path));
     return new Generated(path, content);
   }
 
@@ -112,25 +106,20 @@ public record GenerateRun(
     Path path = path(targets.getFirst().file());
     VerifiedFileCheck file = new VerifiedFileCheck(path, format, command);
     Owners.require(path, input);
+    Function<Selected, WheelFolder> listed =
+        target ->
+            file.listedWheels(
+                marker -> targets.size() == 1 || marker.evaluate(target.markers().get(), Map.of()));
     VerifiedFile content =
-        generate(
-            targets,
-            selection,
-            path,
-            withoutWheels
-                ? target ->
-                    file.listedWheels(marker ->
-                        targets.size() == 1 || marker.evaluate(target.markers().get(), Map.of()))
-                : ownWheels(input, plan));
-    String _ =
-        file.check(
-            format.text(content, path),
-            () ->
-                format.text(
-                    withoutWheels
-                        ? content
-                        : generate(targets, selection, path, ownWheels(input, Optional.empty())),
-                    path));
+        generate(targets, selection, path, withoutWheels ? listed : ownWheels(input, plan));
+    Supplier<VerifiedFile> olderForm =
+        () ->
+            generate(
+                targets,
+                selection,
+                path,
+                withoutWheels ? listed : ownWheels(input, Optional.empty()));
+    String _ = file.check(format.text(content, path), () -> format.text(olderForm.get(), path));
     return new Generated(path, content);
   }
 
@@ -210,16 +199,10 @@ public record GenerateRun(
       throw AsamanException.badFile(wheels.get(), "not found", "name the folder of your wheels");
     }
     // One platform may take the published wheel of a release that another builds.
-    List<PlannedWheel> planned = plan.map(SyncPlan::wheels).orElse(List.of());
-    Set<Release> built =
-        planned.stream()
-            .flatMap(wheel -> wheel.entry().stream())
-            .map(LockedPackage::release)
-            .collect(Collectors.toSet());
     Set<String> published =
-        planned.stream()
-            .filter(wheel -> wheel.release().filter(built::contains).isPresent())
-            .flatMap(wheel -> wheel.published().stream())
+        plan.map(SyncPlan::wheels).orElse(List.of()).stream()
+            .filter(planned -> !planned.line().wheelHashes().isEmpty())
+            .flatMap(planned -> planned.published().stream())
             .map(DistributionFile::filename)
             .collect(Collectors.toSet());
     WheelFolder folder =

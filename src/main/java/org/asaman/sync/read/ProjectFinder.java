@@ -90,7 +90,7 @@ public final class ProjectFinder {
             settings.sync().stream()
                 .map(SyncTable::input)
                 .filter(Files::isRegularFile)
-                .map(input -> new ProjectLayout(input, settings)))
+                .map(input -> ProjectLayout.of(input, settings)))
         .toList();
   }
 

@@ -23,16 +23,15 @@ import org.asaman.sync.verified.VerifiedNotes;
 ///
 /// Older asaman versions kept the files elsewhere, and the user's choices in asaman's lock. Only
 /// this package knows those layouts.
-public final class ProjectLayout {
+///
+/// @param input the application's lock or requirements file
+/// @param settings the settings that apply to the input, with the options of its table
+/// @param rootSettings the settings file that has the input's table, or would get it
+public record ProjectLayout(Path input, Config settings, Config rootSettings, ChoiceSource source) {
   private static final int MOST_BYTES = 1 << 20;
 
-  private final Path input;
-  private final Config rootSettings;
-  private final Config settings;
-  private final ChoiceSource source;
-
   /// Where the project keeps its choices of Pythons, groups and published wheels.
-  enum ChoiceSource {
+  public enum ChoiceSource {
     /// The settings have a table for the input.
     TABLE,
     /// An older asaman version synced the project, and recorded the choices only in asaman's lock.
@@ -44,20 +43,18 @@ public final class ProjectLayout {
   }
 
   /// Uses settings that are already read, or that exist only in memory.
-  public ProjectLayout(Path input, Config rootSettings) {
-    this.input = input;
-    this.rootSettings = rootSettings;
-    this.source =
-        rootSettings.tableOf(input).isPresent() ? ChoiceSource.TABLE : sourceWithoutTable(input);
+  public static ProjectLayout of(Path input, Config root) {
+    ChoiceSource source =
+        root.tableOf(input).isPresent() ? ChoiceSource.TABLE : sourceWithoutTable(input);
     boolean besideInput =
-        (source == ChoiceSource.LOCK && rootSettings.sync().isEmpty())
+        (source == ChoiceSource.LOCK && root.sync().isEmpty())
             || InlineScript.ofLock(input).isPresent();
-    this.settings =
-        (besideInput ? Owners.settings(input) : rootSettings.orNewFile()).forInput(input);
+    Config settings = besideInput ? Owners.settings(input) : root.orNewFile();
+    return new ProjectLayout(input, settings.forInput(input), root, source);
   }
 
   public static ProjectLayout of(Path input) {
-    return new ProjectLayout(input, Owners.settingsIn(ProjectRoot.settingsFolder(input)));
+    return of(input, Owners.settingsIn(ProjectRoot.settingsFolder(input)));
   }
 
   private static ChoiceSource sourceWithoutTable(Path input) {
@@ -74,25 +71,6 @@ public final class ProjectLayout {
               ? ChoiceSource.LOCK
               : ChoiceSource.NONE;
     };
-  }
-
-  /// The application's lock or requirements file.
-  public Path input() {
-    return input;
-  }
-
-  /// The settings that apply to the input, with the options of its table.
-  public Config settings() {
-    return settings;
-  }
-
-  /// The settings file that has the input's table, or would get it.
-  public Config rootSettings() {
-    return rootSettings;
-  }
-
-  ChoiceSource source() {
-    return source;
   }
 
   /// Whether the choices are in the settings, where people review them.

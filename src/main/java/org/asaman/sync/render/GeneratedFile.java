@@ -53,7 +53,7 @@ public record GeneratedFile(
   ///
   /// @param command what writes the file
   public void requireSameText(String command, Listener listener) {
-    if (Files.isSymbolicLink(path)) {
+    if (format.isPresent() && Files.isSymbolicLink(path)) {
       throw AsamanException.outdated(
           path,
           "is a link, which may lead elsewhere for an installer",

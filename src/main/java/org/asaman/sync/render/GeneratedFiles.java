@@ -1,17 +1,18 @@
 package org.asaman.sync.render;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.output.WheelFolder;
 import org.asaman.engine.platform.PythonTarget;
+import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.sync.plan.PlannedWheel;
@@ -32,11 +33,8 @@ import org.asaman.sync.verified.WheelNote;
 public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pylock) {
   /// Renders the files of a plan that has a wheel for each requirement.
   public static GeneratedFiles render(SyncPlan plan) {
-    Map<String, WheelNote> notes = notes(plan);
-    WheelFolder wheels = wheels(plan);
     return new GeneratedFiles(
-        verified(plan, wheels, notes, OutputFormat.REQUIREMENTS),
-        () -> verified(plan, wheels, notes, OutputFormat.PYLOCK));
+        verified(plan, OutputFormat.REQUIREMENTS), () -> verified(plan, OutputFormat.PYLOCK));
   }
 
   /// Returns a copy whose verified file must give each hash the marker of its target.
@@ -57,34 +55,32 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
     return new GeneratedFile(file, Optional.empty(), text, () -> text);
   }
 
-  private static GeneratedFile verified(
-      SyncPlan plan, WheelFolder wheels, Map<String, WheelNote> notes, OutputFormat format) {
+  private static GeneratedFile verified(SyncPlan plan, OutputFormat format) {
+    return new GeneratedFile(
+        format.beside(plan.request().input()),
+        Optional.of(format),
+        text(plan, format, true),
+        () -> text(plan, format, false));
+  }
+
+  /// @param withMarkers false for the older form, in which each target has the wheels of all
+  private static String text(SyncPlan plan, OutputFormat format, boolean withMarkers) {
     Path file = format.beside(plan.request().input());
     List<SyncTarget> targets = plan.project().targets();
-    Function<Function<SyncTarget, WheelFolder>, String> text =
-        wheelsOfTarget ->
-            format.text(
-                VerifiedFile.join(
-                        targets.stream()
-                            .map(target ->
-                                new VerifiedFileGenerator(
-                                        wheelsOfTarget.apply(target),
-                                        Set.of(),
-                                        target::markers,
-                                        _ -> {})
-                                    .generate(target.input().file(), file))
-                            .toList(),
-                        index -> targets.get(index).markers(),
-                        plan.request().build().packages().selection())
-                    .with(notes, true),
-                file);
-    return new GeneratedFile(
-        file,
-        Optional.of(format),
-        text.apply(target ->
-            wheels.only(
-                (release, wheel) -> isForTarget(plan, target.key(), release, wheel.hash()))),
-        () -> text.apply(_ -> wheels));
+    WheelFolder all = wheels(plan);
+    List<VerifiedFile> parts = new ArrayList<>();
+    for (SyncTarget target : targets) {
+      WheelFolder wheels =
+          all.only((release, wheel) ->
+              !withMarkers || isForTarget(plan, target.key(), release, wheel.hash()));
+      parts.add(
+          new VerifiedFileGenerator(wheels, Set.of(), target::markers, _ -> {})
+              .generate(target.input().file(), file));
+    }
+    Selection selection = plan.request().build().packages().selection();
+    VerifiedFile merged =
+        VerifiedFile.join(parts, index -> targets.get(index).markers(), selection);
+    return format.text(merged.with(notes(plan), true), file);
   }
 
   /// Whether the verified file lists a wheel for a target. Where targets have different wheels of a

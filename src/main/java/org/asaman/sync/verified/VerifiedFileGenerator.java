@@ -137,18 +137,18 @@ public record VerifiedFileGenerator(
   /// Whether a wheel is a published one. If other wheels in the folder have build records, a wheel
   /// without one must match a hash of the requirement.
   private static boolean isPublished(WheelFolder.Checked wheel, RequirementLine line) {
-    if (!wheel.readable() || line.hashes().isEmpty() || wheel.buildRecord().isPresent()) {
+    if (!wheel.readable() || wheel.buildRecord().isPresent()) {
       return wheel.foreign();
     }
     boolean published = Hashes.hasAny(wheel.file(), line.wheelHashes());
-    if (wheel.foreign() && !published) {
+    if (wheel.foreign() && !published && !line.hashes().isEmpty()) {
       throw AsamanException.badWheel(
           wheel.file(),
           "has neither a build record nor a hash of "
               + line.origin()
               + "; delete it, and run asaman build again");
     }
-    return published;
+    return published || wheel.foreign();
   }
 
   /// Applies the constraints to a requirement, except for those whose marker is false.

@@ -20,6 +20,7 @@ import org.asaman.engine.output.WheelFolder;
 import org.asaman.engine.records.RecordedWheel;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.wheel.WheelName;
@@ -127,11 +128,9 @@ public final class VerifiedNotes {
 
   /// Reads the groups and extras that a verified file was generated with.
   public static Selection selection(Path file) {
-    try {
-      return Selection.parse(valuesAfter(ProjectFiles.start(file, 1 << 16), OPTIONS));
-    } catch (IllegalArgumentException e) {
-      throw AsamanException.badFile(file, String.valueOf(e.getMessage()), "run asaman-generate");
-    }
+    return Attempt.parse(
+        () -> Selection.parse(valuesAfter(ProjectFiles.start(file, 1 << 16), OPTIONS)),
+        reason -> AsamanException.badFile(file, reason, "run asaman-generate"));
   }
 
   /// Parses the `# inputs:` comments into the digests of the build inputs, by package name.

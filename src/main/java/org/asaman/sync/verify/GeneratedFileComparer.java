@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -29,6 +30,17 @@ import org.asaman.sync.verified.OutputFormat;
 /// installer could read and that no plan has.
 record GeneratedFileComparer(
     SyncOutputFolder folder, VerificationErrors faults, Listener listener) {
+  /// One input of an output folder, after its wheels were rebuilt.
+  ///
+  /// @param files the expected generated files; empty if a wheel failed
+  /// @param wheelNames the files of the folder that got a result
+  /// @param outsideGit whether a sync would fetch whatever the verified file lists
+  record RebuildResult(
+      SyncProject project,
+      Optional<GeneratedFiles> files,
+      Set<String> wheelNames,
+      boolean outsideGit) {}
+
   /// @param targets gets the wheels that only a file of `asaman-generate` lists
   void compare(List<RebuildResult> inputs, VerifyTargets targets) throws InterruptedException {
     Map<Path, List<GeneratedFile>> pylocks = new TreeMap<>();

@@ -7,7 +7,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.lockfile.LockFile;
@@ -36,6 +35,7 @@ import org.asaman.sync.read.ProjectReader;
 import org.asaman.sync.read.SettingsUpdate;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.render.GeneratedFiles;
+import org.asaman.sync.verify.GeneratedFileComparer.RebuildResult;
 
 /// `asaman verify wheels`: a sync into an empty folder, and a comparison with the project's files.
 ///
@@ -162,23 +162,16 @@ public final class WheelFolderVerifier {
 
   private Coverage coverage() {
     List<LockKind> kinds = plans.stream().map(plan -> plan.request().kind()).toList();
-    return kinds.isEmpty()
-        ? Coverage.NONE
-        : new Coverage(
-                Optional.of(
-                    kinds.stream()
-                            .flatMap(kind -> kind.minors().stream())
-                            .distinct()
-                            .collect(Collectors.joining(", "))
-                        + Platform.on(
-                            kinds.stream()
-                                .flatMap(kind -> kind.platforms().stream())
-                                .distinct()
-                                .sorted()
-                                .toList())),
-                List.copyOf(unchanged),
-                List.of(),
-                plans.stream().allMatch(plan -> plan.wheels().isEmpty()))
-            .with(since.map(baseline -> new Since(baseline.reference(), List.of())), false);
+    if (kinds.isEmpty()) {
+      return Coverage.NONE;
+    }
+    List<String> pythons =
+        kinds.stream().flatMap(kind -> kind.minors().stream()).distinct().toList();
+    List<Platform> platforms =
+        kinds.stream().flatMap(kind -> kind.platforms().stream()).distinct().sorted().toList();
+    Optional<String> targets = Optional.of(String.join(", ", pythons) + Platform.on(platforms));
+    boolean empty = plans.stream().allMatch(plan -> plan.wheels().isEmpty());
+    return new Coverage(targets, List.copyOf(unchanged), List.of(), empty)
+        .with(since.map(baseline -> new Since(baseline.reference(), List.of())), false);
   }
 }

@@ -129,8 +129,8 @@ final class WheelVerifier {
     FetchStep fetcher = new FetchStep(plan, planner);
     List<PlannedWheel> absent =
         plan.wheels(PlannedWheel.Action.DOWNLOAD).stream()
-            .filter(
-                planned -> isOutsideGit() && !options.quick() && fileInFolder(planned).isEmpty())
+            .filter(planned ->
+                isOutsideGit() && !options.quick() && fileInFolder(Key.of(planned)).isEmpty())
             .toList();
     Iterator<ValueOrProblem<WheelFile>> downloads =
         Parallel.fetch(absent, fetcher::downloadPublished).iterator();
@@ -215,19 +215,10 @@ final class WheelVerifier {
     Optional<Verdict> verdict = Optional.empty();
     if (file.isPresent() || isListed(rebuilt)) {
       boolean sandbox = project.request().build().sandbox() != SandboxChoice.NONE;
-      verdict =
-          Optional.of(
-              new Rebuilder(
-                      store,
-                      engine,
-                      Set.of(),
-                      false,
-                      sandbox,
-                      Map.of(built.release(), tested),
-                      List.of(),
-                      planner.listener())
-                  .wheel(built)
-                  .getFirst());
+      Map<Release, RecordedWheel> expected = Map.of(built.release(), tested);
+      Rebuilder rebuilder =
+          new Rebuilder(engine, Set.of(), false, sandbox, expected, List.of(), planner.listener());
+      verdict = Optional.of(rebuilder.wheel(built).getFirst());
     }
     rebuilds.put(key, new Rebuild(tested, verdict));
     RecordedWheel wheel = isListed(tested) ? tested : rebuilt;
@@ -247,10 +238,6 @@ final class WheelVerifier {
         .listed()
         .hashesOf(wheel.name().release())
         .contains(Hash.sha256(wheel.digest().hash()));
-  }
-
-  private Optional<WheelFile> fileInFolder(PlannedWheel planned) {
-    return fileInFolder(Key.of(planned));
   }
 
   private Optional<WheelFile> fileInFolder(Key key) {
@@ -303,12 +290,12 @@ final class WheelVerifier {
         continue;
       }
       try {
-        fileInFolder(planned).map(WheelFile::file).ifPresent(LfsPointer::refuse);
+        fileInFolder(Key.of(planned)).map(WheelFile::file).ifPresent(LfsPointer::refuse);
         if (!rebuilds.containsKey(Key.of(planned)) && trusted.has(planned)) {
           unchanged.accept(
               new Coverage.LeftOut(
                   Coverage.Reason.UNCHANGED_WHEEL, planned.chosenWheel().fileName()));
-        } else if (fileInFolder(planned).isEmpty() && !isOutsideGit()) {
+        } else if (fileInFolder(Key.of(planned)).isEmpty() && !isOutsideGit()) {
           faults.add(
               release,
               "its wheel is missing from "
@@ -408,7 +395,7 @@ final class WheelVerifier {
   Set<String> fileNames(SyncPlan plan) {
     return plan.wheels().stream()
         .filter(planned -> planned.action() != PlannedWheel.Action.SHARE)
-        .flatMap(planned -> fileInFolder(planned).stream())
+        .flatMap(planned -> fileInFolder(Key.of(planned)).stream())
         .map(WheelFile::fileName)
         .collect(Collectors.toSet());
   }
