@@ -34,11 +34,13 @@ import org.asaman.formats.wheel.WheelName;
 /// @param hint what to do about one that is missing
 /// @param byRelease looked into when they are asked for
 /// @param passedOver sentences on files that end in .whl and are not named like wheels
+/// @param fetched knows the own wheels that have no record
 public record WheelFolder(
     Path place,
     String hint,
     NavigableMap<Release, List<Supplier<Checked>>> byRelease,
-    List<String> passedOver) {
+    List<String> passedOver,
+    Predicate<Path> fetched) {
   /// A wheel whose content agrees with its name.
   ///
   /// @param foreign whether it has no build record, though other wheels of its folder have one
@@ -52,17 +54,21 @@ public record WheelFolder(
       boolean readable) {}
 
   public WheelFolder(Path place, String hint) {
-    this(place, hint, new TreeMap<>(), new ArrayList<>());
+    this(place, hint, new TreeMap<>(), new ArrayList<>(), _ -> false);
   }
 
   /// The wheels in a folder, by what their names say; one is opened when it is asked for. A folder
   /// that is not there holds none.
   ///
   /// @param requirements what the wheels are for: they may belong to its owner too
-  /// @param fetched knows the wheels that need no build record
   public static WheelFolder in(Path folder, Path requirements, Predicate<Path> fetched) {
     WheelFolder wheels =
-        new WheelFolder(folder, "build it with asaman, or name the folder with -w");
+        new WheelFolder(
+            folder,
+            "build it with asaman, or name the folder with -w",
+            new TreeMap<>(),
+            new ArrayList<>(),
+            fetched);
     List<Path> all = files(folder);
     List<String> built =
         all.stream().filter(WheelFolder::hasRecord).map(WheelFolder::release).toList();
@@ -101,7 +107,7 @@ public record WheelFolder(
 
   /// The same folder with only some wheels of each release.
   public WheelFolder only(BiPredicate<Release, Checked> wanted) {
-    WheelFolder part = new WheelFolder(place, hint, new TreeMap<>(), passedOver);
+    WheelFolder part = new WheelFolder(place, hint, new TreeMap<>(), passedOver, fetched);
     byRelease
         .keySet()
         .forEach(release ->

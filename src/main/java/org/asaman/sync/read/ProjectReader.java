@@ -25,6 +25,7 @@ import org.asaman.formats.config.SyncTable;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Release;
 
@@ -63,13 +64,9 @@ public final class ProjectReader {
       }
       throw e;
     }
+    VerifiedFileIndex listed = VerifiedFileIndex.read(layout.verifiedFile(), layout.input());
     SyncProject project =
-        project(
-            request,
-            files,
-            targets,
-            VerifiedFileIndex.read(layout.verifiedFile(), layout.input()),
-            WheelFile.readAll(request.output()));
+        project(request, files, targets, listed, WheelFile.readAll(request.output()));
     new ProjectCheck(project, planner.listener()).run();
     return project;
   }
@@ -158,11 +155,8 @@ public final class ProjectReader {
     List<SyncTarget> targets =
         new TargetSelector(project.files(), lock.first()::interpreter, pythons::defaultPython)
             .select(request, newLock);
-    targets.forEach(target ->
-        target
-            .status()
-            .orElseThrow()
-            .requireUsable(project.files().lockOf(request.input()).file()));
+    PinFile file = project.files().lockOf(request.input()).file();
+    targets.forEach(target -> target.status().orElseThrow().requireUsable(file));
     return new SyncProject(
         request,
         project.files(),
@@ -187,18 +181,11 @@ public final class ProjectReader {
             .withOutput(layout.output())
             .withEpoch(options.settings().epoch());
     LockKind kind = LockKind.of(lock);
+    LockKind stated = options.packages().stated().orElseThrow().kind();
+    BuildRequest build = options.with(options.requirements(), settings);
     SyncRequest request =
-        SyncRequest.of(
-                layout, options.with(options.requirements(), settings), SyncRequest.Mode.DEFAULT)
-            .with(
-                kind.withPythons(
-                    options
-                        .packages()
-                        .stated()
-                        .orElseThrow()
-                        .kind()
-                        .forMinors(kind.minors())
-                        .pythons()));
+        SyncRequest.of(layout, build, SyncRequest.Mode.DEFAULT)
+            .with(kind.withPythons(stated.forMinors(kind.minors()).pythons()));
     return SettingsUpdate.of(
         new PythonFinder(request, planner).selector().withFullVersions(request, lock),
         Optional.of(lock));
@@ -246,13 +233,10 @@ public final class ProjectReader {
             || (!request.usesTable()
                 && recorded.synced()
                 && !recorded.onlyBinary().equals(chosen.onlyBinary())))) {
+      String options =
+          recorded.options().isEmpty() ? "no options" : String.join(" ", recorded.options());
       differences.add(
-          new LockStatus.Difference(
-              LockStatus.Reason.CHOICES,
-              "it records "
-                  + (recorded.options().isEmpty()
-                      ? "no options"
-                      : String.join(" ", recorded.options()))));
+          new LockStatus.Difference(LockStatus.Reason.CHOICES, "it records " + options));
     }
     targets.forEach(target -> differences.addAll(target.status().orElseThrow().differences()));
     return List.copyOf(differences);

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.lockfile.LockChanges;
+import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.output.MissingDependencies;
 import org.asaman.engine.service.BuildService;
 import org.asaman.formats.digest.Digest;
@@ -45,13 +46,10 @@ public record WriteStep(BuildService engine, SyncLog log) {
         ? !lock.isCurrent(actual)
         : lock.unknownComment(actual).isPresent()) {
       OutputFormat.write(lock.path(), lock.text());
+      LockTargets pins = project.newLock().or(project::committedLock).orElseThrow();
       log.wrote(
           lock.path(),
-          new SyncChange.Locked(
-              lock.path(),
-              LockChanges.between(
-                  project.committedLock(),
-                  project.newLock().or(project::committedLock).orElseThrow())));
+          new SyncChange.Locked(lock.path(), LockChanges.between(project.committedLock(), pins)));
     }
   }
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.commons.io.function.IORunnable;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Problem;
@@ -17,6 +18,7 @@ import org.asaman.formats.problem.Problem;
 ///
 /// @param classes a copy that every user may read
 record JavaProcess(Path classes) {
+  private static final String LIBRARY = "commons-io.jar";
   private static final List<String> ORDINARY =
       List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "--");
 
@@ -28,6 +30,9 @@ record JavaProcess(Path classes) {
       Path root = Path.of(each.getProtectionDomain().getCodeSource().getLocation().toURI());
       copy(root, root.resolve(each.getPackageName().replace('.', '/')), classes);
     }
+    Files.copy(
+        Path.of(IORunnable.class.getProtectionDomain().getCodeSource().getLocation().toURI()),
+        classes.resolve(LIBRARY));
     return new JavaProcess(classes);
   }
 
@@ -50,7 +55,7 @@ record JavaProcess(Path classes) {
     }
     line.add(Path.of(System.getProperty("java.home"), "bin/java").toString());
     line.addAll(List.of("-Xmx256m", "--enable-native-access=ALL-UNNAMED"));
-    line.addAll(List.of("-cp", classes.toString(), program.getName()));
+    line.addAll(List.of("-cp", classes + ":" + classes.resolve(LIBRARY), program.getName()));
     Stream.of(arguments).map(Object::toString).forEach(line::add);
     return new ProcessBuilder(line).redirectErrorStream(true).start();
   }
