@@ -168,7 +168,7 @@ class ArchitectureTest {
     noClasses()
         .that()
         .haveNameMatching(
-            ".*\\.sync\\.(plan\\.(SyncPlan|PlannedWheel|WheelMatcher)|render\\.GeneratedFiles)")
+            ".*\\.sync\\.(plan\\.(SyncPlan|PlannedWheel|WheelReuseCheck)|render\\.GeneratedFiles)")
         .should()
         .dependOnClassesThat()
         .belongToAnyOf(Files.class, BuildService.class, Planner.class, Store.class)

@@ -57,7 +57,7 @@ public record Sync(
     boolean quiet,
     Function<ProjectLayout, SyncRequest> requests,
     List<String> command) {
-  /// A whole sync: read, plan, build, render, write and install. It returns the summary line.
+  /// Runs every step of a sync: read, plan, build, render, write, install. Returns the summary.
   private String sync(ProjectLayout layout, SyncLog log) throws InterruptedException {
     SyncPlan plan = plan(layout, log);
     Optional<InstallTarget> target = InstallTarget.of(plan, engine, log);
@@ -99,12 +99,12 @@ public record Sync(
     try (FolderLock _ =
         FolderLock.await(
             layout.root(), () -> listener.note("waiting for another run in this project"))) {
-      // The other run may have changed the settings.
+      // Read the settings again, as another sync may have changed them while this one waited.
       return sync(ProjectLayout.of(layout.input()), new SyncLog(memory, listener, changes, quiet));
     }
   }
 
-  /// Reads and plans the project, and fetches what its wheelhouses have.
+  /// Reads and plans the project, and downloads the wheels that were already built elsewhere.
   private SyncPlan plan(ProjectLayout layout, SyncLog log) throws InterruptedException {
     SyncRequest request = requests.apply(layout);
     log.memory().watch(request.output());
@@ -120,8 +120,7 @@ public record Sync(
     return plan;
   }
 
-  /// Makes the next run notice a change in a local build tool, whose files the reader does not
-  /// read.
+  /// Watches the files of local build tools, so that the next sync notices a change in one.
   private static void watchLocalTools(SyncPlan plan, SyncLog log) {
     for (SyncTarget target : plan.project().targets()) {
       target.status().stream()
@@ -146,10 +145,9 @@ public record Sync(
     return plan;
   }
 
-  /// Opens the "nothing changed" shortcut. Its key has the options and the environment variables.
+  /// Opens the cached result of the last sync with the same options and environment variables.
   private RunMemory memory(ProjectLayout layout, List<String> arguments) {
-    // Variables and files outside the project can change the installer's settings. Any Python will
-    // do to read them.
+    // Files and variables outside the project also configure pip and uv. Any Python can read them.
     Map<String, String> markers =
         LockedInterpreter.hermetic(new PythonTarget("3.99", Platform.BUILDER)).linuxMarkers();
     String installer =

@@ -21,7 +21,7 @@ import org.asaman.sync.write.WriteStep;
 /// What `asaman sync` would do, as `--dry-run` prints it.
 ///
 /// @param lock why the lock would be renewed
-/// @param fetch the own wheels that it would look for in the wheelhouses
+/// @param fetch the already built wheels that it would download from `--wheels-from`
 /// @param verifiedFile present if it would be written, or may be once the wheels are there
 /// @param environment where the wheels would be installed
 public record SyncPreview(

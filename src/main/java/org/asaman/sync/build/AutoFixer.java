@@ -26,10 +26,10 @@ import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.read.SettingsUpdate;
 import org.asaman.sync.write.SettingsWriter;
 
-/// `asaman sync --fix`: builds each failed package again with asaman's advice. It writes the advice
-/// to the settings only if the package then builds and loads.
+/// `asaman sync --fix`: retries each failed build with the settings that its error suggests. It
+/// saves those settings only if the package then builds and can be imported.
 final class AutoFixer {
-  /// The most builds that one package gets.
+  /// The maximum number of build attempts for one package.
   private static final int MOST_ATTEMPTS = 8;
 
   private final Path file;
@@ -39,7 +39,7 @@ final class AutoFixer {
   private final Map<ProjectName, Outcome.Failed> givenUp = new TreeMap<>();
   private final Map<ProjectName, Platform> failedOn = new TreeMap<>();
 
-  /// Builds the project with other settings, and skips the packages of `failedOn`.
+  /// Builds the project again with changed settings, and skips the packages that failed for good.
   interface Attempts {
     BuildResults run(Config settings, Map<ProjectName, Platform> failedOn)
         throws InterruptedException;
@@ -62,8 +62,7 @@ final class AutoFixer {
   BuildResults run(BuildResults first) throws InterruptedException {
     BuildResults last = first;
     List<BuildAdvice> used = List.of();
-    // Repeat until a build uses exactly the advice to be saved, so that the lock matches the
-    // settings.
+    // Repeat until the last build has used exactly the settings that will be saved.
     for (follow(failures(last)); !used.equals(advice()); follow(failures(last))) {
       used = advice();
       Map<ProjectName, Platform> skipped = new HashMap<>();
@@ -73,7 +72,7 @@ final class AutoFixer {
       last = attempts.run(ConfigReader.parse(file, SettingsUpdate.edited(file, edits())), skipped);
     }
     if (!givenUp.isEmpty() || !last.failures().isEmpty()) {
-      // If the lock is incomplete, some advice may never have been tested by a build.
+      // Save only the suggested settings that a successful build has tested.
       tried.keySet().retainAll(withWheels(last));
     }
     if (!tried.isEmpty()) {
@@ -87,8 +86,8 @@ final class AutoFixer {
     return new BuildResults(last.plan(), outcomes, failedOn);
   }
 
-  /// The failed builds, and the wheels that were built with advice but do not load. Outside a
-  /// hermetic build, the engine only warns of such a wheel.
+  /// Returns the failed builds, and the wheels that a suggested fix built but that fail to import.
+  /// Unless the build is hermetic, the second kind is otherwise only a warning.
   private List<Outcome.Failed> failures(BuildResults attempt) {
     failedOn.putAll(attempt.failedOn());
     List<Outcome.Failed> all = new ArrayList<>(attempt.failures());
@@ -126,7 +125,7 @@ final class AutoFixer {
         .collect(Collectors.toSet());
   }
 
-  /// Adds the new advice for each failure, and gives up the packages without any.
+  /// Queues the suggested fix of each failure for the next attempt, or gives up on the package.
   private void follow(List<Outcome.Failed> failures) {
     Map<ProjectName, Outcome.Failed> pending = new TreeMap<>();
     failures.forEach(failed ->
@@ -153,7 +152,7 @@ final class AutoFixer {
     });
   }
 
-  /// All advice so far, without repeats: two packages may fail for the same build tool.
+  /// Returns the suggested fixes so far, without duplicates: two packages may need the same one.
   private List<BuildAdvice> advice() {
     return tried.values().stream().flatMap(List::stream).distinct().toList();
   }

@@ -91,8 +91,8 @@ final class BuildAnnouncer implements Listener {
             .toList());
   }
 
-  /// Records the long builds that a failed run has finished. The next run finds them in the cache,
-  /// and must not announce them.
+  /// Remembers the long builds that a failed sync finished, so the next sync does not announce
+  /// them.
   void rememberFinished(List<Outcome> outcomes) {
     Set<String> done =
         Outcome.wheels(outcomes).stream().map(Outcome.Wheel::name).collect(Collectors.toSet());
@@ -110,7 +110,7 @@ final class BuildAnnouncer implements Listener {
     return Digest.ofUtf8("long build 1\n" + wheel.subject() + "\n" + wheel.target().key());
   }
 
-  /// Announces a build that the engine finds to be long when it starts.
+  /// Warns the user when a build starts that is expected to take long.
   @Override
   public void on(Event event) {
     if (event instanceof Event.LongBuild(Release release)) {

@@ -14,7 +14,7 @@ import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.write.SettingsWriter;
 import org.asaman.sync.write.WriteStep;
 
-/// The build step of `asaman sync`: it gets the pins and the wheels that a plan lacks.
+/// The build step of `asaman sync`: it locks the build tools, and gets every missing wheel.
 ///
 /// @param command the command line, for hints that add an option to it
 public record BuildCoordinator(BuildService engine, SyncLog log, List<String> command) {
@@ -23,8 +23,8 @@ public record BuildCoordinator(BuildService engine, SyncLog log, List<String> co
     SyncPlan plan(Config settings) throws InterruptedException;
   }
 
-  /// Returns the plan with all its wheels. It writes the lock as soon as that is complete, so that
-  /// a failed build loses no pins.
+  /// Returns the plan with all its wheels. It writes asaman's lock as soon as every package is
+  /// pinned, so that a failed build loses no pins.
   ///
   /// @throws AsamanException with every failure, and a command that helps
   public SyncPlan build(SyncPlan plan, Replanner replanner) throws InterruptedException {
@@ -48,7 +48,8 @@ public record BuildCoordinator(BuildService engine, SyncLog log, List<String> co
     }
     WriteStep.writeLock(results.plan().project(), log);
     List<Outcome.Failed> failures =
-        Stream.concat(results.failures().stream(), HashCheck.failures(results.plan()).stream())
+        Stream.concat(
+                results.failures().stream(), ReproducibilityCheck.failures(results.plan()).stream())
             .toList();
     if (!failures.isEmpty()) {
       announcer.rememberFinished(results.outcomes());
@@ -63,7 +64,7 @@ public record BuildCoordinator(BuildService engine, SyncLog log, List<String> co
     Planner planner = engine.planner(project.files(), log);
     BuildResults results = start;
     if (project.needsNewLock()) {
-      results = new LockStep(engine, planner, log).run(start);
+      results = new LockUpdater(engine, planner, log).run(start);
     } else {
       planner.warnOfUnusedSettings(
           project.request().build(), project.committedLock().orElseThrow());

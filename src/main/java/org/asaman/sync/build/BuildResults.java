@@ -34,7 +34,7 @@ public record BuildResults(
     return line.project().filter(failedOn::containsKey).isPresent();
   }
 
-  /// Adds what the engine returned for a target.
+  /// Returns a copy that includes the finished and failed builds of one Python and platform.
   BuildResults with(PythonTarget target, List<Outcome> added, Store store) {
     Map<ProjectName, Platform> failed = new HashMap<>(failedOn);
     List<WheelFile> wheels = new ArrayList<>();

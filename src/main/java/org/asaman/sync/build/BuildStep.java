@@ -29,12 +29,10 @@ import org.asaman.sync.read.PythonFinder;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.SyncTarget;
 
-/// Gives the missing wheels of a plan to the engine, one target after the other. The new wheels
+/// Builds the missing wheels of a plan, for one Python and platform after the other. The new wheels
 /// stay in the cache, and no file of the project changes.
-///
-/// @param planner shares the files that the project's reader has parsed
 public record BuildStep(BuildService engine, Planner planner) {
-  /// Builds and load-tests the missing wheels.
+  /// Builds the missing wheels, and checks that each can be imported.
   public BuildResults run(BuildResults before) throws InterruptedException {
     return run(
         before,
@@ -49,14 +47,13 @@ public record BuildStep(BuildService engine, Planner planner) {
                             (first, _) -> first))));
   }
 
-  /// Builds the missing wheels, and sends those of each target to its destination.
+  /// Builds the missing wheels. `destinations` says whether they are cached or verified.
   public BuildResults run(
       BuildResults before, BiFunction<SyncPlan, SyncTarget, TargetPlan.Destination> destinations)
       throws InterruptedException {
     BuildResults results = before;
     for (SyncTarget target : before.plan().project().targets()) {
-      // The wheels of earlier targets are known by now, so the plan says which ones this target
-      // shares.
+      // Plan again, as a wheel built for an earlier Python may also fit this one.
       SyncPlan plan = results.plan();
       boolean verifies = plan.request().verifies();
       Map<Release, PackagePlan> packages = new LinkedHashMap<>();
@@ -92,8 +89,8 @@ public record BuildStep(BuildService engine, Planner planner) {
     return results;
   }
 
-  /// Creates the build request. Without hermetic pins, a verification uses the closest installed
-  /// Python.
+  /// Chooses the Python to build with. If asaman's lock does not pin one to download, `verify
+  /// wheels` uses the installed Python that is closest to the original.
   private BuildRequest request(SyncPlan plan, SyncTarget target) {
     SyncRequest request = plan.request();
     if (!request.verifies() || request.kind().hermetic()) {

@@ -76,14 +76,15 @@ record FailureSummary(
             problems, lines, fix || retry || !published.isEmpty() ? command : List.of()));
   }
 
-  /// Whether taking the published wheel is a sound way to avoid a problem. It never is after a
-  /// wrong hash or a refused pin.
+  /// Whether `--only-binary` is a safe suggestion for this error. It never is after a hash
+  /// mismatch.
   private static boolean isBuildProblem(Problem problem) {
     return switch (problem.innermost()) {
       case Problem.BuildFailed _ -> true;
-      // Only a missing sdist is reported with its line of the input. A missing build tool has none.
+      // This matches a missing sdist, which has a line in the user's lock, but no missing build
+      // tool.
       case Problem.NotFound _ -> problem instanceof Problem.Located;
-      // An example is a crate whose repository cannot be reached.
+      // This matches a file that only the build needs, such as a Rust crate that cannot be fetched.
       case Problem.BadFile _ -> problem instanceof Problem.ForBuild;
       case Problem.Unresolved tools -> !tools.unreached();
       default -> false;

@@ -25,8 +25,8 @@ import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.WheelFile;
 
-/// Downloads the missing wheels that the verified file lists from the wheelhouses, into the cache.
-/// That needs no build record, compiler or sandbox.
+/// Downloads wheels that were already built from the team's wheelhouse (`--wheels-from`). Each must
+/// have a hash that the verified file lists.
 public final class FetchStep {
   private final SyncPlan plan;
   private final Store store;
@@ -56,8 +56,7 @@ public final class FetchStep {
 
   private record Download(PlannedWheel planned, Optional<WheelFile> wheel, List<Miss> misses) {}
 
-  /// Returns the plan with the fetched wheels. With `--no-build`, it throws if any still needs a
-  /// build.
+  /// Returns the plan with the downloaded wheels. With `--no-build`, it throws if one is missing.
   public SyncPlan run() throws InterruptedException {
     SyncRequest request = plan.request();
     if (wheelhouses.isEmpty() && request.sources().mayBuild()) {
@@ -104,8 +103,7 @@ public final class FetchStep {
         case Wheelhouse.Miss cause -> misses.add(new Miss(wheelhouse, cause));
         case Wheelhouse.Found(String fileName, Digest content) -> {
           WheelFile wheel = WheelFile.inCache(store, fileName, content, WheelFile.Origin.FETCHED);
-          // Without a note, the file name comes from the wheelhouse, so its tags must match the
-          // `WHEEL` file.
+          // If the wheelhouse chose the file name, its tags must match those in the `WHEEL` file.
           if (wanted.fileName().isPresent() || wheel.hasOriginalTags()) {
             return new Download(planned, Optional.of(wheel), List.of());
           }
@@ -113,7 +111,7 @@ public final class FetchStep {
         }
       }
     }
-    // If the index fails too, the build step tries again, and reports it with the other failures.
+    // If this download fails too, the build step retries it and reports the error.
     return new Download(
         planned,
         planned.published().isPresent() ? downloadPublished(planned).value() : Optional.empty(),
@@ -135,7 +133,7 @@ public final class FetchStep {
                 WheelFile.Origin.DOWNLOADED));
   }
 
-  /// Returns one line for each wheelhouse and cause.
+  /// Returns messages that explain why the wheelhouses did not supply these wheels.
   private static List<String> reasons(List<Download> downloads) {
     Map<Miss, Set<String>> subjects = new LinkedHashMap<>();
     for (Download download : downloads) {

@@ -27,8 +27,7 @@ import org.asaman.proof.verify.VerifyOptions;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 
-/// Compares each published wheel with its sdist, when the verified file first gets its hash. A
-/// finding is only a warning.
+/// Compares each newly added `only-binary` wheel with its sdist, and warns if they differ.
 record PublishedWheelCheck(BuildService engine, Listener log) {
   void run(SyncPlan plan) throws InterruptedException {
     Map<Path, SyncedWheels.Published> added = new TreeMap<>();

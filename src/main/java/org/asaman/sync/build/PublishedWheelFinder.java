@@ -44,7 +44,7 @@ final class PublishedWheelFinder {
         .toList();
   }
 
-  /// Whether the application has this package, and builds it from source.
+  /// Whether this package is a dependency that asaman builds from source.
   boolean isBuilt(OnlyBinary name) {
     return wheelsOf(name).stream()
         .anyMatch(planned -> !planned.target().takesPublished(planned.line(), plan.request()));
@@ -72,7 +72,7 @@ final class PublishedWheelFinder {
     return pure ? OnlyBinary.of(name.name()) : name;
   }
 
-  /// Whether the published wheels of a package are known, and none of them fits one of the targets.
+  /// Whether the package is known to have no published wheel for one of the locked Pythons.
   boolean lacksWheel(OnlyBinary name) {
     return wheelsOf(name).stream()
         .anyMatch(planned ->
@@ -104,7 +104,7 @@ final class PublishedWheelFinder {
     }
   }
 
-  /// Whether a package has machine code: its pins say so, or else its published wheels.
+  /// Whether a package has an extension module, judging by its compilers or published wheels.
   boolean compiles(PlannedWheel wheel) {
     if (wheel.entry().isPresent() && plan.request().kind().hermetic()) {
       return wheel.entry().get().pins().packages().stream()
@@ -114,8 +114,8 @@ final class PublishedWheelFinder {
         .anyMatch(name -> !name.isForAnyPlatform());
   }
 
-  /// The published wheels of a line; empty if the index does not answer. After one failure, the
-  /// index is not asked again, and the build reports the error.
+  /// Lists a requirement's published wheels; empty if the index does not answer. After one failure,
+  /// the index is not asked again, and the build reports the error.
   private Optional<List<WheelName>> publishedFor(RequirementLine line) {
     return wheels.get(
         line,

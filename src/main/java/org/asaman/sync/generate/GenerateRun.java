@@ -52,7 +52,7 @@ import org.asaman.sync.verified.VerifiedNotes;
 /// @param wheels the folder of the wheels, if it is not that of the settings
 /// @param skipped the packages to leave out
 /// @param python the Python that markers are evaluated for
-/// @param quorum how many trusted builders must have signed each wheel
+/// @param quorum how many trusted signatures each wheel needs
 public record GenerateRun(
     OutputFormat format,
     Optional<Path> output,
@@ -67,15 +67,15 @@ public record GenerateRun(
 
   /// The requirements that apply to one Python.
   ///
-  /// @param target present if a hermetic lock names that Python
+  /// @param target its version and platform, if asaman's lock pins the interpreter
   private record Selected(
       RequirementsFile file,
       Supplier<Map<String, String>> markers,
       Optional<PythonTarget> target) {}
 
-  /// Writes the verified file of an input.
+  /// Writes the verified file for a lock or requirements file.
   ///
-  /// @param options applies `--group` and `--extra` to the project's choice
+  /// @param options applies `--group` and `--extra` to the groups and extras in the settings
   public Generated write(Path input, UnaryOperator<Selection> options) throws InterruptedException {
     Selection selection = options.apply(syncedSelection(input).orElse(Selection.TO_BUILD));
     Optional<SyncPlan> plan = plan(input);
@@ -89,10 +89,10 @@ public record GenerateRun(
     return new Generated(path, content);
   }
 
-  /// Throws if the verified file of an input is out of date.
+  /// Throws if the verified file for a lock or requirements file is out of date.
   ///
-  /// @param withoutWheels whether the listed hashes are taken as they are
-  /// @param command what writes the file, for the hint
+  /// @param withoutWheels true to check names and versions only, without reading any wheel
+  /// @param command the command that regenerates the file, for the error message
   public Generated check(
       Path input, UnaryOperator<Selection> options, boolean withoutWheels, String command)
       throws InterruptedException {
@@ -123,8 +123,8 @@ public record GenerateRun(
     return new Generated(path, content);
   }
 
-  /// Returns the sync plan, which assigns wheels to targets, if the project has a sync table or
-  /// several targets.
+  /// Returns the plan of `asaman sync`, if the project is synced or locks several Pythons. Only the
+  /// plan says which wheel belongs to which Python and platform.
   private Optional<SyncPlan> plan(Path input) throws InterruptedException {
     Optional<PackageChoice.Stated> table = PackageChoice.of(input).stated();
     InputFiles.Lock lock = lock(input);
@@ -186,19 +186,19 @@ public record GenerateRun(
     return new Selected(requirements.file(), markers, target);
   }
 
-  /// The groups and extras that `asaman sync` has chosen for an input.
+  /// The dependency groups and extras that `asaman sync` uses for this lock or requirements file.
   private static Optional<Selection> syncedSelection(Path input) {
     return Optional.of(PackageChoice.of(input))
         .filter(PackageChoice::synced)
         .map(PackageChoice::selection);
   }
 
-  /// Gives each target the wheels of the folder, without those that the plan has for other targets.
+  /// Returns a function that lists the folder's wheels for one Python and platform.
   private Function<Selected, WheelFolder> ownWheels(Path input, Optional<SyncPlan> plan) {
     if (wheels.filter(Files::notExists).isPresent()) {
       throw AsamanException.badFile(wheels.get(), "not found", "name the folder of your wheels");
     }
-    // One platform may take the published wheel of a release that another builds.
+    // A package may be built from source on one platform, and `only-binary` on another.
     Set<String> published =
         plan.map(SyncPlan::wheels).orElse(List.of()).stream()
             .filter(planned -> !planned.line().wheelHashes().isEmpty())

@@ -37,7 +37,7 @@ public final class RecordCheck {
   private final Lazy<InstallerConfig> installer;
   private final Listener listener;
 
-  /// Loads the lock and the installer settings lazily, because only some wheels need them.
+  /// Loads asaman's lock and pip's and uv's settings lazily, as only some wheels need them.
   public RecordCheck(
       RequirementsFile input,
       Map<String, String> environment,
@@ -67,7 +67,7 @@ public final class RecordCheck {
     AsamanException.throwIfAny(problems.stream().distinct().toList());
   }
 
-  /// Whether `only-binary` selects the published wheel, which needs no builder's signature.
+  /// Whether this is a published wheel that `only-binary` allows, which needs no signature.
   private boolean isOnlyBinary(VerifiedFile.Line line) {
     ProjectName name = line.release().name();
     return line.published()

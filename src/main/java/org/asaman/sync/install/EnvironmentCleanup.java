@@ -23,7 +23,7 @@ record EnvironmentCleanup(VirtualEnvironment environment, InstallManifest manife
   private static final Pattern UV_TEMP_FILE = Pattern.compile("(.*/)?\\.tmp[A-Za-z0-9]{6}(/.*)?");
 
   /// Deletes incomplete `.dist-info` folders, which no installer can read, and returns whether it
-  /// found any. Their files become stray files, which [#removeStrays] handles.
+  /// found any. [#removeStrays] then deletes the files of those packages.
   ///
   /// @param planned tests whether this run installs a package
   boolean removeBrokenMetadata(Predicate<ProjectName> planned) {

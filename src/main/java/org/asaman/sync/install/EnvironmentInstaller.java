@@ -34,7 +34,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.WheelFile;
 
-/// Creates the virtual environment, and installs and removes its packages with asaman's own uv.
+/// Creates the virtual environment, and installs and removes its packages with the bundled uv.
 record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Interpreter python) {
   private static final Duration TIMEOUT = Duration.ofHours(1);
   private static final int MAX_ERROR_LINES = 20;
@@ -116,8 +116,7 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
             "");
   }
 
-  /// Builds and installs the user's own projects like their installer: with the user's settings,
-  /// and without a sandbox.
+  /// Installs the user's own projects as uv or Poetry would: with their settings, and no sandbox.
   void installLocal(List<LocalFolder> folders, Indexes indexes) {
     SyncRequest request = environment.request();
     boolean searchesOutput = searchesOutputFolder(request);
@@ -205,7 +204,7 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
         : Optional.empty();
   }
 
-  /// Whether uv's settings list the output folder, so that uv would run build tools from there.
+  /// Whether uv's `find-links` includes the wheel folder, so that uv could take build tools there.
   private boolean searchesOutputFolder(SyncRequest request) {
     UvFiles files =
         new UvFiles(ToolSettings.beside(request.input(), host.environment(), python.markers()));

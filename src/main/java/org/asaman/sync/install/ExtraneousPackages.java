@@ -32,7 +32,7 @@ import org.asaman.proof.check.installed.LockedPackages;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.sync.read.SyncRequest;
 
-/// Decides which installed packages outside the sync plan to remove, and which to warn about.
+/// Decides whether to remove or keep the installed packages that this sync does not require.
 final class ExtraneousPackages {
   /// Matches the packages that are never removed: package managers and their plugins, the seed
   /// packages of a new environment, and asaman with its Java runtime.
@@ -47,13 +47,13 @@ final class ExtraneousPackages {
   private final Installer tool;
   private final Map<String, String> markers;
 
-  /// The locked packages of all groups and extras, and of the project's other requirements files.
+  /// Every package that the project locks, in any group, extra or other requirements file.
   private final Supplier<LockedPackages> locked;
 
   /// The packages that the user's package manager may have installed, and that may stay.
   private final Supplier<Set<ProjectName>> allowed;
 
-  /// @param built the packages that asaman's lock listed when the run began
+  /// @param built the packages that asaman had built when this sync began
   ExtraneousPackages(
       SyncRequest request,
       InstallPart part,

@@ -31,14 +31,14 @@ final class InstallManifest {
   private final String input;
   private String saved;
 
-  /// Maps each input file to the [#identity] of its installed packages. An entry without a hash
+  /// Maps each lock or requirements file to the packages installed for it. An entry without a hash
   /// marks an install that has begun but not finished.
   private final Map<String, Set<String>> packages = new TreeMap<>();
 
   /// The installed files, and the files that an interrupted run was about to write or remove.
   private final Set<String> files = new TreeSet<>();
 
-  /// The packages that [UvReinstallHint] has already named, so that the hint is shown only once.
+  /// The packages for which the user was already warned that uv could reinstall them.
   private final Set<String> hinted = new TreeSet<>();
 
   /// Reads the manifest. A missing or corrupt file counts as empty.
@@ -123,7 +123,7 @@ final class InstallManifest {
     save();
   }
 
-  /// Records that the uv hint has named these packages. Returns whether any of them is new.
+  /// Records that the user was warned about these packages. Returns whether any of them is new.
   boolean markHintShown(Collection<String> names) {
     boolean changed = hinted.addAll(names);
     save();

@@ -37,8 +37,8 @@ import org.asaman.sync.read.WheelFile;
 
 /// Installs and removes packages until the virtual environment matches the sync plan.
 public final class InstallStep {
-  /// Limits the rounds of changes. One round may not be enough: an update can leave a package
-  /// unused, and uninstalling that package can delete a file that another one shares.
+  /// Limits how often the install repeats. One pass may not be enough: an update can leave a
+  /// package unused, and uninstalling that package can delete a file that another one shares.
   private static final int MAX_ROUNDS = 4;
 
   private final Planner planner;
@@ -55,7 +55,7 @@ public final class InstallStep {
   private final InstallManifest manifest;
   private VirtualEnvironment environment;
 
-  /// The packages that other tools installed in a shared environment. asaman never claims them.
+  /// The packages that other tools installed in a shared environment. asaman never removes them.
   private final Set<ProjectName> foreign;
 
   /// The releases that this run has installed or reinstalled.
@@ -95,7 +95,7 @@ public final class InstallStep {
   }
 
   public EnvironmentReport run() throws InterruptedException {
-    // Older asaman versions wrote no manifest, so the old lock shows what they installed.
+    // Older asaman versions did not record their installs, so assume that they installed the lock.
     Set<ProjectName> oldLock =
         project.committedLock().stream()
             .flatMap(lock -> lock.all().stream())
@@ -152,7 +152,7 @@ public final class InstallStep {
       List<Release> obsolete =
           unplanned.toRemove(environment, others, manifest, venv.isProjectLocal());
       if (round < MAX_ROUNDS && !(obsolete.isEmpty() && wheels.isEmpty() && folders.isEmpty())) {
-        // Stop at a stray symlink: uv would follow it and delete the files that it points to.
+        // Fail on an unexpected symlink: uv would follow it and delete the files that it points to.
         failIfAny(
             strays.stream()
                 .filter(stray -> stray.rule() == Rule.INSTALLED_LINK)
@@ -201,8 +201,8 @@ public final class InstallStep {
   }
 
   private void apply(List<Release> obsolete, List<WheelFile> wheels, List<LocalFolder> folders) {
-    // Poetry starts the environment's Python, which would run the wheels' `.pth` files. So keep the
-    // wheels out until the next round, unless Poetry is installed there and may need them.
+    // Poetry starts the environment's Python, which would run the wheels' `.pth` files. So install
+    // the wheels in the next pass, unless Poetry is installed there and may need them.
     boolean withPoetry =
         installer
             .poetryFor(folders)

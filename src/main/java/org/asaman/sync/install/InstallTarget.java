@@ -38,7 +38,7 @@ public record InstallTarget(
     List<RequirementLine> lines,
     LocalPackages local) {
 
-  /// Resolves the install target for a plan. Returns empty with `--no-install`.
+  /// Finds the environment and the packages to install. Returns empty with `--no-install`.
   public static Optional<InstallTarget> of(SyncPlan plan, BuildService engine, Listener listener) {
     return plan.request()
         .install()

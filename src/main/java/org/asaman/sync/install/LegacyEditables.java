@@ -51,7 +51,7 @@ record LegacyEditables(Path site, List<EggLink> links) {
     return links.stream().flatMap(link -> link.project().stream()).toList();
   }
 
-  /// Whether a stray file is a legacy install's `.egg-link`, `easy-install.pth` or script.
+  /// Whether `setup.py develop` wrote this file: an `.egg-link`, `easy-install.pth` or a script.
   boolean ownsFile(Finding stray) {
     Path file = site.resolve(stray.member());
     if (links.isEmpty() || stray.rule() != Rule.INSTALLED_STRAY) {

@@ -46,7 +46,7 @@ public record PackageManager(Installer kind, Path program, Path project, BuildHo
         .map(program -> new PackageManager(kind, program, request.root(), host));
   }
 
-  /// Returns the cache key for the environment's location. [#files] lists the files to watch too.
+  /// Returns the inputs that decide where the environment is, as a cache key for its location.
   public static List<?> state(Path project, Map<String, String> environment) {
     Map<String, String> variables = new TreeMap<>(environment);
     variables.keySet().removeIf(VARIABLES.asMatchPredicate().negate());

@@ -30,7 +30,7 @@ public record ProjectEnvironment(
         request.install().flatMap(_ -> PackageManager.of(request, host));
     Path project = request.root();
     Path dotVenv = project.resolve(".venv");
-    // PDM would replace a `.venv` that has the wrong Python. Use it, so that asaman reports it.
+    // PDM ignores a `.venv` with the wrong Python. Use it anyway, so that the mismatch is reported.
     Optional<Path> place =
         tool.isEmpty()
             ? Optional.of(guessLocation(request, host.environment()))

@@ -18,8 +18,8 @@ import org.asaman.sync.read.WheelFile;
 /// @param planned all wheels for the environment's Python
 /// @param installed the wheels that this run installs
 record UvReinstallHint(UvSettings settings, List<WheelFile> planned, WheelsToInstall installed) {
-  /// Returns the hint if it names a package for the first time. `uv sync` removes the packages that
-  /// it does not select, and `uv run` installs any that are missing or have another version.
+  /// Returns the warning, unless it was already shown for these packages. `uv sync` removes the
+  /// packages that it does not select, and `uv run` installs any that are missing or outdated.
   Optional<Event> showOnce(
       InputReader.Parsed input, Map<String, String> markers, InstallManifest manifest) {
     if (!settings.runSyncs()) {

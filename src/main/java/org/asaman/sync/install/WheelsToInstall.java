@@ -95,8 +95,8 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
     return new WheelsToInstall(byName);
   }
 
-  /// Returns the hint for wheels that match the platform, but still cannot be installed. An sdist
-  /// may ship a prebuilt program that needs a newer glibc than the code that asaman compiles.
+  /// Explains why wheels for this platform still cannot be installed. For example, an sdist may
+  /// ship a prebuilt program that needs a newer glibc.
   private static String samePlatformHint(
       List<RequirementLine> missing, BuildLock lock, Interpreter python) {
     return lock.interpreter().fits(LockedInterpreter.of(python))

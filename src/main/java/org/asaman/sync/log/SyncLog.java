@@ -10,8 +10,7 @@ import org.asaman.engine.output.RunMemory;
 import org.asaman.engine.service.BuildService;
 import org.asaman.formats.requirements.Release;
 
-/// Receives the messages and changes of a sync, shows them, and records them for the "nothing
-/// changed" shortcut.
+/// Shows the messages of a sync, and caches them so that an identical next run can exit early.
 public final class SyncLog implements Listener {
   private final RunMemory memory;
   private final Listener console;
@@ -44,13 +43,13 @@ public final class SyncLog implements Listener {
     changes.accept(change);
   }
 
-  /// Reports a change, and records the file's new state for the "nothing changed" shortcut.
+  /// Reports a written file, and records its new state so that the next run sees it as unchanged.
   public void wrote(Path file, SyncChange change) {
     memory.wrote(file);
     report(change);
   }
 
-  /// Returns the listener for messages that a later, unchanged run must not repeat.
+  /// Returns a listener that prints messages without caching them for the next run.
   public Listener console() {
     return console;
   }
@@ -60,7 +59,7 @@ public final class SyncLog implements Listener {
     observer = listener;
   }
 
-  /// Whether this run has built a package, though a later attempt of `--fix` found it in the cache.
+  /// Whether this sync built the package, including in an earlier attempt of `--fix`.
   public boolean wasBuilt(Release release) {
     return built.contains(release.subject()) || built.contains(release.withoutLocal().subject());
   }
@@ -86,8 +85,8 @@ public final class SyncLog implements Listener {
     console.on(event);
   }
 
-  /// Stores the summary, so that an unchanged run can end at once. A run with both changes and
-  /// warnings is not stored, as those warnings must not be repeated.
+  /// Caches the output, so that the next run can replay it if no file has changed. A run that
+  /// changed files and warned is not cached, as its warnings may no longer apply.
   public void remember(String summary) {
     if (!worked || !warned) {
       memory.watchFilesRead();

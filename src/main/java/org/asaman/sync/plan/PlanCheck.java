@@ -10,7 +10,7 @@ import org.asaman.sync.read.WheelFile;
 
 /// Refuses a plan that `--locked` or `--no-build` forbids, before any of it is carried out.
 public final class PlanCheck {
-  /// The most packages that a message names.
+  /// The maximum number of packages that an error message lists.
   public static final int MOST_NAMED = 5;
 
   private PlanCheck() {}

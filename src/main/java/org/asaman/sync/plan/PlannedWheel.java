@@ -18,17 +18,17 @@ import org.asaman.proof.model.Dependency;
 import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.WheelFile;
 
-/// What to do for one requirement of one target.
+/// Says how one requirement gets its wheel, for one Python and platform.
 ///
-/// @param wheel the wheel to use. If it must be built or downloaded, this is the closest one that
-///   the output folder has
+/// @param wheel the wheel to use or, until that is built or downloaded, the outdated one in the
+///   output folder
 public record PlannedWheel(
     SyncTarget target, RequirementLine line, Action action, Optional<WheelFile> wheel) {
-  /// How the target gets its wheel.
+  /// Where the wheel comes from.
   public enum Action {
     /// The wheel is in the output folder or the cache, and fits the lock.
     KEEP,
-    /// The wheel of an earlier target fits this target too.
+    /// A wheel that is planned for another Python or platform also fits this one.
     SHARE,
     /// The published wheel must be downloaded, because of `only-binary`.
     DOWNLOAD,
@@ -56,12 +56,12 @@ public record PlannedWheel(
         .or(() -> published().map(file -> WheelName.parse(file.filename()).release()));
   }
 
-  /// Returns the release of a package that asaman's lock has.
+  /// Returns the package's name and version. Throws if asaman's lock lacks the package.
   public Release lockedRelease() {
     return release().orElseThrow();
   }
 
-  /// Returns the wheel of a package that has one.
+  /// Returns the wheel. Throws if it has not been built or downloaded yet.
   public WheelFile chosenWheel() {
     return wheel.orElseThrow();
   }
@@ -74,7 +74,7 @@ public record PlannedWheel(
         .orElse(line.target().toString());
   }
 
-  /// Returns the inputs that the wheel's build record must list.
+  /// Returns the sdist, tools and settings that this wheel must have been built with.
   public ExpectedInputs expectedInputs(WheelName name) {
     return new ExpectedInputs(
         name,
@@ -84,20 +84,20 @@ public record PlannedWheel(
         target.input().installer());
   }
 
-  /// Returns the engine's plan to build this wheel.
+  /// Returns the instructions to build this wheel.
   ///
-  /// @param strict whether a pin that the index cannot confirm is an error
+  /// @param strict whether to fail if the package index does not list a pinned file
   public PackagePlan toBuild(boolean strict) {
     InstallerConfig installer = target.input().installer();
     return PackagePlan.of(line, installer.config(), Optional.of(pins(strict)), installer);
   }
 
-  /// Returns the engine's plan to download the published wheel.
+  /// Returns the instructions to download the published wheel.
   public PublishedPlan toDownload() {
     return new PublishedPlan(line, published(), Optional.of(lockFile(false)));
   }
 
-  /// Describes the published wheel to a verifier.
+  /// Returns what `verify wheels` needs to check this `only-binary` wheel.
   public SyncedWheels.Published toVerify(boolean stated, boolean rebuilds) {
     WheelFile file = chosenWheel();
     return new SyncedWheels.Published(
@@ -112,8 +112,8 @@ public record PlannedWheel(
     return new PinFile(LockFile.of(target.input().path()), PinFile.Kind.REQUIREMENTS_LOCK, strict);
   }
 
-  /// Whether one of its build tools comes from a folder or a commit of the project. No build record
-  /// shows that such a tool has changed.
+  /// Whether a build tool comes from a local folder or git. Such a tool can change without a new
+  /// version, so the wheel cannot be reused.
   public boolean usesOwnTool() {
     return entry().stream()
         .flatMap(entry -> entry.buildRequirements().stream())

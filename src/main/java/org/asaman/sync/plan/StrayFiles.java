@@ -15,7 +15,7 @@ import org.asaman.formats.problem.Printable;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.ArchiveName;
 
-/// Finds the files of an output folder that the plan does not have.
+/// Finds unexpected files in the wheel folder.
 ///
 /// pip and uv read many file types from a `--find-links` folder, so only an allowlist counts as
 /// harmless.
@@ -50,8 +50,8 @@ public final class StrayFiles {
     }
   }
 
-  /// Whether the application's lock pins this file as an input. A published wheel does not count,
-  /// unless the lock takes it from this very folder.
+  /// Whether the application's lock lists this file as a local path dependency. A copy of a
+  /// published wheel does not count.
   private static boolean isSource(Path file, OutputInputs folder) {
     String name = String.valueOf(file.getFileName());
     return name.matches("[\\w.+!-]+")

@@ -51,7 +51,7 @@ public final class SyncPlan {
     this.fetched = fetched;
     this.built = built;
     this.mayKeep = mayKeep;
-    WheelMatcher matcher = new WheelMatcher(project, fetched);
+    WheelReuseCheck reuse = new WheelReuseCheck(project, fetched);
     for (SyncTarget target : project.targets()) {
       List<PlannedWheel> earlier = List.copyOf(wheels);
       for (RequirementLine line : target.input().lines()) {
@@ -68,7 +68,7 @@ public final class SyncPlan {
                 ? missing
                 : shared(missing, earlier)
                     .or(() -> fromThisRun(missing))
-                    .orElseGet(() -> existing(missing, matcher)));
+                    .orElseGet(() -> existing(missing, reuse)));
       }
     }
     wheels.forEach(this::requireOnlyForItsPlatform);
@@ -78,18 +78,18 @@ public final class SyncPlan {
     return new SyncPlan(project, List.of(), Map.of(), _ -> true);
   }
 
-  /// Plans again for the project with its new lock.
+  /// Returns a new plan for the project after its lock was updated.
   public SyncPlan with(SyncProject relocked) {
     return new SyncPlan(relocked, fetched, built, mayKeep);
   }
 
-  /// Plans again with wheels from outside the output folder, and keeps only those that `filter`
+  /// Returns a new plan that also considers downloaded wheels, and reuses only what `filter`
   /// accepts.
   public SyncPlan withFetched(List<WheelFile> files, Predicate<PlannedWheel> filter) {
     return new SyncPlan(project, files, built, filter);
   }
 
-  /// Plans again with wheels that this run has made for a target. Later targets may share them.
+  /// Returns a new plan that uses these newly built wheels, also for other Pythons that they fit.
   public SyncPlan withBuilt(PythonTarget target, List<WheelFile> files) {
     Map<PythonTarget, List<WheelFile>> all = new HashMap<>(built);
     all.merge(
@@ -97,7 +97,7 @@ public final class SyncPlan {
     return files.isEmpty() ? this : new SyncPlan(project, fetched, all, mayKeep);
   }
 
-  /// The first target that needs a wheel builds it, so that every machine gets the same bytes.
+  /// Finds a wheel of another Python or platform that also fits this one, such as a pure wheel.
   private static Optional<PlannedWheel> shared(PlannedWheel missing, List<PlannedWheel> earlier) {
     Optional<ProjectName> name = missing.line().project();
     return earlier.stream()
@@ -123,10 +123,10 @@ public final class SyncPlan {
         .map(wheel -> missing.with(PlannedWheel.Action.KEEP, Optional.of(wheel)));
   }
 
-  private PlannedWheel existing(PlannedWheel missing, WheelMatcher matcher) {
-    List<WheelFile> candidates = matcher.candidates(missing);
+  private PlannedWheel existing(PlannedWheel missing, WheelReuseCheck reuse) {
+    List<WheelFile> candidates = reuse.candidates(missing);
     Optional<WheelFile> match =
-        candidates.stream().flatMap(wheel -> matcher.match(missing, wheel).stream()).findFirst();
+        candidates.stream().flatMap(wheel -> reuse.match(missing, wheel).stream()).findFirst();
     PlannedWheel kept = missing.with(PlannedWheel.Action.KEEP, match);
     return match.isPresent() && mayKeep.test(kept)
         ? kept
@@ -173,19 +173,19 @@ public final class SyncPlan {
     return wheels(action).stream().map(PlannedWheel::subject).distinct().sorted().toList();
   }
 
-  /// The wheels that this run took from a wheelhouse or an index before it built any.
+  /// The wheels that this sync downloaded instead of building them.
   public List<WheelFile> fetched() {
     return fetched;
   }
 
-  /// The file of each planned wheel that has one, without repeats.
+  /// The wheel files that the plan already has, without duplicates.
   public List<WheelFile> files() {
     Map<Path, WheelFile> byPath = new TreeMap<>();
     wheels.forEach(planned -> planned.wheel().ifPresent(wheel -> byPath.put(wheel.file(), wheel)));
     return List.copyOf(byPath.values());
   }
 
-  /// The hash of the wheel that each target has for a release.
+  /// Maps each Python and platform to the hash of its wheel for this release.
   public Map<PythonTarget, Hash> hashesOf(Release release) {
     return byRelease.get().getOrDefault(release.withoutLocal(), List.of()).stream()
         .collect(
@@ -195,10 +195,10 @@ public final class SyncPlan {
                 (first, _) -> first));
   }
 
-  /// The files that the verified file lists for a missing wheel, and that fit the lock.
+  /// Returns the hashes and file names to look for in a wheelhouse, instead of building the wheel.
   public List<Wheelhouse.Wanted> fetchable(PlannedWheel planned) {
     return planned.isMissing() && planned.release().isPresent()
-        ? new WheelMatcher(project, List.of()).listedFiles(planned)
+        ? new WheelReuseCheck(project, List.of()).listedFiles(planned)
         : List.of();
   }
 

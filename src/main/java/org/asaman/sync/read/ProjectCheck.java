@@ -12,8 +12,8 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Release;
 
-/// Checks the files that people edit, before a sync changes anything. With `--locked`, what is out
-/// of date is an error, and otherwise a warning.
+/// Checks that the application's lock and the settings are up to date, before a sync changes
+/// anything. With `--locked` a mismatch is an error, and otherwise a warning.
 record ProjectCheck(SyncProject project, Listener listener) {
   void run() {
     SyncRequest request = project.request();
@@ -34,7 +34,7 @@ record ProjectCheck(SyncProject project, Listener listener) {
     }
   }
 
-  /// The application's lock must have what its `pyproject.toml` or `Pipfile` requires.
+  /// Checks that the application's lock satisfies its `pyproject.toml` or `Pipfile`.
   private void checkInput(SyncRequest request) {
     LockDrift drift = new LockDrift(project.input(), project.targets().getFirst().markers());
     if (drift.unmet().isEmpty() && drift.unneeded().isEmpty()) {
@@ -69,15 +69,15 @@ record ProjectCheck(SyncProject project, Listener listener) {
           update.file(), Stream.concat(Stream.of("it lacks"), update.lines().stream()).toList());
     }
     if (SettingsUpdate.pending(project, request).isPresent()) {
-      // This throws now, and not after the builds, if the file cannot take the change.
+      // Try the edit now, so that a settings file that cannot be edited fails before the builds.
       String _ = SettingsUpdate.edited(update.file(), update.edits());
     } else if (project.committedLock().isPresent()) {
       update.warn(request.lockFile(), listener);
     }
   }
 
-  /// Reports the groups and extras that a new lock omits. It fails if an old lock, which recorded
-  /// no selection, would lose pins.
+  /// Tells the user which groups and extras are not built. Throws if that would silently drop
+  /// packages that an older asaman version had locked.
   private void checkSelection(SyncRequest request, Omissions omissions) {
     PackageChoice recorded = project.recordedChoice();
     boolean sameSelection = recorded.selection().equals(request.build().packages().selection());

@@ -22,7 +22,7 @@ import org.asaman.formats.project.RealPath;
 public final class ProjectFinder {
   private ProjectFinder() {}
 
-  /// The input that `asaman sync` takes in a folder, or in the project around it.
+  /// Returns the lock or requirements file to sync, from this folder or its enclosing project.
   public static ProjectLayout find(Path start) {
     List<Path> folders = ProjectRoot.upwards(start);
     // As in uv, the search ends at the first project, unless that is a member of a workspace.
@@ -75,7 +75,7 @@ public final class ProjectFinder {
     return unpinned ? ProjectFiles.otherLock(folder).map(List::of).orElse(files) : files;
   }
 
-  /// The inputs of a folder that have a table in the settings or, if none has, a lock of asaman.
+  /// Returns the folder's lock and requirements files that `asaman sync` manages.
   public static List<ProjectLayout> in(Path folder) {
     List<ProjectLayout> layouts = withTables(folder);
     return layouts.isEmpty()
@@ -83,7 +83,7 @@ public final class ProjectFinder {
         : layouts;
   }
 
-  /// The inputs of a folder that exist, and have a table in the settings.
+  /// Returns the folder's lock and requirements files that `[tool.asaman.sync]` names.
   public static List<ProjectLayout> withTables(Path folder) {
     return settingsIn(folder).stream()
         .flatMap(settings ->
@@ -102,7 +102,7 @@ public final class ProjectFinder {
         : List.of(Owners.settingsIn(folder));
   }
 
-  /// The default input of `lock` and `build`: the only one that has a table in the current folder.
+  /// Returns the default file for `lock` and `build`, if `[tool.asaman.sync]` names exactly one.
   public static Optional<Path> onlyInput() {
     List<Path> inputs =
         Owners.settingsIn(Path.of("")).sync().stream()

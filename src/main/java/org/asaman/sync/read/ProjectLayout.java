@@ -19,30 +19,29 @@ import org.asaman.formats.project.RealPath;
 import org.asaman.sync.verified.OutputFormat;
 import org.asaman.sync.verified.VerifiedNotes;
 
-/// Where the files of a project are, for one lock or requirements file, and which settings apply.
+/// The paths and settings that belong to one lock or requirements file of a project.
 ///
-/// Older asaman versions kept the files elsewhere, and the user's choices in asaman's lock. Only
-/// this package knows those layouts.
+/// It also knows where older asaman versions kept their files and options.
 ///
 /// @param input the application's lock or requirements file
-/// @param settings the settings that apply to the input, with the options of its table
-/// @param rootSettings the settings file that has the input's table, or would get it
+/// @param settings the effective settings for that file
+/// @param rootSettings the settings file that has its `[tool.asaman.sync]` table, or would get it
 public record ProjectLayout(Path input, Config settings, Config rootSettings, ChoiceSource source) {
   private static final int MOST_BYTES = 1 << 20;
 
-  /// Where the project keeps its choices of Pythons, groups and published wheels.
+  /// Where the project stores its sync options: Python versions, groups and `only-binary`.
   public enum ChoiceSource {
-    /// The settings have a table for the input.
+    /// The options are in a `[tool.asaman.sync]` table of the settings.
     TABLE,
-    /// An older asaman version synced the project, and recorded the choices only in asaman's lock.
+    /// An older asaman version synced the project, and stored the options only in asaman's lock.
     LOCK,
-    /// The lock was made from a table that has since been deleted.
+    /// The options were in a `[tool.asaman.sync]` table that has since been deleted.
     DELETED_TABLE,
-    /// The project was never synced. The first sync takes over the choices of `asaman lock`.
+    /// The project was never synced. The first sync adopts the options of `asaman lock`.
     NONE
   }
 
-  /// Uses settings that are already read, or that exist only in memory.
+  /// Creates the layout from parsed settings, which need not be saved on disk.
   public static ProjectLayout of(Path input, Config root) {
     ChoiceSource source =
         root.tableOf(input).isPresent() ? ChoiceSource.TABLE : sourceWithoutTable(input);
@@ -61,7 +60,7 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
     return switch (LockFile.choice(LockFile.of(input)).author()) {
       case SYNC -> ChoiceSource.DELETED_TABLE;
       case EARLIER_SYNC -> ChoiceSource.LOCK;
-      // An older sync did not rewrite a lock of `asaman lock`, but it left notes in the verified
+      // Older syncs left no trace in asaman's lock, so look for their comments in the verified
       // file.
       case LOCK ->
           Files.exists(LockFile.of(input))
@@ -73,17 +72,17 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
     };
   }
 
-  /// Whether the choices are in the settings, where people review them.
+  /// Whether the settings have a `[tool.asaman.sync]` table for this lock or requirements file.
   public boolean hasTable() {
     return source == ChoiceSource.TABLE;
   }
 
-  /// Whether any version of `asaman sync` has run for the input.
+  /// Whether `asaman sync` has ever run for this lock or requirements file.
   public boolean isSynced() {
     return source != ChoiceSource.NONE;
   }
 
-  /// The folder of the project's environment. An existing `.venv` beside the input stays in use.
+  /// The folder that holds the project's `.venv`.
   public Path root() {
     Path beside = ProjectFiles.folderOf(input);
     return source == ChoiceSource.LOCK || Files.isDirectory(beside.resolve(".venv"))
@@ -106,7 +105,7 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
         .normalize();
   }
 
-  /// The groups, extras and published wheels that the project has chosen, before any option.
+  /// Returns the saved groups, extras and `only-binary` packages, ignoring the command line.
   public PackageChoice storedChoice() {
     return switch (source) {
       case TABLE -> PackageChoice.of(rootSettings.tableOf(input).orElseThrow(), settings);
@@ -115,7 +114,7 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
     };
   }
 
-  /// The first versions of `asaman lock` recorded no options, so their pins show what was chosen.
+  /// Old locks of asaman record no groups or extras, so this infers them from the locked packages.
   private PackageChoice choiceInLock() {
     PackageChoice recorded = LockFile.choice(LockFile.of(input));
     InputFiles files = new InputFiles(Map.of(), recorded.selection());
@@ -133,7 +132,8 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
     return OutputFormat.REQUIREMENTS.beside(input);
   }
 
-  /// Refuses an input such as `uv.lock.txt`, which would share the generated files of `uv.lock`.
+  /// Rejects a name such as `uv.lock.txt`, whose generated files would overwrite those of
+  /// `uv.lock`.
   public void requireOwnFiles() {
     List<Path> others =
         Stream.concat(

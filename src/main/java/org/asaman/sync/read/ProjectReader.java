@@ -38,7 +38,7 @@ public final class ProjectReader {
 
   /// Reads the project with the options of `asaman sync` applied.
   ///
-  /// @param environment finds the project's virtual environment, if its Python must decide
+  /// @param environment finds the virtual environment, whose Python is the default
   public static SyncProject read(
       SyncRequest options, Planner planner, Supplier<Optional<Path>> environment)
       throws InterruptedException {
@@ -50,7 +50,7 @@ public final class ProjectReader {
     List<SyncTarget> targets;
     try {
       PythonFinder pythons = new PythonFinder(options, planner);
-      request = new SyncOptionsResolver(options, planner, pythons, environment).resolve();
+      request = new BuildMatrixResolver(options, planner, pythons, environment).resolve();
       targets = pythons.selector().select(request, files.lockOf(layout.input()).readable());
     } catch (AsamanException e) {
       Selection stored = layout.storedChoice().selection();
@@ -71,11 +71,11 @@ public final class ProjectReader {
     return project;
   }
 
-  /// Reads the project as it is committed: no option changes its choices, and an outdated or
-  /// damaged verified file is no error yet.
+  /// Reads the project for `verify wheels`: command-line options cannot override its settings, and
+  /// a damaged verified file is reported later.
   ///
-  /// @param base the options that do not choose anything, such as the output folder and the index
-  /// @param machine the Python that a lock without hermetic pins must be for
+  /// @param base general options, such as the output folder and the index
+  /// @param machine this machine's Python, used unless asaman's lock pins one to download
   /// @param host supplies the markers of a system other than Linux
   /// @return empty if neither the settings nor asaman's lock name a Python
   public static Optional<SyncProject> readCommitted(
@@ -124,8 +124,8 @@ public final class ProjectReader {
     return Optional.of(project(request, files, selector.select(request, lock), listed, wheels));
   }
 
-  /// Before the settings had a table, only the build records kept `--source-date-epoch` and
-  /// `--repair`.
+  /// Recovers `--source-date-epoch` and `--repair`, which older versions saved only with each
+  /// wheel.
   private static Settings withRecordedOptions(
       Settings settings, VerifiedFileIndex listed, Map<Release, List<WheelFile>> wheels) {
     List<RecordedWheel> recorded =
@@ -147,7 +147,7 @@ public final class ProjectReader {
                 .orElse(Repair.NONE));
   }
 
-  /// Returns the project with a lock that this run has made, but not written yet.
+  /// Returns a copy of the project that uses an updated lock, which is not written to disk yet.
   public static SyncProject withLock(SyncProject project, PythonFinder pythons, LockTargets lock) {
     SyncRequest request = pythons.request();
     Optional<LockTargets> newLock =
@@ -227,7 +227,7 @@ public final class ProjectReader {
     Set<LockStatus.Difference> differences = new LinkedHashSet<>();
     PackageChoice recorded = lock.summary().get().recorded();
     PackageChoice chosen = request.build().packages();
-    // The first versions of `asaman lock` recorded no options.
+    // Compare the groups and extras only if the lock records them, which the oldest locks do not.
     if ((recorded.synced() || !recorded.options().isEmpty())
         && (!recorded.selection().equals(chosen.selection())
             || (!request.usesTable()
@@ -242,8 +242,8 @@ public final class ProjectReader {
     return List.copyOf(differences);
   }
 
-  /// Computes a [WheelNote#seal] for each hash of an old verified file that has no wheel notes. It
-  /// skips published wheels, and wheels with a build record.
+  /// Older versions did not record which pins each hash in the verified file was built with. This
+  /// assumes the current pins, and returns a digest that links each such hash to them.
   private static Set<String> assumedSeals(
       SyncRequest request,
       List<SyncTarget> targets,

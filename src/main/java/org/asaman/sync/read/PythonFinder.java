@@ -29,7 +29,7 @@ public record PythonFinder(SyncRequest request, Planner planner) {
         this::defaultPython);
   }
 
-  /// Returns the request with a full version for each of these Pythons whose markers need one.
+  /// Replaces a version such as 3.12 with 3.12.4 where a marker depends on the patch version.
   public SyncRequest withFullVersions(List<LockedInterpreter> pythons) {
     return selector().withFullVersions(request, pythons);
   }
@@ -49,7 +49,7 @@ public record PythonFinder(SyncRequest request, Planner planner) {
     return planner.files().parsed(request.input()).requiresPython().orElse(SpecifierSet.ANY);
   }
 
-  /// The engine's request to lock or build for these Pythons.
+  /// Returns the options for locking or building with these Pythons.
   public BuildRequest buildRequest(List<LockedInterpreter> pythons) {
     BuildRequest build = request.build();
     if (request.kind().hermetic()) {
@@ -60,10 +60,10 @@ public record PythonFinder(SyncRequest request, Planner planner) {
         : build;
   }
 
-  /// An installed Python with one of these versions. It prefers the one of `.python-version`, as uv
-  /// would replace an environment with any other.
+  /// Finds an installed Python with one of these versions. It prefers the one in `.python-version`,
+  /// as uv would replace an environment that has any other.
   ///
-  /// @param alternative is appended to the hint if no Python is found
+  /// @param alternative extra advice for the error message if no Python is found
   public Interpreter installed(List<LockedInterpreter> pythons, String alternative) {
     List<String> minors = pythons.stream().map(LockedInterpreter::minor).distinct().toList();
     List<String> versions =

@@ -29,20 +29,20 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.toml.Table;
 import org.asaman.formats.toml.TomlEdit;
 
-/// The choices of a run that the settings file lacks.
+/// The options of this sync that must be saved to the settings file.
 ///
 /// @param table the missing keys of `[tool.asaman.sync."FILE"]`
-/// @param tools the missing names of `seed` and `allow-binary`
+/// @param tools the build tools to add to the `seed` and `allow-binary` settings
 public record SettingsUpdate(Path file, TomlEdit table, TomlEdit tools) {
   private static final long LIMIT = 4L << 20;
 
-  /// Computes the update. For a project without a sync table, it also copies the `seed` and
-  /// `allow-binary` tools from the lock.
+  /// Computes the settings to save. For a project from an older asaman version, this includes the
+  /// options that were stored only in asaman's lock.
   public static SettingsUpdate of(SyncProject project, SyncRequest request) {
     return of(request, project.committedLock().filter(_ -> !request.layout().hasTable()));
   }
 
-  /// The update that a sync writes, if it writes one.
+  /// Returns the settings that this sync must save; empty if the file stays unchanged.
   public static Optional<SettingsUpdate> pending(SyncProject project, SyncRequest request) {
     return Optional.of(of(project, request))
         .filter(update -> request.usesTable() && !request.locked() && !update.edits().isEmpty());
@@ -124,7 +124,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit tools) {
     Config config = request.layout().settings();
     Settings wanted = request.build().settings();
     Settings stated = wanted.with(config);
-    // With --locked, --output and --no-hash hold for this run only, and need no setting.
+    // With --locked, --output and --no-hash apply to this run only, and are not saved.
     if (!request.locked() || !request.layout().hasTable()) {
       Path usual =
           config
@@ -161,7 +161,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit tools) {
     return PortablePath.between(RealPath.ofEntry(file).resolveSibling(""), RealPath.ofEntry(path));
   }
 
-  /// Shows the table that a project of an older asaman version should add to its settings.
+  /// Warns if the settings lack `[tool.asaman.sync]`, because an older version synced the project.
   public static void warnOfMissingTable(SyncProject project, Listener listener) {
     SettingsUpdate update = of(project, project.request());
     if (project.targets().stream()
@@ -172,7 +172,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit tools) {
     update.warn(project.request().lockFile(), listener);
   }
 
-  /// Warns that the choices are only in asaman's lock, and shows the table to add.
+  /// Prints the `[tool.asaman.sync]` table that the user should add to the settings.
   void warn(Path lock, Listener listener) {
     listener.warn(
         "your choice of %s rests on %s alone, so whoever edits that file can change what is installed; add this table to %s, as asaman sync --fix does:"

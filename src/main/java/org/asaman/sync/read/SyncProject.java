@@ -13,15 +13,14 @@ import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 
-/// Everything that a run has read of a project. Later steps take it from here, and not from the
-/// disk.
+/// An immutable snapshot of a project's files, so that no later step reads them again.
 ///
-/// @param files the parsed input and settings, which the engine shares
-/// @param committedLock asaman's lock as the run found it; empty if it is missing or unreadable
-/// @param newLock present once this run has renewed the lock
-/// @param outdated why the committed lock must be renewed
-/// @param listed what the verified file lists
-/// @param wheels the wheels in the output folder, by their releases without local version labels
+/// @param files the parsed application lock and settings
+/// @param committedLock asaman's lock of build tools, as found; empty if missing or unreadable
+/// @param newLock the updated lock, once this sync has made one
+/// @param outdated why the committed lock must be updated
+/// @param listed the wheels and hashes in the verified file
+/// @param wheels the wheels in the output folder, by name and public version
 public record SyncProject(
     SyncRequest request,
     InputFiles files,
@@ -37,12 +36,12 @@ public record SyncProject(
     return files.parsed(request.input());
   }
 
-  /// The lines of all groups and extras that could be built.
+  /// The requirements of all groups and extras that asaman could build wheels for.
   public List<RequirementLine> buildableLines() {
     return input().buildable();
   }
 
-  /// The options that the committed lock records.
+  /// The groups, extras and `only-binary` packages that asaman's lock was made with.
   public PackageChoice recordedChoice() {
     return files.lockOf(request.input()).summary().get().recorded();
   }
@@ -51,7 +50,7 @@ public record SyncProject(
     return newLock.isEmpty() && (!outdated.isEmpty() || request.upgrade().isUpgrade());
   }
 
-  /// The reasons of [#outdated], for a message.
+  /// Explains why asaman's lock is out of date, with one message for each reason.
   public List<String> lockDifferences() {
     return outdated.stream().map(LockStatus.Difference::text).distinct().toList();
   }
@@ -64,7 +63,7 @@ public record SyncProject(
     return wheels.getOrDefault(release.withoutLocal(), List.of());
   }
 
-  /// The package indexes that the input and the options name.
+  /// The package indexes from the application's lock and the command line.
   public Indexes indexes(Planner planner) {
     return planner.indexes(request.build(), targets.stream().map(SyncTarget::input).toList());
   }

@@ -19,11 +19,11 @@ import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.otherlocks.InstallPart;
 import org.asaman.formats.problem.AsamanException;
 
-/// The options of one run, combined with the project's settings.
+/// The options of one sync, combined with the project's settings.
 ///
-/// @param build the engine's options, for the one input file
-/// @param upgrade the pins to renew
-/// @param kind the Pythons, platforms and build rules. [ProjectReader] fills it in
+/// @param build the options for building wheels
+/// @param upgrade the pinned build tools to upgrade
+/// @param kind the Python versions and platforms to build for
 /// @param install the packages to install; empty with `--no-install`
 public record SyncRequest(
     ProjectLayout layout,
@@ -35,7 +35,7 @@ public record SyncRequest(
     WheelSources sources) {
   /// Which of the project's files a run may change.
   public enum Mode {
-    /// `verify wheels` changes nothing, and fails on a pin that it cannot confirm.
+    /// `verify wheels` changes no file, and fails on a pinned file that the index does not list.
     VERIFY,
     /// `--locked` changes no committed file.
     LOCKED,
@@ -56,10 +56,9 @@ public record SyncRequest(
         WheelSources.BUILD_ONLY);
   }
 
-  /// Returns a copy with these choices.
+  /// Returns a copy with these Pythons, platforms and `only-binary` packages.
   ///
-  /// @param inSettings false if the choices stay in asaman's lock, as older asaman versions kept
-  ///   them
+  /// @param inSettings true to save them in the settings, and false to keep them in asaman's lock
   SyncRequest with(LockKind newKind, Set<OnlyBinary> onlyBinary, boolean inSettings) {
     Settings settings = build.settings();
     PackageChoice packages =
@@ -89,7 +88,7 @@ public record SyncRequest(
     return with(newKind, build.packages().onlyBinary(), usesTable());
   }
 
-  /// Whether the settings hold the choices, or will after this run.
+  /// Whether the settings have a `[tool.asaman.sync]` table, or will get one in this sync.
   boolean usesTable() {
     return build.packages().stated().isPresent();
   }
@@ -102,7 +101,7 @@ public record SyncRequest(
     return mode == Mode.VERIFY;
   }
 
-  /// The repair that wheels get. A hermetic build always bundles the libraries that a wheel needs.
+  /// Returns how wheels get their shared libraries bundled, as `auditwheel repair` does it.
   public Repair repair() {
     Repair repair = build.settings().repair();
     return kind.hermetic() ? repair.grafting() : repair;
@@ -133,7 +132,7 @@ public record SyncRequest(
     return Installer.of(input());
   }
 
-  /// The error of `--locked` for a file that a plain sync would change.
+  /// Creates the error that `--locked` reports for a file that is out of date.
   public static AsamanException wouldChange(Path file, List<String> differences) {
     return AsamanException.outdated(
         file,

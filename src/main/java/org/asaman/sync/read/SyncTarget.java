@@ -31,13 +31,13 @@ public record SyncTarget(
     return input.takesPublished(line, request.build().packages(), key().platform());
   }
 
-  /// This target's part of asaman's lock.
+  /// The build tools that asaman's lock pins for this Python and platform.
   public BuildLock lock() {
     return status.orElseThrow().lock();
   }
 
-  /// The seal of a [WheelNote], which ties a wheel's hash to its pins. Verified files store it, so
-  /// the formula must never change.
+  /// Returns a digest of a wheel's hash together with the pins that it was built with. Verified
+  /// files store this digest, so the formula must never change.
   public String seal(Release release, Hash wheel, SyncRequest request) {
     Repair repair = request.repair();
     List<?> parts =

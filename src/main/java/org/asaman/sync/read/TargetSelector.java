@@ -24,7 +24,7 @@ import org.asaman.formats.requirements.Version;
 /// Selects the requirements of each Python on each platform. The settings choose the version that
 /// markers are evaluated for, so an edit of asaman's lock cannot add or drop a package.
 ///
-/// @param machine the implementation and platform of a lock that is not hermetic
+/// @param machine this machine's Python, used unless asaman's lock pins one to download
 /// @param host supplies the markers of a system other than Linux
 record TargetSelector(
     InputFiles files, Supplier<LockedInterpreter> machine, Supplier<Interpreter> host) {

@@ -20,14 +20,13 @@ import org.asaman.sync.verified.OutputFormat;
 import org.asaman.sync.verified.VerifiedNotes;
 import org.asaman.sync.verified.WheelNote;
 
-/// The wheels that the verified file listed when the run began. In a merge conflict, both sides
-/// count.
+/// The parsed verified file, as it was when the sync began. After a merge conflict, it has the
+/// entries of both sides.
 ///
-/// @param hashes by release, without local version labels
-/// @param inputs the digests of the wheels' build inputs, by package name
-/// @param notes the name, size and seal of each own wheel, by release
-/// @param assumedSeals stand in for the notes that older asaman versions did not write. They are
-///   never written to the file
+/// @param hashes the wheel hashes, by name and public version
+/// @param inputs the digests in the `# inputs:` comments, by package name
+/// @param notes the `# wheel:` comments, with each built wheel's file name and size
+/// @param assumedSeals in-memory substitutes for those comments, for files that lack them
 public record VerifiedFileIndex(
     String text,
     Map<Release, Set<Hash>> hashes,
@@ -81,7 +80,7 @@ public record VerifiedFileIndex(
     return notes.getOrDefault(release.withoutLocal(), List.of());
   }
 
-  /// The digests of the build inputs that it lists for any wheel of this package.
+  /// Returns the digests in this package's `# inputs:` comment.
   public List<String> inputsOf(Release release) {
     return inputs.getOrDefault(release.name().value(), List.of()).stream()
         .filter(digest -> !digest.equals(VerifiedNotes.UNKNOWN))
@@ -96,7 +95,7 @@ public record VerifiedFileIndex(
     return hashes.containsKey(release.withoutLocal());
   }
 
-  /// Whether a note has this wheel's file name.
+  /// Whether the verified file already names a wheel with this file name.
   public boolean hasName(WheelFile wheel) {
     return notesOf(wheel.release()).stream()
         .anyMatch(note -> note.fileName().equals(wheel.fileName()));
@@ -106,7 +105,7 @@ public record VerifiedFileIndex(
     return hashes.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
   }
 
-  /// The listed releases that have other hashes among these wheels.
+  /// Returns the releases whose hashes in the verified file differ from those of these wheels.
   public Set<Release> changedBy(List<WheelFile> wheels) {
     Map<Release, Set<Hash>> current =
         wheels.stream()

@@ -25,10 +25,10 @@ import org.asaman.formats.wheel.WheelName;
 
 /// A wheel in the output folder or in the cache.
 ///
-/// @param record its build record, if it has one that describes these bytes
-/// @param inputs the digest of its build inputs. It is empty for a published wheel, and for one
-///   that neither a record nor the verified file explains
-/// @param hasRecordFile whether a build record file is next to the wheel, valid or not
+/// @param record the JSON file beside the wheel that says how it was built, if its hash matches
+/// @param inputs a digest of its sdist, build tools and settings; empty if these are unknown, as
+///   for a published wheel
+/// @param hasRecordFile whether that JSON file exists, valid or not
 public record WheelFile(
     Path file,
     Digest digest,
@@ -42,7 +42,7 @@ public record WheelFile(
     CACHED,
     /// It is a published wheel, from its index.
     DOWNLOADED,
-    /// It came from a wheelhouse.
+    /// It was built earlier, and downloaded from the team's wheelhouse (`--wheels-from`).
     FETCHED,
     /// It was already in the output folder.
     KEPT,
@@ -54,7 +54,7 @@ public record WheelFile(
     this(file, digest, record, record.map(build -> build.inputs().lockedDigest()), origin, false);
   }
 
-  /// A wheel in the cache that has no build record.
+  /// Refers to a downloaded wheel in the cache.
   public static WheelFile inCache(Store store, String fileName, Digest content, Origin origin) {
     return new WheelFile(store.withName(content, fileName), content, Optional.empty(), origin);
   }
@@ -108,7 +108,7 @@ public record WheelFile(
     return record.map(build -> new RecordedWheel(file, digest, build, false));
   }
 
-  /// Whether the project built it, and did not take it as published.
+  /// Whether asaman built this wheel from source, as opposed to downloading the published one.
   public boolean isOwn() {
     return inputs.isPresent();
   }

@@ -19,13 +19,13 @@ import org.asaman.sync.verified.OutputFormat;
 import org.asaman.sync.verified.VerifiedFileCheck;
 import org.asaman.sync.verified.VerifiedNotes;
 
-/// The text that a generated file must have.
+/// The expected text of a file that asaman generates.
 ///
-/// Older asaman versions wrote other first lines and fewer notes. Their files still match: a note
-/// may be missing, but no line may be added or changed.
+/// Files from older asaman versions still match: they may have an older header and lack some
+/// comments, but no line may be added or changed.
 ///
-/// @param format empty for asaman's lock
-/// @param textWithoutMarkers the older form, which lists the wheels of all targets on one line
+/// @param format the verified file's format; empty for asaman's lock
+/// @param textWithoutMarkers the text as older versions wrote it, without a marker for each hash
 public record GeneratedFile(
     Path path, Optional<OutputFormat> format, String text, Supplier<String> textWithoutMarkers) {
   /// The header lines that any version of asaman has written.
@@ -38,20 +38,20 @@ public record GeneratedFile(
           "# Written by asaman sync: the hashes are those of wheels that were built from source.",
           "# Written by asaman-generate: the hashes are those of wheels that were built from source.");
 
-  /// A TOML string, or a comment as its first group.
+  /// Matches a TOML string or a comment, so that a `#` inside a string is skipped.
   private static final Pattern STRING_OR_COMMENT =
       Pattern.compile("\"(?:[^\"\\\\\\n]++|\\\\.)*+\"|'[^'\\n]*+'|(#[^\\r\\n]*+)");
 
   private static final int LONGEST_QUOTE = 80;
 
-  /// Whether `actual` has today's form, so that a sync need not write the file.
+  /// Whether the file's `actual` text is up to date, so that a sync need not rewrite it.
   public boolean isCurrent(String actual) {
     return difference(actual, text).isEmpty();
   }
 
-  /// Throws unless the file has this text. `asaman verify wheels` makes this check.
+  /// Throws unless the file on disk has this text. `asaman verify wheels` makes this check.
   ///
-  /// @param command what writes the file
+  /// @param command the command that regenerates the file, for the error message
   public void requireSameText(String command, Listener listener) {
     if (format.isPresent() && Files.isSymbolicLink(path)) {
       throw AsamanException.outdated(
@@ -76,10 +76,10 @@ public record GeneratedFile(
     }
   }
 
-  /// Throws unless an installer reads the same from the file as from this text. `--locked` makes
-  /// this check.
+  /// Throws unless the file on disk has the same requirements and hashes as this text. Comments may
+  /// differ. `--locked` makes this check.
   ///
-  /// @return the form that the file has
+  /// @return the expected text, in the old or new format, whichever the file uses
   public String requireSameMeaning(String command, Listener listener) {
     String form =
         new VerifiedFileCheck(path, format.orElseThrow(), command).check(text, textWithoutMarkers);
@@ -91,8 +91,7 @@ public record GeneratedFile(
     return form;
   }
 
-  /// The first comment of a lock that asaman would not write. The lock's data needs no comparison,
-  /// as this text is rendered from it.
+  /// Returns the first comment in asaman's lock that asaman itself would not have written.
   public Optional<String> unknownComment(String actual) {
     Set<String> expected = text.lines().collect(Collectors.toSet());
     return STRING_OR_COMMENT

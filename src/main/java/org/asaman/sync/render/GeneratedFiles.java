@@ -26,7 +26,7 @@ import org.asaman.sync.verified.VerifiedFileGenerator;
 import org.asaman.sync.verified.VerifiedNotes;
 import org.asaman.sync.verified.WheelNote;
 
-/// The text of every file that asaman generates for a plan. `asaman sync` writes these texts, and
+/// The expected text of the files that asaman generates. `asaman sync` writes these texts, and
 /// `--locked` and `asaman verify wheels` compare them with the project's files.
 ///
 /// @param pylock `pylock.verified.toml`, which only `asaman-generate --format pylock` writes
@@ -37,7 +37,7 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
         verified(plan, OutputFormat.REQUIREMENTS), () -> verified(plan, OutputFormat.PYLOCK));
   }
 
-  /// Returns a copy whose verified file must give each hash the marker of its target.
+  /// Returns a copy that rejects the old format, in which hashes have no platform or Python marker.
   public GeneratedFiles withoutOlderForm() {
     return new GeneratedFiles(
         new GeneratedFile(verified.path(), verified.format(), verified.text(), verified::text),
@@ -63,7 +63,7 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
         () -> text(plan, format, false));
   }
 
-  /// @param withMarkers false for the older form, in which each target has the wheels of all
+  /// @param withMarkers false for the old format, which lists all hashes of a package on one line
   private static String text(SyncPlan plan, OutputFormat format, boolean withMarkers) {
     Path file = format.beside(plan.request().input());
     List<SyncTarget> targets = plan.project().targets();
@@ -83,8 +83,8 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
     return format.text(merged.with(notes(plan), true), file);
   }
 
-  /// Whether the verified file lists a wheel for a target. Where targets have different wheels of a
-  /// release, each gets only its own, so that pip cannot be given the wheel of another.
+  /// Whether this hash is listed under the marker of this Python and platform. Each gets only its
+  /// own wheel's hash, so that pip cannot be given a wheel that was built for another.
   public static boolean isForTarget(
       SyncPlan plan, PythonTarget target, Release release, Hash hash) {
     Map<PythonTarget, Hash> planned = plan.hashesOf(release);
@@ -115,8 +115,7 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
     return folder;
   }
 
-  /// Returns the note of each built wheel. It has no [WheelNote#seal] if the wheel was only assumed
-  /// to match the lock.
+  /// Returns the data for each built wheel's `# wheel:` comment, by file name.
   private static Map<String, WheelNote> notes(SyncPlan plan) {
     Map<String, WheelNote> notes = new HashMap<>();
     for (PlannedWheel planned : plan.wheels()) {

@@ -36,8 +36,8 @@ public enum OutputFormat {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /// Returns the input that a verified file was generated from, judging by the file name. Returns
-  /// `file` itself if no matching input exists.
+  /// Returns the lock or requirements file that a verified file was generated from, judging by its
+  /// name. Returns `file` itself if there is none.
   public static Path inputOf(Path file) {
     String name = String.valueOf(file.getFileName());
     if (!name.startsWith(PREFIX)) {
@@ -53,12 +53,12 @@ public enum OutputFormat {
         .orElse(file);
   }
 
-  /// Returns the path of the verified file for an input. Both are in the same folder.
+  /// Returns the path of the verified file, which is next to its lock or requirements file.
   public Path beside(Path input) {
     return input.resolveSibling(nameFor(String.valueOf(input.getFileName())));
   }
 
-  /// Returns the verified file's name for an input name, such as `verified-uv.txt` for `uv.lock`.
+  /// Returns the verified file's name, such as `verified-uv.txt` for `uv.lock`.
   public String nameFor(String input) {
     if (this == REQUIREMENTS) {
       return PREFIX + input.replaceFirst("\\.(toml|lock)$", ".txt");

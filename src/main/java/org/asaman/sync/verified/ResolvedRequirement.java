@@ -55,7 +55,7 @@ record ResolvedRequirement(ProjectName name, Optional<Version> version, String l
         requirement.name().value() + requirement.specifier());
   }
 
-  /// Resolves a git requirement by the commit in the build record, as commits can share a version.
+  /// Picks the wheel of a git requirement by its commit, as several commits can share a version.
   private static ResolvedRequirement ofCommit(Target.Git git, WheelFolder wheels) {
     Optional<Version> built =
         wheels.versions(git.project()).stream()

@@ -25,7 +25,7 @@ import org.asaman.formats.toml.TomlText;
 
 /// The content of a verified file: pip options, then pinned requirements with their wheel hashes.
 ///
-/// @param notes the wheel notes by file name; empty if the file is written without [VerifiedNotes]
+/// @param notes the data of the `# wheel:` comments, by file name; empty to write no such comments
 /// @param bySync whether the header names `asaman sync` instead of `asaman-generate`
 public record VerifiedFile(
     List<String> options,
@@ -108,7 +108,7 @@ public record VerifiedFile(
     return new VerifiedFile(files.getFirst().options, lines, selection, Optional.empty(), false);
   }
 
-  /// Returns a copy that keeps the notes and the header of the existing file with this text.
+  /// Returns a copy that keeps the header and `# wheel:` comments of the file that it replaces.
   public VerifiedFile replacing(String text) {
     return with(
         VerifiedNotes.wheels(text).stream()
@@ -116,7 +116,7 @@ public record VerifiedFile(
         text.startsWith(BY_SYNC));
   }
 
-  /// Returns a copy with these notes, which are keyed by file name.
+  /// Returns a copy with these `# wheel:` comments, which are keyed by file name.
   public VerifiedFile with(Map<String, WheelNote> newNotes, boolean writtenBySync) {
     return new VerifiedFile(options, lines, selection, Optional.of(newNotes), writtenBySync);
   }

@@ -42,10 +42,9 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
     }
   }
 
-  /// Returns the wheels that the file lists. A check without the wheel files uses them to compare
-  /// everything except the hashes.
+  /// Returns the wheels that the file lists, for a check that runs without the wheel files.
   ///
-  /// @param applies evaluates the markers of a release that has several lines
+  /// @param applies evaluates markers, to choose among several lines for one package
   public WheelFolder listedWheels(Predicate<Marker> applies) {
     try {
       WheelFolder wheels = new WheelFolder(file, "build it with asaman, then run " + command);

@@ -134,8 +134,7 @@ public record VerifiedFileGenerator(
             release, line.target().extras(), line.target().marker(), found, published));
   }
 
-  /// Whether a wheel is a published one. If other wheels in the folder have build records, a wheel
-  /// without one must match a hash of the requirement.
+  /// Whether a wheel was downloaded from an index, as opposed to built by asaman.
   private static boolean isPublished(WheelFolder.Checked wheel, RequirementLine line) {
     if (!wheel.readable() || wheel.buildRecord().isPresent()) {
       return wheel.foreign();

@@ -41,7 +41,7 @@ public final class VerifiedNotes {
 
   private VerifiedNotes() {}
 
-  /// Whether a line is blank or a note. Older asaman versions wrote neither, so it may be missing.
+  /// Whether a line is blank or an informational comment, which older asaman versions omitted.
   public static boolean isOptional(String line) {
     return line.isEmpty() || Stream.of(OPTIONS, INPUTS, WHEEL).anyMatch(line::startsWith);
   }
@@ -60,7 +60,7 @@ public final class VerifiedNotes {
 
   /// Renders a package's `# inputs:` line, then its `# wheel:` lines in the same order.
   ///
-  /// @param known the available notes, by wheel file name
+  /// @param known the data for the `# wheel:` lines, by file name
   static String of(VerifiedFile.Line line, Map<String, WheelNote> known) {
     Function<WheelFolder.Checked, Optional<WheelNote>> lookup =
         wheel ->
@@ -94,7 +94,7 @@ public final class VerifiedNotes {
             .collect(Collectors.joining());
   }
 
-  /// Parses the `# wheel:` notes. Files from older asaman versions have none.
+  /// Parses the `# wheel:` comments. Files from older asaman versions have none.
   public static List<WheelNote> wheels(String text) {
     List<WheelNote> notes = new ArrayList<>();
     Iterator<String> inputs = Collections.emptyIterator();

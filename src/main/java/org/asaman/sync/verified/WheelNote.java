@@ -2,13 +2,13 @@ package org.asaman.sync.verified;
 
 import java.util.Optional;
 
-/// A verified file's comment about a built wheel. It lets a sync use the wheel without its record.
+/// A `# wheel:` comment in the verified file, which identifies a built wheel to download.
 ///
-/// @param inputs the digest of the build inputs in the wheel's build record
-/// @param seal a digest of the wheel's hash and its locked pins, which changes if either does.
-///   Empty if nothing ties the wheel to these pins; only `inputs` is then written to the file
+/// @param inputs a digest of the wheel's sdist, build tools and settings
+/// @param seal a digest of the wheel's hash and its pins in asaman's lock, which changes if either
+///   does; empty if it is unknown which pins the wheel was built with
 public record WheelNote(String fileName, long size, String inputs, Optional<String> seal) {
-  /// Whether both notes identify the same wheel to fetch, ignoring `inputs`.
+  /// Whether both comments describe the same wheel file, ignoring `inputs`.
   public boolean isSameWheel(WheelNote other) {
     return fileName.equals(other.fileName) && size == other.size && seal.equals(other.seal);
   }

@@ -26,22 +26,22 @@ import org.asaman.sync.render.GeneratedFile;
 import org.asaman.sync.render.GeneratedFiles;
 import org.asaman.sync.verified.OutputFormat;
 
-/// Compares a project's generated files with their rendered text, and fails every file that an
-/// installer could read and that no plan has.
+/// Compares a project's generated files with the text that a sync would write. It also fails any
+/// unexpected file that pip or uv could install from.
 record GeneratedFileComparer(
     SyncOutputFolder folder, VerificationErrors faults, Listener listener) {
-  /// One input of an output folder, after its wheels were rebuilt.
+  /// The result of rebuilding the wheels of one lock or requirements file.
   ///
   /// @param files the expected generated files; empty if a wheel failed
-  /// @param wheelNames the files of the folder that got a result
-  /// @param outsideGit whether a sync would fetch whatever the verified file lists
+  /// @param wheelNames the wheels in the output folder that were checked
+  /// @param outsideGit whether the wheels are stored in a wheelhouse instead of in git
   record RebuildResult(
       SyncProject project,
       Optional<GeneratedFiles> files,
       Set<String> wheelNames,
       boolean outsideGit) {}
 
-  /// @param targets gets the wheels that only a file of `asaman-generate` lists
+  /// @param targets collects further wheels to verify, from files that `asaman-generate` wrote
   void compare(List<RebuildResult> inputs, VerifyTargets targets) throws InterruptedException {
     Map<Path, List<GeneratedFile>> pylocks = new TreeMap<>();
     Set<String> wheelNames = new HashSet<>();
@@ -68,7 +68,7 @@ record GeneratedFileComparer(
         wheelNames.addAll(input.wheelNames());
       }
     }
-    // Inputs in one folder share this file name, so a match with any of them is enough.
+    // Requirements files in one folder share one pylock file, so it may match any of them.
     pylocks.values().forEach(candidates -> compare(candidates, "asaman-generate --format pylock"));
     for (Path file : folder.otherVerifiedFiles()) {
       checkUnplanned(file, wheelNames, targets);
@@ -78,7 +78,7 @@ record GeneratedFileComparer(
     }
   }
 
-  /// Fails a file that has none of these texts.
+  /// Records an error unless the file on disk matches one of these candidates.
   private void compare(List<GeneratedFile> candidates, String command) {
     List<Problem> problems = new ArrayList<>();
     for (GeneratedFile candidate : candidates) {
@@ -92,8 +92,8 @@ record GeneratedFileComparer(
     faults.add(candidates.getFirst().path(), problems.getFirst());
   }
 
-  /// In a project without tables, a verified file may come from `asaman-generate`. Then each wheel
-  /// that it lists must be in a folder, and is verified by its build record.
+  /// Checks a verified file that `asaman-generate` wrote instead of `asaman sync`. Each wheel that
+  /// it lists must exist, and is queued for a rebuild.
   private void checkUnplanned(Path file, Set<String> wheelNames, VerifyTargets targets)
       throws InterruptedException {
     if (folder.hasTables()) {

@@ -43,7 +43,7 @@ public record SyncOutputFolder(
     Path folder = path.normalize();
     boolean isLikelyOutput = folder.endsWith("wheels") || UserLocks.hasRecords(folder);
     try {
-      // Try the settings first, since generated files could pose as a project without a sync table.
+      // Trust the settings first, as edited generated files could otherwise select a weaker check.
       Optional<SyncOutputFolder> found = findByTable(folder, isLikelyOutput);
       return found.isPresent()
           ? Stream.concat(
@@ -143,7 +143,7 @@ public record SyncOutputFolder(
     boolean isDefault =
         isSamePath(
             settings.option("--output").map(Path::of).orElse(root.resolve("wheels")), folder);
-    // Without a sync table, only the wheels themselves show which folder `--output` named.
+    // Older versions did not save `--output`, so recognise the folder by the wheels in it.
     return (isDefault && !verifiedFiles(root).isEmpty())
             || synced.stream()
                 .anyMatch(project ->
@@ -199,12 +199,12 @@ public record SyncOutputFolder(
     return hasTables || !projects.isEmpty();
   }
 
-  /// Returns a path in the project root for looking up the settings. The file need not exist.
+  /// Returns the path from which to search for the project's settings. The file need not exist.
   public Path settings() {
     return root.resolve("pyproject.toml");
   }
 
-  /// Returns the project's verified files that belong to no sync table and no synced input.
+  /// Returns the project's verified files that `asaman sync` does not manage.
   List<Path> otherVerifiedFiles() {
     Set<Path> known =
         Stream.concat(

@@ -42,7 +42,7 @@ import org.asaman.sync.verified.WheelNote;
 ///
 /// A merge base does not count: it may be a commit of a pull request that was never verified.
 ///
-/// @param lock empty if nothing of the revision is trusted
+/// @param lock asaman's lock at that revision; empty if all wheels must be rebuilt
 record TrustedRevision(
     SyncProject project,
     Optional<LockTargets> lock,
@@ -69,7 +69,7 @@ record TrustedRevision(
     }
   }
 
-  /// Empty if the revision cannot be read, or if a setting for all wheels has changed since.
+  /// Returns empty if the revision is unreadable, or if a setting that affects all wheels changed.
   private static Optional<TrustedRevision> read(Baseline.Earlier copy, SyncProject project) {
     SyncRequest request = project.request();
     Path input = copy.file();
@@ -108,7 +108,7 @@ record TrustedRevision(
     }
   }
 
-  /// Whether the revision has this wheel, with the same requirement, pins, hashes and notes.
+  /// Whether this wheel, its requirement and its pinned build tools are unchanged since `--since`.
   boolean has(PlannedWheel planned) {
     BuildLock current = planned.target().lock();
     Optional<BuildLock> old = lock.flatMap(targets -> targets.find(current.target()));
@@ -138,8 +138,7 @@ record TrustedRevision(
                         : isNoted(planned, wheel)));
   }
 
-  /// Whether the lock has the installer's current settings, also for the tools that are built from
-  /// source.
+  /// Whether asaman's lock agrees with the current build settings of pip and uv for this package.
   private boolean hasInstallerSettings(PlannedWheel planned) {
     BuildLock pins = planned.target().lock();
     PinFile file = project.files().lockOf(project.request().input()).file();
@@ -151,9 +150,8 @@ record TrustedRevision(
                 .isEmpty());
   }
 
-  /// Whether the verified file may list the wheels of several targets on one line, as older
-  /// versions of asaman did. A change must not bring that form back once the revision is free of
-  /// it.
+  /// Whether the verified file may use the old format, in which hashes have no platform or Python
+  /// marker. It may not once the trusted revision uses the new format.
   boolean allowsOlderForm() {
     return lock.isEmpty()
         || listed.text().isEmpty()
@@ -163,7 +161,7 @@ record TrustedRevision(
             .anyMatch(entry -> entry.hashes().size() > 1);
   }
 
-  /// Whether the revision has a note with this wheel's file name and this target's seal.
+  /// Whether the revision's verified file names this wheel, as built with the same pins.
   private boolean isNoted(PlannedWheel planned, WheelFile wheel) {
     Release release = planned.lockedRelease();
     return listed

@@ -14,7 +14,7 @@ import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.WheelOutcome;
 
-/// Collects the failures of generated files. No exception or accepted finding can excuse one.
+/// Collects the errors in generated files. Unlike findings in wheels, users cannot ignore them.
 final class VerificationErrors {
   static final String RUN_SYNC = "; find out why, and run asaman sync";
 
@@ -42,7 +42,7 @@ final class VerificationErrors {
     results.add(VerificationResult.notInPlan(Artifact.of(release), problem));
   }
 
-  /// Adds a rebuilt wheel for which the verified file lists another hash.
+  /// Records that a rebuilt wheel's hash differs from the one in the verified file.
   void addWrongHash(RecordedWheel rebuilt, Path verifiedFile) {
     results.add(
         VerificationResult.of(

@@ -56,18 +56,17 @@ import org.asaman.proof.verify.VerifyOptions;
 import org.asaman.sync.build.FetchStep;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
-import org.asaman.sync.plan.WheelMatcher;
+import org.asaman.sync.plan.WheelReuseCheck;
 import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.WheelFile;
 
-/// Compares each planned wheel of one input with its rebuild.
+/// Compares each wheel of one lock or requirements file with its rebuild.
 ///
-/// The wheel under test is the one in the output folder. If the wheels are kept outside git, it is
-/// the hash in the verified file. Every planned wheel gets a result or a fault, unless `--since`
-/// trusts it.
+/// If the wheels are stored outside git, it compares the rebuild with the hash in the verified file
+/// instead. Every wheel gets a result or an error, unless `--since` skips it.
 final class WheelVerifier {
   private final SyncPlan committed;
   private final SyncProject project;
@@ -88,14 +87,14 @@ final class WheelVerifier {
     }
   }
 
-  /// How a rebuild compares with the wheel under test.
+  /// A rebuilt wheel, and how it compares with the project's wheel.
   ///
-  /// @param verdict empty if the folder has no wheel, and the verified file lacks the rebuild's
+  /// @param verdict empty if the project has no wheel file, and the verified file lists another
   ///   hash
   private record Rebuild(RecordedWheel wheel, Optional<Verdict> verdict) {}
 
   /// @param committed the plan that a sync would make for the project as it is
-  /// @param others the plans of all inputs that share the output folder
+  /// @param others the plans of all requirements files that share the wheel folder
   WheelVerifier(
       SyncPlan committed,
       List<SyncPlan> others,
@@ -114,8 +113,8 @@ final class WheelVerifier {
         .forEach(planned -> inFolder.put(Key.of(planned), planned));
   }
 
-  /// The plan for an empty folder. It keeps only what needs no build here: the wheels that
-  /// `--since` trusts, published wheels, and those that trusted builders may have signed.
+  /// Plans a sync as if the wheel folder were empty. It skips only the builds of published wheels,
+  /// and of wheels that `--since` or a trusted signature covers.
   SyncPlan planFromScratch(VerifyOptions options) throws InterruptedException {
     boolean signed = options.trust().isPresent() && options.rebuild() != RebuildMode.ALWAYS;
     SyncPlan plan =
@@ -144,9 +143,8 @@ final class WheelVerifier {
     return plan;
   }
 
-  /// Whether the wheels are stored outside git: the settings name a wheelhouse, or no wheel has a
-  /// build record. A file in place of the folder never counts, as an installer could read links
-  /// from it.
+  /// Whether the wheels are stored in a wheelhouse instead of in git. Never true if the wheel
+  /// folder was replaced by a file, as pip would read links from that file.
   boolean isOutsideGit() {
     Path folder = project.request().output();
     return (Files.isDirectory(folder) || Files.notExists(folder, LinkOption.NOFOLLOW_LINKS))
@@ -154,8 +152,8 @@ final class WheelVerifier {
             || project.allWheels().stream().noneMatch(WheelFile::hasRecordFile));
   }
 
-  /// Returns placeholders for wheels that only the verified file describes, which is enough for
-  /// `--since`.
+  /// Returns placeholders for the wheels outside git, so `--since` can skip them without a
+  /// download.
   private List<WheelFile> listedOnly() {
     return committed.wheels().stream()
         .filter(planned -> planned.wheel().isEmpty())
@@ -170,7 +168,7 @@ final class WheelVerifier {
         .toList();
   }
 
-  /// Takes the wheels that the engine builds for a target.
+  /// Returns the callback that compares each rebuilt wheel of this Python and platform.
   TargetPlan.Destination destination(SyncPlan plan, SyncTarget target) {
     return new TargetPlan.ToVerifier(engine ->
         new WheelHandler<>() {
@@ -195,8 +193,8 @@ final class WheelVerifier {
         });
   }
 
-  /// Compares a rebuild, and returns the wheel to list: the folder's wheel if the verified file has
-  /// its hash, or else the rebuilt one.
+  /// Compares a rebuilt wheel with the project's wheel. Returns the one whose hash belongs in the
+  /// verified file.
   private Outcome compare(Key key, BuiltWheel built, Rebuilds engine) throws InterruptedException {
     Store store = engine.store();
     RecordedWheel rebuilt =
@@ -244,10 +242,10 @@ final class WheelVerifier {
     return Optional.ofNullable(inFolder.get(key)).flatMap(PlannedWheel::wheel);
   }
 
-  /// The folder's wheel with the record beside it. Two inputs may build the same bytes with
-  /// different tools, and then the record counts only for the input that it fits.
+  /// Returns the project's wheel with the JSON file that says how it was built. Returns empty if
+  /// that file belongs to another requirements file that builds the same bytes.
   ///
-  /// @throws AsamanException if the record cannot be that wheel's
+  /// @throws AsamanException if the JSON file does not describe this wheel
   private Optional<RecordedWheel> record(Key key) {
     return fileInFolder(key)
         .filter(wheel ->
@@ -263,12 +261,12 @@ final class WheelVerifier {
         .anyMatch(planned -> planned.chosenWheel().file().equals(wheel.file()));
   }
 
-  /// Ignores a bad record, which [#results] reports.
+  /// Like [#record], but returns empty instead of throwing. [#results] reports the error.
   private Optional<RecordedWheel> usableRecord(Key key) {
     return Attempt.find(() -> record(key));
   }
 
-  /// Returns the wheels for the policy to judge, and adds a fault for each that cannot be judged.
+  /// Returns the comparison result of each wheel, and records an error for a wheel without one.
   SyncedWheels results(SyncPlan plan, Consumer<Coverage.LeftOut> unchanged) {
     List<SyncedWheels.Own> own = new ArrayList<>();
     List<SyncedWheels.Published> published = new ArrayList<>();
@@ -323,7 +321,7 @@ final class WheelVerifier {
       return Optional.empty();
     }
     if (rebuild.isPresent() && rebuild.get().verdict().isEmpty()) {
-      // If the release is not listed at all, the comparison of the verified file says so.
+      // A package that is missing from the verified file is reported elsewhere, so skip it here.
       if (project.listed().has(wheel.get().name().release())) {
         hasWrongHash = true;
         faults.addWrongHash(wheel.get(), request.verifiedFile());
@@ -331,7 +329,7 @@ final class WheelVerifier {
       return Optional.empty();
     }
     ExpectedInputs expected = planned.expectedInputs(wheel.get().name());
-    if (!WheelMatcher.hasOptions(wheel.get(), expected, request)) {
+    if (!WheelReuseCheck.hasOptions(wheel.get(), expected, request)) {
       throw AsamanException.badFile(
           wheel.get().wheel(),
           "was built with other options than your settings have",
@@ -386,12 +384,12 @@ final class WheelVerifier {
                 "only a build can prove it without its wheel and record; leave out --no-rebuild"));
   }
 
-  /// Whether the generated files can be rendered. If not, a wheel of the plan already has a fault.
+  /// Whether every wheel is available, which is needed to render the expected verified file.
   boolean canRender(SyncPlan plan) {
     return plan.wheels().stream().allMatch(planned -> planned.wheel().isPresent()) && !hasWrongHash;
   }
 
-  /// The names of the folder's wheels that got a result. Any other wheel there is a stray.
+  /// The names of the expected wheels. Any other wheel in the folder fails the verification.
   Set<String> fileNames(SyncPlan plan) {
     return plan.wheels().stream()
         .filter(planned -> planned.action() != PlannedWheel.Action.SHARE)

@@ -17,8 +17,7 @@ import org.asaman.sync.read.SyncRequest;
 public final class SettingsWriter {
   private SettingsWriter() {}
 
-  /// Saves the new choices of a sync before its builds start, so that a failed run does not lose
-  /// them.
+  /// Saves the new options of a sync before its builds start, so that a failed run keeps them.
   public static void savePending(SyncProject project, SyncRequest request, SyncLog log) {
     SettingsUpdate.pending(project, request)
         .ifPresent(update -> save(update.file(), update.edits(), log));

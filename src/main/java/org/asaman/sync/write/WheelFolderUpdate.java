@@ -39,7 +39,7 @@ import org.asaman.sync.read.WheelFile;
 /// replaces a wheel, it saves a copy in the cache.
 record WheelFolderUpdate(
     BuildService engine, SyncProject project, WheelOwnership ownership, SyncLog log) {
-  /// Changes nothing if a file is in the way, or if `--locked` would change a committed one.
+  /// Copies new wheels in. Throws first if that would overwrite a foreign file or break `--locked`.
   void addWheels(SyncPlan plan, List<WheelFile> outdated) {
     AsamanException.throwIfAny(
         plan.wheels().stream().flatMap(planned -> obstacle(planned).stream()).distinct().toList());
@@ -88,7 +88,8 @@ record WheelFolderUpdate(
     log.memory().wrote(output());
   }
 
-  /// The record is deleted first, so that a stopped run leaves the wheel for the next run to find.
+  /// Deletes each wheel after its JSON file, so that the next run can finish an interrupted
+  /// removal.
   void remove(List<WheelFile> outdated) {
     for (WheelFile wheel : outdated) {
       saveCopy(wheel.file());
@@ -102,8 +103,7 @@ record WheelFolderUpdate(
     }
   }
 
-  /// Saves a copy of the file in the cache. It tells the user if neither the cache nor git had the
-  /// file.
+  /// Backs a file up in the cache, and tells the user if this is now its only copy.
   private void saveCopy(Path file) {
     if (Files.isRegularFile(file)) {
       Store store = engine.store();
@@ -138,14 +138,14 @@ record WheelFolderUpdate(
     return output().resolve(wheel.fileName());
   }
 
-  /// The wheel that had this one's name in the output folder when the run began.
+  /// Returns the wheel with the same file name that was in the output folder when the sync began.
   private Optional<WheelFile> existing(WheelFile wheel) {
     return project.wheelsOf(wheel.release()).stream()
         .filter(old -> old.file().equals(destination(wheel)))
         .findFirst();
   }
 
-  /// The error for a file that has the name of a new wheel, and that asaman may not replace.
+  /// Returns an error if a new wheel would overwrite a file that asaman did not write.
   private Optional<Problem> obstacle(PlannedWheel planned) {
     WheelFile wheel = planned.chosenWheel();
     Optional<WheelFile> existing = existing(wheel);
@@ -193,8 +193,8 @@ record WheelFolderUpdate(
                     + " lists it; give each lock its own --output"));
   }
 
-  /// Whether the folder's record has the same wheel and inputs. Such a record stays, even if
-  /// another machine wrote it.
+  /// Whether the JSON file beside the existing wheel lists the same hash and build inputs. It is
+  /// then kept, so that a sync on another machine causes no diff.
   private boolean hasEqualRecord(WheelFile wheel) {
     Optional<BuildRecord> old =
         Attempt.get(() -> BuildRecord.read(WheelFolder.record(destination(wheel))));

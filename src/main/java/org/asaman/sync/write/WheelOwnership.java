@@ -26,8 +26,8 @@ import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
 
-/// Decides which wheels of the output folder asaman wrote for this input. A sync deletes or
-/// replaces no others.
+/// Decides which wheels in the output folder asaman itself wrote. A sync deletes or replaces no
+/// others.
 public final class WheelOwnership {
   private final SyncProject project;
   private final SyncRequest request;
@@ -37,8 +37,7 @@ public final class WheelOwnership {
   private final Store store;
   private final Digest key;
 
-  /// The wheels that past runs wrote. After a `git pull`, no file of the project names them any
-  /// more.
+  /// The wheels that earlier syncs wrote, as a `git pull` can drop them from the verified file.
   private final Set<String> remembered;
 
   public WheelOwnership(SyncProject project, Store store) {
@@ -63,7 +62,7 @@ public final class WheelOwnership {
     this.remembered = store.cachedText(key).orElse("").lines().collect(Collectors.toSet());
   }
 
-  /// The wheels that asaman wrote, and that neither the plan nor another verified file has.
+  /// Returns the wheels that asaman wrote, and that no requirements file needs any more.
   public List<WheelFile> outdated(SyncPlan plan) {
     Set<String> wanted =
         plan.files().stream().map(wheel -> wheel.fileName()).collect(Collectors.toSet());
@@ -106,7 +105,7 @@ public final class WheelOwnership {
             .collect(Collectors.joining("\n")));
   }
 
-  /// Whether an earlier sync wrote this exact file, or the verified file has a note for it.
+  /// Whether an earlier sync wrote this exact file, according to the cache or the verified file.
   boolean wrote(WheelFile wheel) {
     return remembered.contains(identity(wheel)) || isNoted(wheel);
   }
@@ -132,7 +131,7 @@ public final class WheelOwnership {
                           && Hashes.hasAny(file, List.of(wheel.hash())))
                   .orElse(true));
     }
-    // A wheel was changed by somebody if the verified file lists another hash for its inputs.
+    // If the verified file has another hash for the same build inputs, somebody edited this wheel.
     Optional<String> sdist = wheel.record().map(record -> record.inputs().sdist().sha256());
     return listed.has(wheel)
         || (!listed.inputsOf(wheel.release()).contains(wheel.inputs().orElseThrow())
@@ -145,7 +144,7 @@ public final class WheelOwnership {
                                     && wheel.release().isBuildOf(entry.release()))));
   }
 
-  /// Whether the application's lock takes this very file from the folder.
+  /// Whether the application's lock lists this file as a local path dependency.
   private boolean isSupplied(WheelFile wheel) {
     return folder.lines().stream()
         .anyMatch(line ->
@@ -157,7 +156,7 @@ public final class WheelOwnership {
                     .orElse(wheel.record().isEmpty()));
   }
 
-  /// The addresses that the locks have for a published wheel.
+  /// Returns the URLs or paths that a published wheel was downloaded from, according to the locks.
   private Stream<URI> origins(WheelFile wheel) {
     return locks.stream()
         .flatMap(lock -> lock.published().stream())
@@ -170,8 +169,7 @@ public final class WheelOwnership {
     return wheel.file().getFileName() + " " + wheel.hash();
   }
 
-  /// Another verified file that lists the wheel, as several requirements files may share the
-  /// folder.
+  /// Finds another verified file that lists the wheel, as requirements files may share a folder.
   Optional<Path> otherVerifiedFile(WheelFile wheel) {
     Stream<Path> below =
         Stream.of(

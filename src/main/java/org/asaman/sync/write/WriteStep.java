@@ -35,7 +35,7 @@ import org.asaman.sync.verified.WheelNote;
 public record WriteStep(BuildService engine, SyncLog log) {
   private static final long LARGEST_IN_GIT = 50L << 20;
 
-  /// Writes the lock if it is complete, and if its file has other pins or comments.
+  /// Writes asaman's lock if every package is pinned, and the file on disk is out of date.
   public static void writeLock(SyncProject project, SyncLog log) {
     if (project.request().locked() || project.needsNewLock()) {
       return;
@@ -53,7 +53,7 @@ public record WriteStep(BuildService engine, SyncLog log) {
     }
   }
 
-  /// Makes the output folder and the verified file agree with a plan that has all its wheels.
+  /// Writes the plan's wheels and the verified file, and removes outdated wheels.
   public void run(SyncPlan plan, GeneratedFile verified) {
     SyncRequest request = plan.request();
     VerifiedFileIndex listed = plan.project().listed();
@@ -79,14 +79,14 @@ public record WriteStep(BuildService engine, SyncLog log) {
     }
   }
 
-  /// Whether the verified file must be written. With `--locked`, this throws if it lists other
-  /// wheels, and ignores comments that change nothing.
+  /// Whether the verified file must be rewritten. With `--locked`, this instead throws if its
+  /// requirements or hashes are out of date.
   public static boolean needsRewrite(SyncPlan plan, GeneratedFile verified, Listener listener) {
     SyncRequest request = plan.request();
     VerifiedFileIndex listed = plan.project().listed();
     List<WheelNote> notes = VerifiedNotes.wheels(verified.text());
     if (!request.locked()) {
-      // A file without notes gets them only when a wheelhouse needs them.
+      // Add `# wheel:` comments to an old file only if `--wheels-from` needs them to find wheels.
       boolean needsNotes = request.sources().hasWheelhouse() || !listed.notes().isEmpty();
       return Files.isSymbolicLink(verified.path())
           || !verified.isCurrent(listed.text())
@@ -140,7 +140,7 @@ public record WriteStep(BuildService engine, SyncLog log) {
     }
   }
 
-  /// A requirements file may list only the direct dependencies, unlike the lock of a tool.
+  /// Warns if a hand-written requirements file omits transitive dependencies.
   private void warnOfMissingDependencies(SyncPlan plan) {
     Path input = plan.request().input();
     if (InputReader.isLock(input)) {

@@ -54,8 +54,8 @@ import org.asaman.proof.verify.Verifier;
 import org.asaman.proof.verify.VerifyOptions;
 import org.asaman.sync.read.ProjectFinder;
 import org.asaman.sync.verified.VerifiedNotes;
+import org.asaman.sync.verify.ProjectVerifier;
 import org.asaman.sync.verify.SyncOutputFolder;
-import org.asaman.sync.verify.WheelFolderVerifier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -388,8 +388,7 @@ public class VerifyCommand extends ProgramCommand {
                                 + ShellWords.quote(layout.output())));
               }
               SyncedResults synced =
-                  new WheelFolderVerifier(service, options, baseline, progress)
-                      .run(generated(), named);
+                  new ProjectVerifier(service, options, baseline, progress).run(generated(), named);
               Verification done = projects.decide(verifier.verify(named, synced));
               finish(
                   service,

@@ -41,9 +41,9 @@ import org.asaman.sync.verify.GeneratedFileComparer.RebuildResult;
 ///
 /// It reads, plans, builds and renders with the code of `asaman sync`. So whatever a sync generates
 /// is verified, and needs no check of its own here.
-public final class WheelFolderVerifier {
-  /// Differences in the lock that may depend on this machine. The rebuild detects any effect of
-  /// them.
+public final class ProjectVerifier {
+  /// Ways in which asaman's lock may seem outdated only on this machine. They are not errors, as
+  /// the rebuild detects any effect on a wheel.
   private static final Set<LockStatus.Reason> MACHINE_DEPENDENT =
       Set.of(LockStatus.Reason.INSTALLER_SETTINGS, LockStatus.Reason.DATE);
 
@@ -56,7 +56,7 @@ public final class WheelFolderVerifier {
   private final Set<Coverage.LeftOut> unchanged = new LinkedHashSet<>();
   private final List<SyncPlan> plans = new ArrayList<>();
 
-  public WheelFolderVerifier(
+  public ProjectVerifier(
       BuildService engine, VerifyOptions options, Optional<Baseline> since, Listener listener) {
     this.engine = engine;
     this.options = options;
@@ -64,9 +64,9 @@ public final class WheelFolderVerifier {
     this.listener = BuildService.once(listener);
   }
 
-  /// Rebuilds the wheels of an input, and compares them and its other generated files.
+  /// Rebuilds the wheels of one lock or requirements file, and renders its generated files.
   ///
-  /// @param others the plans of the inputs that share its folder
+  /// @param others the plans of all requirements files that share its wheel folder
   private RebuildResult verify(SyncPlan committed, List<SyncPlan> others)
       throws InterruptedException {
     SyncProject project = committed.project();
@@ -90,9 +90,9 @@ public final class WheelFolderVerifier {
         plan.project(), files, verifier.fileNames(plan), verifier.isOutsideGit());
   }
 
-  /// Checks the output folders of projects.
+  /// Verifies these wheel folders, and the generated files of their projects.
   ///
-  /// @param targets gets the wheels that `asaman-generate` listed, which have no plan
+  /// @param targets collects further wheels to verify, from files that `asaman-generate` wrote
   public SyncedResults run(List<SyncOutputFolder> folders, VerifyTargets targets)
       throws InterruptedException {
     for (SyncOutputFolder folder : folders) {

@@ -31,10 +31,10 @@ import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.write.SettingsWriter;
 
-/// Updates asaman's lock in memory. One backend process both reports a package's build requirements
-/// and builds its wheel.
-record LockStep(BuildService engine, Planner planner, SyncLog log) {
-  /// Returns the results with the new lock, or with the old one if a package could not be pinned.
+/// Pins the build tools of new and changed packages, and builds their wheels in the same pass. The
+/// updated lock stays in memory.
+record LockUpdater(BuildService engine, Planner planner, SyncLog log) {
+  /// Returns the results with the updated lock, or the old lock if a package could not be pinned.
   BuildResults run(BuildResults before) throws InterruptedException {
     SyncProject project = before.plan().project();
     LockChoice upgrade = project.request().upgrade();
@@ -68,8 +68,8 @@ record LockStep(BuildService engine, Planner planner, SyncLog log) {
     return new BuildResults(results.plan().with(relocked), results.outcomes(), results.failedOn());
   }
 
-  /// Plans one target. A package is locked without a build if its existing wheel may still match
-  /// the new lock.
+  /// Decides what to lock and build for one Python. A package whose wheel may be reusable is only
+  /// locked.
   private static TargetPlan target(LockPlan lock, LockedInterpreter python, BuildResults results) {
     SyncPlan plan = results.plan();
     Set<Path> outdated =

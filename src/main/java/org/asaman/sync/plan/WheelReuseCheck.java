@@ -25,16 +25,16 @@ import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.verified.VerifiedNotes;
 import org.asaman.sync.verified.WheelNote;
 
-/// Decides whether an existing wheel is the one that asaman's lock describes.
+/// Decides whether an existing wheel can be reused instead of building it again.
 ///
-/// The verified file must list its hash. Its build record, or else its [WheelNote], must match the
-/// lock. These are only claims, which `asaman verify wheels` checks with a rebuild.
-public final class WheelMatcher {
+/// The verified file must list its hash, and its recorded build inputs must match asaman's lock.
+/// Those records are only claims, which `asaman verify wheels` checks with a rebuild.
+public final class WheelReuseCheck {
   private final SyncProject project;
   private final VerifiedFileIndex listed;
   private final Map<Release, List<WheelFile>> fetched;
 
-  WheelMatcher(SyncProject project, List<WheelFile> fetched) {
+  WheelReuseCheck(SyncProject project, List<WheelFile> fetched) {
     this.project = project;
     this.listed = project.listed();
     this.fetched =
@@ -58,7 +58,7 @@ public final class WheelMatcher {
         .toList();
   }
 
-  /// Returns the wheel with the digest of its build inputs, if it is the planned one.
+  /// Returns the wheel if it can be reused for this requirement, and otherwise empty.
   Optional<WheelFile> match(PlannedWheel planned, WheelFile wheel) {
     Optional<WheelFile> candidate = Optional.of(wheel).filter(listed::has);
     if (planned.published().isPresent()) {
@@ -89,13 +89,14 @@ public final class WheelMatcher {
             note.seal().equals(Optional.of(seal)) && note.fileName().equals(wheel.fileName()))
         .map(WheelNote::inputs)
         .findFirst()
-        // Without a note, the inputs are known only if the package has just one wheel.
+        // Old verified files do not say which build inputs belong to which wheel, unless there is
+        // one.
         .or(() ->
             Optional.of(inputs.size() == 1 ? inputs.getFirst() : VerifiedNotes.UNKNOWN)
                 .filter(_ -> listed.assumedSeals().contains(seal) && wheel.hasOriginalTags()));
   }
 
-  /// The listed files that [#match] could accept.
+  /// Returns the wheels in the verified file that could be reused if they were downloaded.
   List<Wheelhouse.Wanted> listedFiles(PlannedWheel planned) {
     Release release = planned.lockedRelease();
     List<Wheelhouse.Wanted> files = new ArrayList<>();
@@ -130,7 +131,7 @@ public final class WheelMatcher {
     return planned.target().seal(planned.lockedRelease(), hash, project.request());
   }
 
-  /// Whether the package's pins stay as they are, so that an earlier build of it still counts.
+  /// Whether this sync keeps the package's pinned build tools, so that its old wheel stays valid.
   private boolean keepsPins(PlannedWheel planned) {
     SyncRequest request = project.request();
     return request.locked()
@@ -138,8 +139,7 @@ public final class WheelMatcher {
             && planned.target().status().orElseThrow().holds(planned.entry().orElseThrow()));
   }
 
-  /// Whether a build record has the request's `source-date-epoch`, `repair` and `build-deps`, which
-  /// no lock pins.
+  /// Whether the wheel was built with the current `source-date-epoch`, `repair` and `build-deps`.
   public static boolean hasOptions(
       RecordedWheel wheel, ExpectedInputs expected, SyncRequest request) {
     Settings settings = request.build().settings();

@@ -24,11 +24,11 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 
-/// Decides which Pythons, platforms and published wheels a sync uses. Options come first, then the
-/// settings, then the project's own files. It downloads nothing.
+/// Decides which Pythons, platforms and `only-binary` packages a sync uses. The command line
+/// overrides the settings, which override files such as `.python-version`.
 ///
-/// @param environment finds the project's virtual environment, which may start its tool
-record SyncOptionsResolver(
+/// @param environment finds the project's virtual environment, and may run Poetry or PDM to do so
+record BuildMatrixResolver(
     SyncRequest request,
     Planner planner,
     PythonFinder pythons,
@@ -58,7 +58,7 @@ record SyncOptionsResolver(
       }
       requireSupported(kind.minors());
     }
-    // A project of an older asaman version gets a table only when a choice changes, or with --fix.
+    // Leave an older project's settings alone, unless an option changes or --fix is given.
     ProjectLayout layout = request.layout();
     boolean staysInLock =
         layout.source() == ProjectLayout.ChoiceSource.LOCK
@@ -73,8 +73,7 @@ record SyncOptionsResolver(
         : pythons.selector().withFullVersions(resolved, lock.get());
   }
 
-  /// Returns the stored Pythons, platforms and build rules, before any option. A new lock is
-  /// hermetic.
+  /// Returns the project's saved Python versions and platforms, or the defaults for a new project.
   private LockKind storedKind() {
     LockKind locked =
         planner
@@ -91,8 +90,8 @@ record SyncOptionsResolver(
     };
   }
 
-  /// Warns of each `only-binary` name that the input lacks. It drops such an option, but leaves the
-  /// settings for the user to correct.
+  /// Returns the `only-binary` packages, and warns about any that is not a dependency. Such a name
+  /// is ignored on the command line, but never removed from the settings.
   private Set<OnlyBinary> onlyBinary() {
     Config settings = request.layout().settings();
     Set<OnlyBinary> inTable =
@@ -185,7 +184,7 @@ record SyncOptionsResolver(
           ? installed
           : supported.getFirst();
     } catch (AsamanException e) {
-      // A hermetic build downloads its Python, so this machine needs none.
+      // asaman downloads the Python for these builds, so none needs to be installed.
       return supported.stream().findFirst().orElseThrow(() -> e);
     }
   }

@@ -16,8 +16,8 @@ import org.asaman.sync.read.WheelFile;
 
 /// Fails a new wheel if the verified file lists another hash for the same build inputs. Either the
 /// build is not reproducible, or somebody changed that file.
-final class HashCheck {
-  private HashCheck() {}
+final class ReproducibilityCheck {
+  private ReproducibilityCheck() {}
 
   static List<Outcome.Failed> failures(SyncPlan plan) {
     List<Outcome.Failed> failures = new ArrayList<>();
@@ -48,8 +48,7 @@ final class HashCheck {
     return failures;
   }
 
-  /// The verified file or the old wheel's record gives the old inputs. Without either, the pins of
-  /// the old lock are compared.
+  /// Whether the new wheel has the same sdist, build tools and settings as the one it replaces.
   private static boolean hasSameInputs(SyncProject project, PlannedWheel planned, WheelFile wheel) {
     List<String> oldInputs =
         Stream.concat(
