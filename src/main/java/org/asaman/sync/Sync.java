@@ -33,7 +33,7 @@ import org.asaman.sync.install.ProjectEnvironment;
 import org.asaman.sync.install.WheelsToInstall;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
-import org.asaman.sync.plan.PlanCheck;
+import org.asaman.sync.plan.PlanRestrictions;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.ProjectReader;
@@ -48,7 +48,7 @@ import org.asaman.sync.write.WriteStep;
 /// Each step does only what is left to do, so the next run finishes one that was stopped.
 ///
 /// @param changes receives each change of a file or of the environment
-/// @param requests applies the command's options to a project
+/// @param requests combines the command-line options with a project's settings
 /// @param command the command line, for hints that add an option to it
 public record Sync(
     BuildService engine,
@@ -88,7 +88,7 @@ public record Sync(
 
   /// Syncs a project, unless no file has changed since the last run. It returns the summary line.
   ///
-  /// @param arguments the whole command line, with the defaults of the settings
+  /// @param arguments the command-line arguments, including those that the settings file adds
   public String run(ProjectLayout layout, List<String> arguments) throws InterruptedException {
     listener.on(new Event.Stage("reading " + layout.input()));
     RunMemory memory = memory(layout, arguments);
@@ -131,7 +131,7 @@ public record Sync(
     }
   }
 
-  /// Reads and plans a project, and throws if `--locked` or `--no-build` forbids the plan.
+  /// Reads and plans a project. Throws if the plan needs what `--locked` or `--no-build` forbids.
   static SyncPlan plan(SyncRequest request, BuildService engine, Listener listener)
       throws InterruptedException {
     Planner planner = engine.planner(request.build(), listener);
@@ -141,13 +141,14 @@ public record Sync(
                 request,
                 planner,
                 new Lazy<>(() -> ProjectEnvironment.find(request, planner.host()).place())));
-    PlanCheck.requireAllowed(plan);
+    PlanRestrictions.requireAllowed(plan);
     return plan;
   }
 
   /// Opens the cached result of the last sync with the same options and environment variables.
   private RunMemory memory(ProjectLayout layout, List<String> arguments) {
-    // Files and variables outside the project also configure pip and uv. Any Python can read them.
+    // The cache key includes pip's and uv's settings. Reading them needs marker values, and any
+    // Python version will do.
     Map<String, String> markers =
         LockedInterpreter.hermetic(new PythonTarget("3.99", Platform.BUILDER)).linuxMarkers();
     String installer =

@@ -7,7 +7,7 @@ import org.asaman.engine.event.Listener;
 import org.asaman.engine.service.BuildService;
 import org.asaman.sync.install.InstallTarget;
 import org.asaman.sync.log.SyncChange;
-import org.asaman.sync.plan.PlanCheck;
+import org.asaman.sync.plan.PlanRestrictions;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SettingsUpdate;
@@ -59,7 +59,7 @@ public record SyncPreview(
         plan.subjects(PlannedWheel.Action.BUILD).stream()
             .filter(name -> !fetch.contains(name))
             .toList();
-    PlanCheck.requireMayBuild(request, build, List.of());
+    PlanRestrictions.requireMayBuild(request, build, List.of());
     return new SyncPreview(
         SettingsUpdate.pending(project, request)
             .map(update -> new SyncChange.Chosen(update.file(), update.edits())),

@@ -123,7 +123,7 @@ final class BuildAnnouncer implements Listener {
     if (names.isEmpty()) {
       return;
     }
-    // --locked cannot change the settings, so --only-binary would not help there.
+    // Do not suggest --only-binary under --locked, as it would have to change the settings.
     List<String> option =
         OnlyBinary.options(
             names.stream()

@@ -18,7 +18,7 @@ import org.asaman.sync.write.WriteStep;
 ///
 /// @param command the command line, for hints that add an option to it
 public record BuildCoordinator(BuildService engine, SyncLog log, List<String> command) {
-  /// Reads and plans the project again with other settings, for `--fix`.
+  /// Reads and plans the project again, after `--fix` has changed its settings.
   public interface Replanner {
     SyncPlan plan(Config settings) throws InterruptedException;
   }
@@ -39,7 +39,7 @@ public record BuildCoordinator(BuildService engine, SyncLog log, List<String> co
     BuildResults results = attempt(BuildResults.start(plan));
     if (request.mode() == SyncRequest.Mode.FIX) {
       results =
-          new AutoFixer(
+          new FailedBuildFixer(
                   Path.of(request.layout().rootSettings().orNewFile().file()),
                   (settings, failedOn) ->
                       attempt(new BuildResults(replanner.plan(settings), List.of(), failedOn)),

@@ -16,10 +16,10 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.WheelFile;
 
-/// The plan with the wheels that a run has built so far, and how each build ended.
+/// The progress of a sync's builds: the plan with the wheels built so far, and each build's result.
 ///
-/// @param failedOn the packages that have failed, each with the first platform on which it did.
-///   They are not built again for later targets
+/// @param failedOn each failed package, with the platform on which it first failed. It is not built
+///   again for other Pythons or platforms
 public record BuildResults(
     SyncPlan plan, List<Outcome> outcomes, Map<ProjectName, Platform> failedOn) {
   public static BuildResults start(SyncPlan plan) {

@@ -40,7 +40,7 @@ record FailureSummary(
     boolean retry = false;
     for (Outcome.Failed failed : failures.values()) {
       Optional<BuildAdvice> advice =
-          AutoFixer.adviceFor(failed).filter(_ -> request.mode() != SyncRequest.Mode.FIX);
+          FailedBuildFixer.adviceFor(failed).filter(_ -> request.mode() != SyncRequest.Mode.FIX);
       Optional<OnlyBinary> unbuildable =
           failed
               .project()
@@ -81,8 +81,8 @@ record FailureSummary(
   private static boolean isBuildProblem(Problem problem) {
     return switch (problem.innermost()) {
       case Problem.BuildFailed _ -> true;
-      // This matches a missing sdist, which has a line in the user's lock, but no missing build
-      // tool.
+      // Of missing files, only a missing sdist counts: its error points to a line in the user's
+      // lock.
       case Problem.NotFound _ -> problem instanceof Problem.Located;
       // This matches a file that only the build needs, such as a Rust crate that cannot be fetched.
       case Problem.BadFile _ -> problem instanceof Problem.ForBuild;

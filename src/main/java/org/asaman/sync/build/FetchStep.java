@@ -19,7 +19,7 @@ import org.asaman.engine.process.ValueOrProblem;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Wording;
-import org.asaman.sync.plan.PlanCheck;
+import org.asaman.sync.plan.PlanRestrictions;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncRequest;
@@ -51,7 +51,7 @@ public final class FetchStep {
             .toList();
   }
 
-  /// Why a wheelhouse did not supply a wheel.
+  /// Why one `--wheels-from` location did not supply a wheel.
   private record Miss(Wheelhouse wheelhouse, Wheelhouse.Miss cause) {}
 
   private record Download(PlannedWheel planned, Optional<WheelFile> wheel, List<Miss> misses) {}
@@ -85,12 +85,12 @@ public final class FetchStep {
     List<String> details = new ArrayList<>(reasons);
     if (!unlisted.isEmpty() && !wheelhouses.isEmpty()) {
       details.add(
-          Wording.some(unlisted, PlanCheck.MOST_NAMED)
+          Wording.some(unlisted, PlanRestrictions.MOST_NAMED)
               + ": "
               + request.verifiedFile()
               + " has no hash for the present lock and settings");
     }
-    PlanCheck.requireMayBuild(request, toBuild, details);
+    PlanRestrictions.requireMayBuild(request, toBuild, details);
     reasons.forEach(reason -> listener.note("building " + reason));
     return fetched;
   }
@@ -118,7 +118,7 @@ public final class FetchStep {
         misses);
   }
 
-  /// Downloads the published wheel of `only-binary` from its index.
+  /// Downloads the published wheel of an `only-binary` package from its index.
   public ValueOrProblem<WheelFile> downloadPublished(PlannedWheel planned)
       throws InterruptedException {
     DistributionFile file = planned.published().orElseThrow();
@@ -146,7 +146,7 @@ public final class FetchStep {
     }
     return subjects.entrySet().stream()
         .map(entry ->
-            Wording.some(List.copyOf(entry.getValue()), PlanCheck.MOST_NAMED)
+            Wording.some(List.copyOf(entry.getValue()), PlanRestrictions.MOST_NAMED)
                 + ": "
                 + text(entry.getKey()))
         .toList();

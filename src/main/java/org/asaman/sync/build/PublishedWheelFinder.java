@@ -72,7 +72,7 @@ final class PublishedWheelFinder {
     return pure ? OnlyBinary.of(name.name()) : name;
   }
 
-  /// Whether the package is known to have no published wheel for one of the locked Pythons.
+  /// Whether the package has a published wheel for each locked Python, so `--only-binary` works.
   boolean lacksWheel(OnlyBinary name) {
     return wheelsOf(name).stream()
         .anyMatch(planned ->
@@ -81,7 +81,7 @@ final class PublishedWheelFinder {
                 .isPresent());
   }
 
-  /// Rejects a new `--only-binary` package that has no wheel, before it is saved in the settings.
+  /// Makes a platform-specific `only-binary` entry apply everywhere if the wheel is pure Python.
   void requireForNewNames() {
     Set<OnlyBinary> added = new TreeSet<>(plan.request().build().packages().onlyBinary());
     added.removeAll(plan.request().layout().storedChoice().onlyBinary());

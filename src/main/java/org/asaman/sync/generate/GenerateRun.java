@@ -152,7 +152,7 @@ public record GenerateRun(
     return new InputFiles(variables, Selection.TO_BUILD).lockOf(input);
   }
 
-  /// The Python is started only if a marker must be evaluated.
+  /// Returns this machine's Python lazily, as it must only be started to evaluate a marker.
   private Supplier<Interpreter> host() {
     return new Lazy<>(
         () -> Interpreter.probe(python.orElse(BuildRequest.DEFAULT_PYTHON), variables));

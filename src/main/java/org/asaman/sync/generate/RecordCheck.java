@@ -53,7 +53,7 @@ public final class RecordCheck {
     this.listener = listener;
   }
 
-  /// Throws one error that lists every rejected wheel. `builders` is present with `--quorum`.
+  /// Throws one error that lists every rejected wheel. Signatures are checked only with `--quorum`.
   public void require(VerifiedFile file, Optional<Witnesses> builders) {
     List<Problem> problems = new ArrayList<>();
     for (VerifiedFile.Line line : file.lines()) {

@@ -48,9 +48,9 @@ record EnvironmentCleanup(VirtualEnvironment environment, InstallManifest manife
     return !broken.isEmpty();
   }
 
-  /// Deletes stale bytecode, and the stray files (owned by no package) that asaman or uv wrote.
+  /// Deletes stale bytecode, and the files that asaman or uv wrote but no installed package owns.
   ///
-  /// @return the stray files that remain
+  /// @return the other files that no package owns
   List<Finding> removeStrays(EnvironmentDrift drift) {
     List<Finding> remaining = new ArrayList<>();
     List<Path> obsolete = new ArrayList<>(drift.bytecode());

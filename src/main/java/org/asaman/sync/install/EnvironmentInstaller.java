@@ -156,7 +156,7 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
           "installing your project failed",
           hint);
     }
-    // Install editable projects together. Each other project needs its own build folder.
+    // Install editable projects in one batch, and others one by one with a clean build folder.
     Map<String, List<LocalFolder>> batches = new TreeMap<>();
     for (LocalFolder folder : remaining) {
       String key = folder.editable() ? "" : folder.path().toString();
@@ -204,7 +204,7 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
         : Optional.empty();
   }
 
-  /// Whether uv's `find-links` includes the wheel folder, so that uv could take build tools there.
+  /// Whether the user's uv settings list asaman's wheel folder under `find-links`.
   private boolean searchesOutputFolder(SyncRequest request) {
     UvFiles files =
         new UvFiles(ToolSettings.beside(request.input(), host.environment(), python.markers()));

@@ -50,7 +50,7 @@ final class ExtraneousPackages {
   /// Every package that the project locks, in any group, extra or other requirements file.
   private final Supplier<LockedPackages> locked;
 
-  /// The packages that the user's package manager may have installed, and that may stay.
+  /// The packages that uv, Poetry or a similar tool may have installed, which asaman leaves alone.
   private final Supplier<Set<ProjectName>> allowed;
 
   /// @param built the packages that asaman had built when this sync began
@@ -89,8 +89,8 @@ final class ExtraneousPackages {
         });
   }
 
-  /// Returns the packages to uninstall: the ones that asaman installed and, in a project-local
-  /// environment, the ones that the lock lacks. Tools and the dependencies of kept packages stay.
+  /// Returns the unneeded packages to uninstall: those that asaman installed and, if the
+  /// environment is inside the project, all that the lock lacks. Tools such as pip always stay.
   List<Release> toRemove(
       VirtualEnvironment environment,
       List<Release> others,

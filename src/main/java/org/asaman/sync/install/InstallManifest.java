@@ -63,19 +63,20 @@ final class InstallManifest {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// Identifies an install by its release and `RECORD` hash, which differs between installers.
+  /// Returns the release with the hash of its `RECORD`, which changes if another tool reinstalls
+  /// it.
   private static String identity(VirtualEnvironment environment, Release release) {
     String record = ProjectFiles.text(environment.info(release).resolve("RECORD"));
     return release + " " + Digest.ofUtf8(record).hash();
   }
 
-  /// Whether asaman installed the release for the current input file.
+  /// Whether asaman installed the release for this lock or requirements file.
   boolean isOurs(VirtualEnvironment environment, Release release) {
     Set<String> ours = packages.getOrDefault(input, Set.of());
     return ours.contains(release.toString()) || ours.contains(identity(environment, release));
   }
 
-  /// Whether asaman installed the release for another input file that still exists.
+  /// Whether asaman installed the release for another requirements file that still exists.
   boolean belongsToOtherInput(VirtualEnvironment environment, Release release) {
     return packages.entrySet().stream()
         .filter(entry -> !entry.getKey().equals(input) && inputExists(entry.getKey()))
@@ -89,7 +90,7 @@ final class InstallManifest {
         .isPresent();
   }
 
-  /// Returns the paths of the tracked files, in the form that `RECORD` uses.
+  /// Returns the paths of the files that asaman installed, in the form that `RECORD` uses.
   Set<String> files() {
     return files;
   }

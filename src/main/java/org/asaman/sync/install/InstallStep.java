@@ -184,7 +184,7 @@ public final class InstallStep {
                 && (venv.isProjectLocal() || manifest.belongsToOtherInput(environment, release))));
   }
 
-  /// Reports the packages and files that were not compared with a wheel or a local project.
+  /// Lists the installed packages and files that asaman could not compare with their source.
   private EnvironmentReport report(
       EnvironmentDrift drift, List<LegacyEditables.EggLink> links, List<Finding> data) {
     Stream<String> packages =
@@ -201,8 +201,8 @@ public final class InstallStep {
   }
 
   private void apply(List<Release> obsolete, List<WheelFile> wheels, List<LocalFolder> folders) {
-    // Poetry starts the environment's Python, which would run the wheels' `.pth` files. So install
-    // the wheels in the next pass, unless Poetry is installed there and may need them.
+    // Poetry runs the environment's Python, which executes any installed `.pth` file. So install
+    // the wheels after Poetry has run, unless Poetry itself lives in this environment.
     boolean withPoetry =
         installer
             .poetryFor(folders)

@@ -129,7 +129,7 @@ public record InstallTarget(
     return python;
   }
 
-  /// Filters the built requirements down to the ones that this run installs.
+  /// Drops the requirements that options such as `--no-dev` exclude from the install.
   List<RequirementLine> select(List<RequirementLine> built) {
     Set<List<?>> chosen = lines.stream().map(InstallTarget::key).collect(Collectors.toSet());
     return built.stream().filter(line -> !part.isNarrow() || chosen.contains(key(line))).toList();
@@ -155,7 +155,8 @@ public record InstallTarget(
           "correct that, and run asaman sync again");
       venv = ProjectEnvironment.find(request, planner.host());
     }
-    // The package manager may be configured not to create environments, but it still uses `.venv`.
+    // Poetry or PDM may be configured not to create environments, but still use an existing
+    // `.venv`.
     if (!venv.exists()) {
       new ProjectEnvironment(request, Optional.of(venv.folder()), tool).requireCreatable();
       new EnvironmentInstaller(planner.host(), venv, python).create();

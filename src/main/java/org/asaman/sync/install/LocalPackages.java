@@ -23,8 +23,8 @@ import org.asaman.sync.read.SyncRequest;
 
 /// The user's own projects, which are installed from local folders instead of from wheels.
 ///
-/// @param root the root project, which may be installed even if the lock omits it. Empty with
-///   `--no-install-project`, and for `uv.lock`, which lists the root project itself
+/// @param root the project's own folder, unless the lock already lists it, as `uv.lock` does, or
+///   `--no-install-project` excludes it
 record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
   static LocalPackages of(SyncRequest request, InstallPart part, List<RequirementLine> lines) {
     List<LocalFolder> folders = new ArrayList<>();

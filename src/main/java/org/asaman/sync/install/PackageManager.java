@@ -122,7 +122,8 @@ public record PackageManager(Installer kind, Path program, Path project, BuildHo
     return switch (kind) {
       case POETRY -> output(Map.of(), "env", "info", "--path").flatMap(PackageManager::parsePath);
       case PIPENV -> output(Map.of(), "--venv").flatMap(PackageManager::parsePath);
-      // An unknown backend stops PDM from creating an environment with an arbitrary Python.
+      // Name a nonexistent venv backend, so that PDM cannot create an environment during this
+      // query.
       case PDM ->
           output(Map.of("PDM_VENV_BACKEND", "none"), "info", "--python")
               .flatMap(PackageManager::environmentOf);

@@ -15,7 +15,7 @@ import org.asaman.sync.read.WheelFile;
 
 /// Warns that uv could replace built wheels with published ones, even if the lock is unchanged.
 ///
-/// @param planned all wheels for the environment's Python
+/// @param planned all wheels that belong in the environment
 /// @param installed the wheels that this run installs
 record UvReinstallHint(UvSettings settings, List<WheelFile> planned, WheelsToInstall installed) {
   /// Returns the warning, unless it was already shown for these packages. `uv sync` removes the

@@ -60,8 +60,7 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
     return switch (LockFile.choice(LockFile.of(input)).author()) {
       case SYNC -> ChoiceSource.DELETED_TABLE;
       case EARLIER_SYNC -> ChoiceSource.LOCK;
-      // Older syncs left no trace in asaman's lock, so look for their comments in the verified
-      // file.
+      // Rejects a name such as `uv.lock.txt`, whose outputs would overwrite those of `uv.lock`.
       case LOCK ->
           Files.exists(LockFile.of(input))
                   && !VerifiedNotes.inputs(
@@ -114,7 +113,7 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
     };
   }
 
-  /// Old locks of asaman record no groups or extras, so this infers them from the locked packages.
+  /// Returns the edits that save the options of `asaman lock` in the settings, for later syncs.
   private PackageChoice choiceInLock() {
     PackageChoice recorded = LockFile.choice(LockFile.of(input));
     InputFiles files = new InputFiles(Map.of(), recorded.selection());

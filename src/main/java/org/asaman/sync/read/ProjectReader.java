@@ -67,7 +67,7 @@ public final class ProjectReader {
     VerifiedFileIndex listed = VerifiedFileIndex.read(layout.verifiedFile(), layout.input());
     SyncProject project =
         project(request, files, targets, listed, WheelFile.readAll(request.output()));
-    new ProjectCheck(project, planner.listener()).run();
+    new OutdatedInputCheck(project, planner.listener()).run();
     return project;
   }
 

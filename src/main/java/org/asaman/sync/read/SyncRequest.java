@@ -44,7 +44,7 @@ public record SyncRequest(
     FIX
   }
 
-  /// A request that installs nothing, upgrades nothing and uses no wheelhouse.
+  /// Creates a request with the defaults: no install, no upgrade and no `--wheels-from`.
   public static SyncRequest of(ProjectLayout layout, BuildRequest build, Mode mode) {
     return new SyncRequest(
         layout,

@@ -16,7 +16,7 @@ import org.asaman.formats.requirements.RequirementLine;
 
 /// One Python on one platform, with the requirements that apply to it.
 ///
-/// @param status how asaman's lock compares with these requirements; empty without a readable lock
+/// @param status whether asaman's lock is up to date for them; empty without a readable lock
 public record SyncTarget(
     LockedInterpreter python,
     RequirementsInput input,

@@ -5,7 +5,7 @@ import java.util.List;
 
 /// Where a sync gets the wheels that the output folder lacks.
 ///
-/// @param wheelhouses the addresses of `--wheels-from`, which are tried first and in this order
+/// @param wheelhouses the `--wheels-from` URLs, which are tried in order before building
 /// @param mayBuild false with `--no-build`
 public record WheelSources(List<URI> wheelhouses, boolean mayBuild) {
   public static final WheelSources BUILD_ONLY = new WheelSources(List.of(), true);

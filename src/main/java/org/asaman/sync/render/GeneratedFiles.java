@@ -44,7 +44,7 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
         pylock);
   }
 
-  /// Renders asaman's lock alone, which a sync also writes when a build has failed.
+  /// Renders only asaman's lock, which a sync writes even if a build has failed.
   public static GeneratedFile lock(SyncProject project) {
     Path file = project.request().lockFile();
     String text =

@@ -63,7 +63,8 @@ public record VerifiedFile(
     }
   }
 
-  /// Merges the files of several Pythons and platforms. A line that some files lack gets a marker.
+  /// Merges the verified files of several Pythons and platforms into one. A requirement that
+  /// applies to only some of them gets a marker.
   ///
   /// @param markers returns the marker variables for the file at an index
   public static VerifiedFile join(

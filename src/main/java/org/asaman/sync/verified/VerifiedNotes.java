@@ -28,7 +28,7 @@ import org.asaman.formats.wheel.WheelName;
 /// Reads and writes the comments in which a verified file records its options, build inputs and
 /// wheels. A file without these comments still counts as up to date.
 public final class VerifiedNotes {
-  /// The placeholder for a digest of build inputs that were never recorded.
+  /// The value in an `# inputs:` comment for a wheel whose build inputs were never recorded.
   public static final String UNKNOWN = "unknown";
 
   private static final String OPTIONS = "# Options: ";
@@ -117,7 +117,7 @@ public final class VerifiedNotes {
     return notes;
   }
 
-  /// Returns a predicate that tests whether any of these verified files lists a wheel as built.
+  /// Returns a test for whether one of these verified files names a wheel as built by asaman.
   public static Predicate<Path> noted(List<Path> files) {
     String text = files.stream().map(ProjectFiles::text).collect(Collectors.joining("\n"));
     Set<String> names = wheels(text).stream().map(WheelNote::fileName).collect(Collectors.toSet());
@@ -149,7 +149,7 @@ public final class VerifiedNotes {
     return byPackage;
   }
 
-  /// Parses the digests of a line. Other text is dropped, because the result may be written back.
+  /// Parses the digests of an `# inputs:` comment, and drops any other, untrusted text.
   private static List<String> digests(String line) {
     return valuesAfter(line, INPUTS.strip()).stream().filter(NAME.asMatchPredicate()).toList();
   }

@@ -29,7 +29,7 @@ import org.asaman.sync.verified.OutputFormat;
 /// Compares a project's generated files with the text that a sync would write. It also fails any
 /// unexpected file that pip or uv could install from.
 record GeneratedFileComparer(
-    SyncOutputFolder folder, VerificationErrors faults, Listener listener) {
+    SyncOutputFolder folder, GeneratedFileErrors errors, Listener listener) {
   /// The result of rebuilding the wheels of one lock or requirements file.
   ///
   /// @param files the expected generated files; empty if a wheel failed
@@ -73,7 +73,7 @@ record GeneratedFileComparer(
     for (Path file : folder.otherVerifiedFiles()) {
       checkUnplanned(file, wheelNames, targets);
     }
-    if (folder.hasPlan() && inputs.size() == folder.projects().size()) {
+    if (folder.isSynced() && inputs.size() == folder.projects().size()) {
       checkStrays(StrayFiles.in(new OutputInputs(folder.folder(), lines), wheelNames));
     }
   }
@@ -89,7 +89,7 @@ record GeneratedFileComparer(
         problems.add(e.problem());
       }
     }
-    faults.add(candidates.getFirst().path(), problems.getFirst());
+    errors.add(candidates.getFirst().path(), problems.getFirst());
   }
 
   /// Checks a verified file that `asaman-generate` wrote instead of `asaman sync`. Each wheel that
@@ -97,7 +97,7 @@ record GeneratedFileComparer(
   private void checkUnplanned(Path file, Set<String> wheelNames, VerifyTargets targets)
       throws InterruptedException {
     if (folder.hasTables()) {
-      faults.add(
+      errors.add(
           file,
           "belongs to no table of your settings; delete it, or run asaman sync for its input file");
       return;
@@ -106,7 +106,7 @@ record GeneratedFileComparer(
     try {
       listed = VerifiedFileIndex.read(file, folder.root());
     } catch (AsamanException e) {
-      faults.add(file, e.problem());
+      errors.add(file, e.problem());
       return;
     }
     Path wheelFolder = folder.folderOf(file);
@@ -119,13 +119,13 @@ record GeneratedFileComparer(
             .toList();
     if (!wheels.stream().map(WheelFile::hash).collect(Collectors.toSet()).equals(hashes)
         || listed.hashes().containsValue(Set.<Hash>of())) {
-      faults.add(
+      errors.add(
           file,
           "permits files that "
               + wheelFolder
               + " does not have; find out why, and run asaman-generate");
     }
-    if (folder.hasPlan() || !sameFolder) {
+    if (folder.isSynced() || !sameFolder) {
       wheels.stream()
           .filter(wheel -> !sameFolder || wheelNames.add(wheel.fileName()))
           .forEach(wheel -> targets.wheel(wheel.file(), false));
@@ -135,7 +135,7 @@ record GeneratedFileComparer(
   private void checkStrays(List<Path> strays) {
     if (folder.hasTables()) {
       strays.forEach(file ->
-          faults.add(
+          errors.add(
               file,
               (Files.isSymbolicLink(file) ? "is a link" : "is not among the wheels of your lock")
                   + ", and an installer could take it; find out who put it there, and move or delete it"));

@@ -51,7 +51,7 @@ public final class ProjectVerifier {
   private final VerifyOptions options;
   private final Optional<Baseline> since;
   private final Listener listener;
-  private final VerificationErrors faults = new VerificationErrors();
+  private final GeneratedFileErrors errors = new GeneratedFileErrors();
   private final List<SyncedWheels> wheels = new ArrayList<>();
   private final Set<Coverage.LeftOut> unchanged = new LinkedHashSet<>();
   private final List<SyncPlan> plans = new ArrayList<>();
@@ -72,7 +72,7 @@ public final class ProjectVerifier {
     SyncProject project = committed.project();
     Planner planner = engine.planner(project.files(), listener);
     TrustedRevision trusted = TrustedRevision.read(since, project, engine.store());
-    WheelVerifier verifier = new WheelVerifier(committed, others, trusted, planner, faults);
+    WheelVerifier verifier = new WheelVerifier(committed, others, trusted, planner, errors);
 
     BuildResults results = BuildResults.start(verifier.planFromScratch(options));
     if (!options.quick() && options.rebuild() != RebuildMode.NEVER) {
@@ -107,9 +107,9 @@ public final class ProjectVerifier {
       for (SyncPlan plan : committed) {
         inputs.add(verify(plan, committed));
       }
-      new GeneratedFileComparer(folder, faults, listener).compare(inputs, targets);
+      new GeneratedFileComparer(folder, errors, listener).compare(inputs, targets);
     }
-    return new SyncedResults(wheels, faults.results(), coverage());
+    return new SyncedResults(wheels, errors.results(), coverage());
   }
 
   private Optional<SyncProject> read(SyncOutputFolder folder, ProjectLayout layout)
@@ -128,14 +128,14 @@ public final class ProjectVerifier {
             host);
     Path lock = LockFile.of(layout.input());
     if (project.isEmpty()) {
-      faults.add(
+      errors.add(
           lock,
           Files.notExists(lock)
               ? "is missing; run asaman sync"
               : "was made from choices that "
                   + layout.rootSettings().file()
                   + " does not have"
-                  + VerificationErrors.RUN_SYNC);
+                  + GeneratedFileErrors.RUN_SYNC);
     } else if (!layout.hasTable()) {
       SettingsUpdate.warnOfMissingTable(project.get(), listener);
     }
@@ -153,9 +153,12 @@ public final class ProjectVerifier {
             .distinct()
             .toList();
     if (!differences.isEmpty()) {
-      faults.add(
+      errors.add(
           project.request().lockFile(),
-          "is not up to date (" + Wording.some(differences, 3) + ")" + VerificationErrors.RUN_SYNC);
+          "is not up to date ("
+              + Wording.some(differences, 3)
+              + ")"
+              + GeneratedFileErrors.RUN_SYNC);
     }
     return differences.isEmpty();
   }

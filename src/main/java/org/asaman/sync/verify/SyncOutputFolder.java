@@ -195,7 +195,7 @@ public record SyncOutputFolder(
 
   /// Whether `asaman sync` manages the folder. If `asaman build` and `asaman-generate` wrote its
   /// files instead, each wheel is verified separately.
-  public boolean hasPlan() {
+  public boolean isSynced() {
     return hasTables || !projects.isEmpty();
   }
 

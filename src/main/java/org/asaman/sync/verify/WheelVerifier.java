@@ -73,7 +73,7 @@ final class WheelVerifier {
   private final List<SyncPlan> others;
   private final TrustedRevision trusted;
   private final Planner planner;
-  private final VerificationErrors faults;
+  private final GeneratedFileErrors errors;
   private final Lazy<List<Interpreter>> pythons;
   private final Map<Key, PlannedWheel> inFolder = new HashMap<>();
   private final Map<Key, Rebuild> rebuilds = new ConcurrentHashMap<>();
@@ -100,13 +100,13 @@ final class WheelVerifier {
       List<SyncPlan> others,
       TrustedRevision trusted,
       Planner planner,
-      VerificationErrors faults) {
+      GeneratedFileErrors errors) {
     this.committed = committed;
     this.project = committed.project();
     this.others = others;
     this.trusted = trusted;
     this.planner = planner;
-    this.faults = faults;
+    this.errors = errors;
     this.pythons = new Lazy<>(() -> planner.pythonsToVerify(project.request().build()));
     committed.wheels().stream()
         .filter(planned -> planned.wheel().isPresent())
@@ -276,7 +276,7 @@ final class WheelVerifier {
       if (project.request().layout().hasTable()
           && planned.line().target() instanceof Target.Named
           && Dependency.of(planned.line()).isEmpty()) {
-        faults.add(
+        errors.add(
             release,
             "only asaman's lock chooses this version; write "
                 + release
@@ -294,7 +294,7 @@ final class WheelVerifier {
               new Coverage.LeftOut(
                   Coverage.Reason.UNCHANGED_WHEEL, planned.chosenWheel().fileName()));
         } else if (fileInFolder(Key.of(planned)).isEmpty() && !isOutsideGit()) {
-          faults.add(
+          errors.add(
               release,
               "its wheel is missing from "
                   + project.request().output()
@@ -305,7 +305,7 @@ final class WheelVerifier {
           own(planned).ifPresent(own::add);
         }
       } catch (AsamanException e) {
-        faults.add(release, Wording.oneLine(e.problem()));
+        errors.add(release, Wording.oneLine(e.problem()));
       }
     }
     return new SyncedWheels(
@@ -324,7 +324,7 @@ final class WheelVerifier {
       // A package that is missing from the verified file is reported elsewhere, so skip it here.
       if (project.listed().has(wheel.get().name().release())) {
         hasWrongHash = true;
-        faults.addWrongHash(wheel.get(), request.verifiedFile());
+        errors.addWrongHash(wheel.get(), request.verifiedFile());
       }
       return Optional.empty();
     }
@@ -359,7 +359,7 @@ final class WheelVerifier {
       return Optional.empty();
     }
     if (!planned.published().orElseThrow().hashes().equals(List.of(wheel.hash()))) {
-      faults.add(
+      errors.add(
           release,
           wheel.file()
               + " is not the published wheel; find out who changed it, delete it, and run asaman sync");
@@ -376,7 +376,7 @@ final class WheelVerifier {
 
   private void addMissing(PlannedWheel planned) {
     Release release = planned.lockedRelease();
-    faults.add(
+    errors.add(
         release,
         Optional.ofNullable(problems.get(release.name()))
             .map(Wording::oneLine)

@@ -227,7 +227,7 @@ public class VerifyCommand extends ProgramCommand {
   }
 
   private Stream<SyncOutputFolder> synced() {
-    return generated().stream().filter(SyncOutputFolder::hasPlan);
+    return generated().stream().filter(SyncOutputFolder::isSynced);
   }
 
   /// The targets that no plan covers.
@@ -235,7 +235,7 @@ public class VerifyCommand extends ProgramCommand {
     return targets.stream()
         .filter(word ->
             folders.get().getOrDefault(word, List.of()).stream()
-                .noneMatch(SyncOutputFolder::hasPlan))
+                .noneMatch(SyncOutputFolder::isSynced))
         .toList();
   }
 

@@ -14,7 +14,7 @@ import org.asaman.formats.requirements.Release;
 
 /// Checks that the application's lock and the settings are up to date, before a sync changes
 /// anything. With `--locked` a mismatch is an error, and otherwise a warning.
-record ProjectCheck(SyncProject project, Listener listener) {
+record OutdatedInputCheck(SyncProject project, Listener listener) {
   void run() {
     SyncRequest request = project.request();
     checkInput(request);

@@ -28,7 +28,7 @@ import org.asaman.sync.write.SettingsWriter;
 
 /// `asaman sync --fix`: retries each failed build with the settings that its error suggests. It
 /// saves those settings only if the package then builds and can be imported.
-final class AutoFixer {
+final class FailedBuildFixer {
   /// The maximum number of build attempts for one package.
   private static final int MOST_ATTEMPTS = 8;
 
@@ -45,7 +45,7 @@ final class AutoFixer {
         throws InterruptedException;
   }
 
-  AutoFixer(Path file, Attempts attempts, SyncLog log) {
+  FailedBuildFixer(Path file, Attempts attempts, SyncLog log) {
     this.file = file;
     this.attempts = attempts;
     this.log = log;
@@ -58,7 +58,7 @@ final class AutoFixer {
         : Optional.empty();
   }
 
-  /// Returns the last attempt, with the failures that remain.
+  /// Retries the failed builds until no suggested fix is left. Returns the last results.
   BuildResults run(BuildResults first) throws InterruptedException {
     BuildResults last = first;
     List<BuildAdvice> used = List.of();

@@ -9,11 +9,11 @@ import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.WheelFile;
 
 /// Refuses a plan that `--locked` or `--no-build` forbids, before any of it is carried out.
-public final class PlanCheck {
+public final class PlanRestrictions {
   /// The maximum number of packages that an error message lists.
   public static final int MOST_NAMED = 5;
 
-  private PlanCheck() {}
+  private PlanRestrictions() {}
 
   /// Throws if a wheel is only a Git LFS pointer, or if `--locked` would need to write a file.
   public static void requireAllowed(SyncPlan plan) {

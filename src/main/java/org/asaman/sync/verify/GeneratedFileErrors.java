@@ -15,7 +15,7 @@ import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.WheelOutcome;
 
 /// Collects the errors in generated files. Unlike findings in wheels, users cannot ignore them.
-final class VerificationErrors {
+final class GeneratedFileErrors {
   static final String RUN_SYNC = "; find out why, and run asaman sync";
 
   private final List<VerificationResult> results = new ArrayList<>();
