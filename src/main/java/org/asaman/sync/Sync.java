@@ -24,7 +24,7 @@ import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.store.FolderLock;
 import org.asaman.formats.problem.Wording;
-import org.asaman.sync.build.BuildCoordinator;
+import org.asaman.sync.build.BuildStep;
 import org.asaman.sync.build.FetchStep;
 import org.asaman.sync.install.InstallStep;
 import org.asaman.sync.install.InstallTarget;
@@ -63,7 +63,7 @@ public record Sync(
     Optional<InstallTarget> target = InstallTarget.of(plan, engine, log);
 
     plan =
-        new BuildCoordinator(engine, log, command)
+        new BuildStep(engine, log, command)
             .build(plan, settings -> plan(ProjectLayout.of(layout.input(), settings), log));
     watchLocalTools(plan, log);
     new WriteStep(engine, log).run(plan, GeneratedFiles.render(plan).verified());
@@ -104,7 +104,7 @@ public record Sync(
     }
   }
 
-  /// Reads and plans the project, and downloads the wheels that were already built elsewhere.
+  /// Reads and plans the project, and downloads the wheels that `--wheels-from` offers.
   private SyncPlan plan(ProjectLayout layout, SyncLog log) throws InterruptedException {
     SyncRequest request = requests.apply(layout);
     log.memory().watch(request.output());
@@ -147,8 +147,8 @@ public record Sync(
 
   /// Opens the cached result of the last sync with the same options and environment variables.
   private RunMemory memory(ProjectLayout layout, List<String> arguments) {
-    // The cache key includes pip's and uv's settings. Reading them needs marker values, and any
-    // Python version will do.
+    // The cache key includes pip's and uv's build constraints. Their parser needs a Python to
+    // evaluate markers for, and 3.99 is only a placeholder.
     Map<String, String> markers =
         LockedInterpreter.hermetic(new PythonTarget("3.99", Platform.BUILDER)).linuxMarkers();
     String installer =

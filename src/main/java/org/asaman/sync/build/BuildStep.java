@@ -1,122 +1,77 @@
 package org.asaman.sync.build;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.function.BiFunction;
-import java.util.stream.Collectors;
-import org.asaman.engine.event.Event;
-import org.asaman.engine.lock.TargetResult;
-import org.asaman.engine.lockfile.BuildLock;
-import org.asaman.engine.lockfile.LockedInterpreter;
-import org.asaman.engine.plan.BuildPlan;
-import org.asaman.engine.plan.PackagePlan;
+import java.util.stream.Stream;
 import org.asaman.engine.plan.Planner;
-import org.asaman.engine.plan.PublishedPlan;
-import org.asaman.engine.python.Interpreter;
-import org.asaman.engine.records.RecordedBuild;
-import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.run.Outcome;
 import org.asaman.engine.service.BuildService;
-import org.asaman.engine.service.TargetPlan;
-import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.PinFile;
-import org.asaman.formats.requirements.Release;
-import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.formats.config.Config;
+import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.SyncPlan;
-import org.asaman.sync.read.PythonFinder;
+import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
-import org.asaman.sync.read.SyncTarget;
+import org.asaman.sync.write.SettingsWriter;
+import org.asaman.sync.write.WriteStep;
 
-/// Builds the missing wheels of a plan, for one Python and platform after the other. The new wheels
-/// stay in the cache, and no file of the project changes.
-public record BuildStep(BuildService engine, Planner planner) {
-  /// Builds the missing wheels, and checks that each can be imported.
-  public BuildResults run(BuildResults before) throws InterruptedException {
-    return run(
-        before,
-        (plan, target) ->
-            new TargetPlan.ToCache(
-                plan.wheels(target).stream()
-                    .filter(planned -> !planned.isMissing())
-                    .collect(
-                        Collectors.toMap(
-                            PlannedWheel::lockedRelease,
-                            planned -> planned.chosenWheel().file(),
-                            (first, _) -> first))));
+/// The build step of `asaman sync`: it locks the build tools, and gets every missing wheel.
+///
+/// @param command the command line, for hints that add an option to it
+public record BuildStep(BuildService engine, SyncLog log, List<String> command) {
+  /// Reads and plans the project again, after `--fix` has changed its settings.
+  public interface Replanner {
+    SyncPlan plan(Config settings) throws InterruptedException;
   }
 
-  /// Builds the missing wheels. `destinations` says whether they are cached or verified.
-  public BuildResults run(
-      BuildResults before, BiFunction<SyncPlan, SyncTarget, TargetPlan.Destination> destinations)
-      throws InterruptedException {
-    BuildResults results = before;
-    for (SyncTarget target : before.plan().project().targets()) {
-      // Plan again, as a wheel built for an earlier Python may also fit this one.
-      SyncPlan plan = results.plan();
-      boolean verifies = plan.request().verifies();
-      Map<Release, PackagePlan> packages = new LinkedHashMap<>();
-      List<PublishedPlan> published = new ArrayList<>();
-      for (PlannedWheel planned : plan.wheels(target)) {
-        if (planned.action() == PlannedWheel.Action.BUILD && !results.hasFailed(planned.line())) {
-          packages.putIfAbsent(planned.lockedRelease(), planned.toBuild(verifies));
-        } else if (planned.action() == PlannedWheel.Action.DOWNLOAD
-            && !results.hasFailed(planned.line())
-            && !verifies) {
-          published.add(planned.toDownload());
-        }
-      }
-      if (!packages.isEmpty() || !published.isEmpty()) {
-        planner.listener().on(new Event.Stage("building for Python " + target.key()));
-        BuildPlan wheels =
-            planner.toSync(
-                request(plan, target),
-                target.input(),
-                target.lock(),
-                List.copyOf(packages.values()),
-                published);
-        if (!verifies) {
-          checkPython(plan, target.lock(), wheels.python());
-        }
-        TargetResult result =
-            engine.build(
-                new TargetPlan(wheels, Optional.empty(), destinations.apply(plan, target)),
-                planner.listener());
-        results = results.with(target.key(), result.outcomes(), engine.store());
-      }
-    }
-    return results;
-  }
-
-  /// Chooses the Python to build with. If asaman's lock does not pin one to download, `verify
-  /// wheels` uses the installed Python that is closest to the original.
-  private BuildRequest request(SyncPlan plan, SyncTarget target) {
+  /// Returns the plan with all its wheels. It writes asaman's lock as soon as every package is
+  /// pinned, so that a failed build loses no pins.
+  ///
+  /// @throws AsamanException with every failure, and a command that helps
+  public SyncPlan build(SyncPlan plan, Replanner replanner) throws InterruptedException {
     SyncRequest request = plan.request();
-    if (!request.verifies() || request.kind().hermetic()) {
-      return new PythonFinder(request, planner).buildRequest(List.of(target.python()));
+    PublishedWheelFinder published =
+        new PublishedWheelFinder(plan, engine.planner(plan.project().files(), log));
+    BuildAnnouncer announcer = new BuildAnnouncer(plan, published, engine.store(), log.console());
+    log.setObserver(announcer);
+    published.requireForNewNames();
+    announcer.announce();
+
+    BuildResults results = attempt(BuildResults.start(plan));
+    if (request.mode() == SyncRequest.Mode.FIX) {
+      results =
+          new FailedBuildFixer(
+                  Path.of(request.layout().rootSettings().orNewFile().file()),
+                  (settings, failedOn) ->
+                      attempt(new BuildResults(replanner.plan(settings), List.of(), failedOn)),
+                  log)
+              .run(results);
     }
-    String locked = target.lock().interpreter().version();
-    String recorded =
-        plan.files().stream()
-            .flatMap(wheel -> wheel.record().stream())
-            .map(record -> record.inputs().python().version())
-            .findFirst()
-            .orElse(locked);
-    return request
-        .build()
-        .withPython(
-            RecordedBuild.nearest(planner.pythonsToVerify(request.build()), locked, recorded)
-                .executable());
+    WriteStep.writeLock(results.plan().project(), log);
+    List<Outcome.Failed> failures =
+        Stream.concat(
+                results.failures().stream(), ReproducibilityCheck.failures(results.plan()).stream())
+            .toList();
+    if (!failures.isEmpty()) {
+      announcer.rememberFinished(results.outcomes());
+      throw new FailureSummary(request, command, published, results.failedOn()).of(failures);
+    }
+    new PublishedWheelCheck(engine, log).run(results.plan());
+    return results.plan();
   }
 
-  private void checkPython(SyncPlan plan, BuildLock lock, Interpreter python) {
-    PinFile file = planner.files().lockOf(plan.request().input()).file();
-    if (!lock.isFor(python)) {
-      throw AsamanException.staleLock(
-          file,
-          "it is for " + lock.interpreter() + ", and this is " + LockedInterpreter.of(python));
+  private BuildResults attempt(BuildResults start) throws InterruptedException {
+    SyncProject project = start.plan().project();
+    Planner planner = engine.planner(project.files(), log);
+    BuildResults results = start;
+    if (project.needsNewLock()) {
+      results = new LockUpdater(engine, planner, log).run(start);
+    } else {
+      planner.warnOfUnusedSettings(
+          project.request().build(), project.committedLock().orElseThrow());
+      SettingsWriter.savePending(project, project.request(), log);
     }
-    lock.otherPython(python).ifPresent(text -> planner.listener().warn(file.path() + " " + text));
+    return results.plan().project().needsNewLock()
+        ? results
+        : new MissingWheelBuilder(engine, planner).run(results);
   }
 }

@@ -87,7 +87,6 @@ final class FailedBuildFixer {
   }
 
   /// Returns the failed builds, and the wheels that a suggested fix built but that fail to import.
-  /// Unless the build is hermetic, the second kind is otherwise only a warning.
   private List<Outcome.Failed> failures(BuildResults attempt) {
     failedOn.putAll(attempt.failedOn());
     List<Outcome.Failed> all = new ArrayList<>(attempt.failures());

@@ -50,7 +50,7 @@ final class PublishedWheelFinder {
         .anyMatch(planned -> !planned.target().takesPublished(planned.line(), plan.request()));
   }
 
-  /// Whether `--only-binary` would work for a package, with each Python.
+  /// Whether the package has a published wheel for each locked Python, so `--only-binary` works.
   boolean fits(OnlyBinary name) {
     return isBuilt(name)
         && wheelsOf(name).stream()
@@ -60,7 +60,7 @@ final class PublishedWheelFinder {
                         .anyMatch(planned.target().python()::installs));
   }
 
-  /// Removes the platform from an `only-binary` entry if the published wheels are pure Python.
+  /// Makes a platform-specific `only-binary` entry apply everywhere if the wheel is pure Python.
   OnlyBinary widened(OnlyBinary name) {
     List<WheelName> fitting =
         wheelsOf(name).stream()
@@ -72,7 +72,7 @@ final class PublishedWheelFinder {
     return pure ? OnlyBinary.of(name.name()) : name;
   }
 
-  /// Whether the package has a published wheel for each locked Python, so `--only-binary` works.
+  /// Whether the package is known to have no published wheel for one of the locked Pythons.
   boolean lacksWheel(OnlyBinary name) {
     return wheelsOf(name).stream()
         .anyMatch(planned ->
@@ -81,7 +81,7 @@ final class PublishedWheelFinder {
                 .isPresent());
   }
 
-  /// Makes a platform-specific `only-binary` entry apply everywhere if the wheel is pure Python.
+  /// Rejects a new `--only-binary` package that has no wheel, before it is saved in the settings.
   void requireForNewNames() {
     Set<OnlyBinary> added = new TreeSet<>(plan.request().build().packages().onlyBinary());
     added.removeAll(plan.request().layout().storedChoice().onlyBinary());

@@ -48,7 +48,7 @@ import org.asaman.sync.verified.VerifiedNotes;
 
 /// `asaman-generate`: writes or checks the verified file for wheels that are already built.
 ///
-/// @param output the file to write, if it is not the usual one beside the input
+/// @param output the file to write, instead of the default `verified-*.txt`
 /// @param wheels the folder of the wheels, if it is not that of the settings
 /// @param skipped the packages to leave out
 /// @param python the Python that markers are evaluated for
@@ -123,8 +123,8 @@ public record GenerateRun(
     return new Generated(path, content);
   }
 
-  /// Returns the plan of `asaman sync`, if the project is synced or locks several Pythons. Only the
-  /// plan says which wheel belongs to which Python and platform.
+  /// Returns which wheel belongs to which Python and platform. Empty for a project that has one
+  /// Python and does not use `asaman sync`.
   private Optional<SyncPlan> plan(Path input) throws InterruptedException {
     Optional<PackageChoice.Stated> table = PackageChoice.of(input).stated();
     InputFiles.Lock lock = lock(input);
@@ -235,7 +235,7 @@ public record GenerateRun(
       files.add(
           new VerifiedFileGenerator(folders.apply(target), skipped, target.markers(), listener)
               .generate(target.file(), path));
-      new RecordCheck(target.file(), variables, target.markers(), listener)
+      new WheelProvenanceCheck(target.file(), variables, target.markers(), listener)
           .require(files.getLast(), quorum.map(count -> builders(target.file().path(), count)));
     }
     return VerifiedFile.join(files, index -> targets.get(index).markers().get(), selection);

@@ -110,8 +110,8 @@ final class ExtraneousPackages {
     return removals;
   }
 
-  /// Warns about each package whose version differs from the lock, or whose requirements conflict
-  /// with an installed version.
+  /// Warns about each installed package that has another version than the application's lock, or
+  /// whose requirements conflict with an installed version.
   List<Event> warnings(VirtualEnvironment environment, List<Release> others) {
     List<String> outdated = new ArrayList<>();
     List<Event> warnings = new ArrayList<>();

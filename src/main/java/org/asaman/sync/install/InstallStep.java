@@ -95,7 +95,7 @@ public final class InstallStep {
   }
 
   public EnvironmentReport run() throws InterruptedException {
-    // Older asaman versions did not record their installs, so assume that they installed the lock.
+    // Older asaman versions did not record their installs. Assume all packages in asaman's lock.
     Set<ProjectName> oldLock =
         project.committedLock().stream()
             .flatMap(lock -> lock.all().stream())

@@ -11,7 +11,7 @@ import org.asaman.sync.read.SyncRequest;
 
 /// The uv settings that affect installs. Environment variables override the settings files.
 ///
-/// @param files the parsed settings files; empty unless the input is a `uv.lock`
+/// @param files the parsed settings files; empty unless the project has a `uv.lock`
 record UvSettings(Map<String, String> variables, List<Table> files, boolean isUvProject) {
   static UvSettings of(SyncRequest request, Map<String, String> variables) {
     UvFiles uv = new UvFiles(ToolSettings.beside(request.input(), variables, Map.of()));

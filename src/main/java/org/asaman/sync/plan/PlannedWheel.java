@@ -26,7 +26,7 @@ public record PlannedWheel(
     SyncTarget target, RequirementLine line, Action action, Optional<WheelFile> wheel) {
   /// Where the wheel comes from.
   public enum Action {
-    /// The wheel is in the output folder or the cache, and fits the lock.
+    /// An up-to-date wheel is already in the output folder or the cache.
     KEEP,
     /// A wheel that is planned for another Python or platform also fits this one.
     SHARE,

@@ -26,7 +26,7 @@ import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.WheelFile;
 
-/// Says for each requirement of each target whether its wheel is kept, downloaded or built.
+/// Says for each requirement, Python and platform whether its wheel is kept, downloaded or built.
 ///
 /// `asaman sync` carries the plan out, and `--dry-run` prints it. `asaman verify wheels` makes the
 /// same plan, but keeps only the wheels that it may trust. Planning downloads and writes nothing.

@@ -41,7 +41,7 @@ public final class WheelReuseCheck {
         fetched.stream().collect(Collectors.groupingBy(wheel -> wheel.release().withoutLocal()));
   }
 
-  /// Returns the release's wheels that the target can install, with the best match first.
+  /// Returns the package's existing wheels that fit this Python and platform, the best one first.
   List<WheelFile> candidates(PlannedWheel planned) {
     Release release = planned.lockedRelease();
     return Stream.concat(

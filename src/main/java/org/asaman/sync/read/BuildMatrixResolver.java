@@ -190,7 +190,7 @@ record BuildMatrixResolver(
   }
 
   private boolean isSupported(String minor) {
-    return TargetSelector.newest(minor, pythons.requiresPython()).isPresent();
+    return RequirementSelector.newest(minor, pythons.requiresPython()).isPresent();
   }
 
   private void warn(String text) {

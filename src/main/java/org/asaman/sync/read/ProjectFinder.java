@@ -94,7 +94,7 @@ public final class ProjectFinder {
         .toList();
   }
 
-  /// The project was never synced. The first sync reuses the options of an earlier `asaman lock`.
+  /// The settings of a folder, and those of its subfolder `requirements` if that has its own.
   public static List<Config> settingsIn(Path folder) {
     Path nested = folder.resolve("requirements");
     return ProjectRoot.hasSettings(nested)

@@ -37,7 +37,7 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
     LOCK,
     /// The options were in a `[tool.asaman.sync]` table that has since been deleted.
     DELETED_TABLE,
-    /// The project was never synced. The first sync adopts the options of `asaman lock`.
+    /// The project was never synced. The first sync reuses the options of an earlier `asaman lock`.
     NONE
   }
 
@@ -60,7 +60,8 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
     return switch (LockFile.choice(LockFile.of(input)).author()) {
       case SYNC -> ChoiceSource.DELETED_TABLE;
       case EARLIER_SYNC -> ChoiceSource.LOCK;
-      // Rejects a name such as `uv.lock.txt`, whose outputs would overwrite those of `uv.lock`.
+      // Older syncs left no trace in asaman's lock, so look for their comments in the verified
+      // file.
       case LOCK ->
           Files.exists(LockFile.of(input))
                   && !VerifiedNotes.inputs(
@@ -113,7 +114,7 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
     };
   }
 
-  /// Returns the edits that save the options of `asaman lock` in the settings, for later syncs.
+  /// Old locks of asaman record no groups or extras, so this infers them from the locked packages.
   private PackageChoice choiceInLock() {
     PackageChoice recorded = LockFile.choice(LockFile.of(input));
     InputFiles files = new InputFiles(Map.of(), recorded.selection());
@@ -131,8 +132,7 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
     return OutputFormat.REQUIREMENTS.beside(input);
   }
 
-  /// Rejects a name such as `uv.lock.txt`, whose generated files would overwrite those of
-  /// `uv.lock`.
+  /// Rejects a name such as `uv.lock.txt`, whose outputs would overwrite those of `uv.lock`.
   public void requireOwnFiles() {
     List<Path> others =
         Stream.concat(

@@ -117,7 +117,7 @@ public final class ProjectReader {
     SyncRequest request =
         SyncRequest.of(layout, build, SyncRequest.Mode.VERIFY)
             .with(kind, choice.onlyBinary(), true);
-    TargetSelector selector = new TargetSelector(files, machine, host);
+    RequirementSelector selector = new RequirementSelector(files, machine, host);
     if (!layout.hasTable()) {
       request = selector.withFullVersions(request, lock.orElseThrow());
     }
@@ -153,7 +153,7 @@ public final class ProjectReader {
     Optional<LockTargets> newLock =
         Optional.of(LockFile.asWritten(lock, request.build().packages(), request.lockFile()));
     List<SyncTarget> targets =
-        new TargetSelector(project.files(), lock.first()::interpreter, pythons::defaultPython)
+        new RequirementSelector(project.files(), lock.first()::interpreter, pythons::defaultPython)
             .select(request, newLock);
     PinFile file = project.files().lockOf(request.input()).file();
     targets.forEach(target -> target.status().orElseThrow().requireUsable(file));
@@ -168,8 +168,7 @@ public final class ProjectReader {
         project.wheels());
   }
 
-  /// Returns the edits that save the options of `asaman lock` in the settings, so that the next
-  /// sync keeps them.
+  /// Returns the edits that save the options of `asaman lock` in the settings, for later syncs.
   public static SettingsUpdate settingsFor(
       BuildRequest options, LockTargets lock, Planner planner) {
     ProjectLayout layout = ProjectLayout.of(options.requirements().getFirst());

@@ -18,9 +18,9 @@ import org.asaman.formats.requirements.Version;
 
 /// Finds the Pythons of this machine that a project can use. It downloads none.
 public record PythonFinder(SyncRequest request, Planner planner) {
-  TargetSelector selector() {
+  RequirementSelector selector() {
     Optional<LockTargets> lock = planner.files().lockOf(request.input()).readable();
-    return new TargetSelector(
+    return new RequirementSelector(
         planner.files(),
         new Lazy<>(() ->
             lock.isPresent() && request.build().pythons().isEmpty()

@@ -103,7 +103,7 @@ public record WheelFile(
     return new WheelFile(file, digest, record, Optional.of(digestOfInputs), origin, hasRecordFile);
   }
 
-  /// The wheel with its build record, if it has one.
+  /// Pairs the wheel with the JSON file that says how it was built, if it has one.
   public Optional<RecordedWheel> recorded() {
     return record.map(build -> new RecordedWheel(file, digest, build, false));
   }

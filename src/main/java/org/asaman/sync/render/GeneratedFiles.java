@@ -37,7 +37,7 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
         verified(plan, OutputFormat.REQUIREMENTS), () -> verified(plan, OutputFormat.PYLOCK));
   }
 
-  /// Returns a copy that rejects the old format, in which hashes have no platform or Python marker.
+  /// Returns a copy that requires a separate line, with a marker, for each platform's wheel.
   public GeneratedFiles withoutOlderForm() {
     return new GeneratedFiles(
         new GeneratedFile(verified.path(), verified.format(), verified.text(), verified::text),
@@ -63,7 +63,7 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
         () -> text(plan, format, false));
   }
 
-  /// @param withMarkers false for the old format, which lists all hashes of a package on one line
+  /// @param withMarkers false to list all wheels of a package on one line, as older versions did
   private static String text(SyncPlan plan, OutputFormat format, boolean withMarkers) {
     Path file = format.beside(plan.request().input());
     List<SyncTarget> targets = plan.project().targets();

@@ -28,7 +28,7 @@ import org.asaman.proof.model.Since;
 import org.asaman.proof.verify.RebuildMode;
 import org.asaman.proof.verify.VerifyOptions;
 import org.asaman.sync.build.BuildResults;
-import org.asaman.sync.build.BuildStep;
+import org.asaman.sync.build.MissingWheelBuilder;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.ProjectReader;
@@ -76,7 +76,7 @@ public final class ProjectVerifier {
 
     BuildResults results = BuildResults.start(verifier.planFromScratch(options));
     if (!options.quick() && options.rebuild() != RebuildMode.NEVER) {
-      results = new BuildStep(engine, planner).run(results, verifier::destination);
+      results = new MissingWheelBuilder(engine, planner).run(results, verifier::destination);
     }
     SyncPlan plan = results.plan();
     wheels.add(verifier.results(plan, unchanged::add));

@@ -37,8 +37,8 @@ public record SyncOutputFolder(
     Path folder, Path root, List<ProjectLayout> projects, boolean hasTables) {
   private static final int MAX_SEARCH_DEPTH = 4;
 
-  /// Returns the output folder at `path`, followed by the project's other output folders. The path
-  /// may be missing or a plain file, so that replacing the folder cannot weaken the check.
+  /// Finds the wheel folder at `path`, and the project's other wheel folders. `path` may be missing
+  /// or a plain file, so that a pull request cannot skip the check by replacing the folder.
   public static List<SyncOutputFolder> find(Path path) {
     Path folder = path.normalize();
     boolean isLikelyOutput = folder.endsWith("wheels") || UserLocks.hasRecords(folder);
@@ -86,7 +86,8 @@ public record SyncOutputFolder(
             mayBeShared
                 ? descendants(parent, folder, MAX_SEARCH_DEPTH).stream()
                     .filter(ProjectRoot::hasSettings)
-                    // Another project of the repository may have invalid settings.
+                    // Ignore errors here, as the invalid settings may belong to another project in
+                    // the repository.
                     .flatMap(root -> Attempt.find(() -> withTables(folder, root)).stream())
                     .findFirst()
                 : Optional.empty());
@@ -193,8 +194,7 @@ public record SyncOutputFolder(
     return RealPath.of(first).equals(RealPath.of(second));
   }
 
-  /// Whether `asaman sync` manages the folder. If `asaman build` and `asaman-generate` wrote its
-  /// files instead, each wheel is verified separately.
+  /// Whether `asaman sync` wrote this folder, as opposed to `asaman build`.
   public boolean isSynced() {
     return hasTables || !projects.isEmpty();
   }
@@ -221,7 +221,7 @@ public record SyncOutputFolder(
         .toList();
   }
 
-  /// Returns the project folder that has every wheel of a verified file; by default, this folder.
+  /// Returns the folder that holds all wheels of a verified file; by default, this folder.
   Path folderOf(Path verified) {
     return Stream.concat(Stream.of(folder), Stream.concat(subfolders(root), subfolders(folder)))
         .filter(candidate -> hasAllWheels(candidate, verified))

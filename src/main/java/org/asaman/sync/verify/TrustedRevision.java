@@ -150,8 +150,8 @@ record TrustedRevision(
                 .isEmpty());
   }
 
-  /// Whether the verified file may use the old format, in which hashes have no platform or Python
-  /// marker. It may not once the trusted revision uses the new format.
+  /// Whether the verified file may still list the wheels of all platforms on one line. It may not
+  /// once the trusted revision has a separate line for each.
   boolean allowsOlderForm() {
     return lock.isEmpty()
         || listed.text().isEmpty()

@@ -88,8 +88,7 @@ record WheelFolderUpdate(
     log.memory().wrote(output());
   }
 
-  /// Deletes each wheel after its JSON file, so that the next run can finish an interrupted
-  /// removal.
+  /// Deletes these wheels. Each JSON record goes first, so an interrupted run leaves no orphan.
   void remove(List<WheelFile> outdated) {
     for (WheelFile wheel : outdated) {
       saveCopy(wheel.file());

@@ -74,8 +74,8 @@ public final class WheelOwnership {
         .toList();
   }
 
-  /// Whether a new wheel may replace an old one: either asaman wrote that, or it is the published
-  /// wheel of a package that is now built.
+  /// Whether a new wheel may overwrite `old`. It may if asaman wrote `old`, or if `old` is the
+  /// published wheel of a package that is now built from source.
   boolean mayReplace(WheelFile old, PlannedWheel planned) {
     boolean published =
         old.record().isEmpty()

@@ -119,7 +119,8 @@ public record WriteStep(BuildService engine, SyncLog log) {
     }
   }
 
-  /// Warns of new wheels that are too large for git, or whose name the wheelhouse already has.
+  /// Warns of new wheels that are too large for git, or whose file name is taken in
+  /// `--wheels-from`.
   private void warnOfUploads(SyncPlan plan, List<WheelFile> added) {
     boolean inGit = !plan.request().sources().hasWheelhouse();
     List<String> names =

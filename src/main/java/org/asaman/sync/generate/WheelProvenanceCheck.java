@@ -29,16 +29,16 @@ import org.asaman.proof.evidence.Witnesses;
 import org.asaman.proof.model.Votes;
 import org.asaman.sync.verified.VerifiedFile;
 
-/// Rejects a wheel if its build record contradicts the user's lock, or if too few trusted builders
-/// have signed it.
-public final class RecordCheck {
+/// Rejects a wheel that was built from other sources or tools than the locks pin, or that too few
+/// trusted builders have signed.
+public final class WheelProvenanceCheck {
   private final RequirementsFile input;
   private final Lazy<Optional<LockTargets>> lock;
   private final Lazy<InstallerConfig> installer;
   private final Listener listener;
 
   /// Loads asaman's lock and pip's and uv's settings lazily, as only some wheels need them.
-  public RecordCheck(
+  public WheelProvenanceCheck(
       RequirementsFile input,
       Map<String, String> environment,
       Supplier<Map<String, String>> markers,
@@ -81,7 +81,7 @@ public final class RecordCheck {
   private Optional<Problem> checkWheel(Path wheel, Optional<Witnesses> builders) {
     BuildRecord record = BuildRecord.read(Path.of(wheel + BuildRecord.SUFFIX));
     String name = String.valueOf(wheel.getFileName());
-    // Put the requirements that apply to this Python first, so that they take precedence.
+    // If a package is listed twice, prefer the line whose marker matches this Python.
     List<RequirementLine> lines =
         Stream.concat(installer.get().lines().stream(), input.lines().stream()).toList();
     List<Optional<BuildLock>> targets =

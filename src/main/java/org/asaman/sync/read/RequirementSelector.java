@@ -26,7 +26,7 @@ import org.asaman.formats.requirements.Version;
 ///
 /// @param machine this machine's Python, used unless asaman's lock pins one to download
 /// @param host supplies the markers of a system other than Linux
-record TargetSelector(
+record RequirementSelector(
     InputFiles files, Supplier<LockedInterpreter> machine, Supplier<Interpreter> host) {
   private static final int NEWEST_PATCH = 99;
 
