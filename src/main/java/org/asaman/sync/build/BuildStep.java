@@ -55,7 +55,7 @@ public record BuildStep(BuildService engine, SyncLog log, List<String> command) 
       announcer.rememberFinished(results.outcomes());
       throw new FailureSummary(request, command, published, results.failedOn()).of(failures);
     }
-    new PublishedWheelCheck(engine, log).run(results.plan());
+    new WheelSdistComparison(engine, log).run(results.plan());
     return results.plan();
   }
 

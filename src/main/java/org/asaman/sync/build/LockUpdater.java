@@ -68,8 +68,8 @@ record LockUpdater(BuildService engine, Planner planner, SyncLog log) {
     return new BuildResults(results.plan().with(relocked), results.outcomes(), results.failedOn());
   }
 
-  /// Decides what to lock and build for one Python. A package whose wheel may be reusable is only
-  /// locked.
+  /// Decides what to lock and build for one Python. If a package already has a wheel that might be
+  /// reused, it is locked but not built.
   private static TargetPlan target(LockPlan lock, LockedInterpreter python, BuildResults results) {
     SyncPlan plan = results.plan();
     Set<Path> outdated =

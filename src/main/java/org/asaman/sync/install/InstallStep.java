@@ -95,7 +95,7 @@ public final class InstallStep {
   }
 
   public EnvironmentReport run() throws InterruptedException {
-    // Older asaman versions did not record their installs. Assume all packages in asaman's lock.
+    // Older versions kept no list of their installs, so assume they installed all that they built.
     Set<ProjectName> oldLock =
         project.committedLock().stream()
             .flatMap(lock -> lock.all().stream())

@@ -86,7 +86,7 @@ public record PlannedWheel(
 
   /// Returns the instructions to build this wheel.
   ///
-  /// @param strict whether to fail if the package index does not list a pinned file
+  /// @param strict whether to fail if the index does not list the file of a pinned build tool
   public PackagePlan toBuild(boolean strict) {
     InstallerConfig installer = target.input().installer();
     return PackagePlan.of(line, installer.config(), Optional.of(pins(strict)), installer);

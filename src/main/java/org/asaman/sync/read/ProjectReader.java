@@ -241,8 +241,8 @@ public final class ProjectReader {
     return List.copyOf(differences);
   }
 
-  /// Older versions did not record which pins each hash in the verified file was built with. This
-  /// assumes the current pins, and returns a digest that links each such hash to them.
+  /// A seal is a digest of a wheel's hash and its pins. Old verified files have none, so this
+  /// computes them on the assumption that the wheels were built with the current pins.
   private static Set<String> assumedSeals(
       SyncRequest request,
       List<SyncTarget> targets,

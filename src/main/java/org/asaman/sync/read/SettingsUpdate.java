@@ -29,10 +29,10 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.toml.Table;
 import org.asaman.formats.toml.TomlEdit;
 
-/// The options of this sync that must be saved to the settings file.
+/// The options of this sync that the settings file lacks, and that must be saved to it.
 ///
-/// @param table the missing keys of `[tool.asaman.sync."FILE"]`
-/// @param tools the build tools to add to the `seed` and `allow-binary` settings
+/// @param table the keys to add to `[tool.asaman.sync."FILE"]`
+/// @param tools the build tools to add to those that may come from published wheels
 public record SettingsUpdate(Path file, TomlEdit table, TomlEdit tools) {
   private static final long LIMIT = 4L << 20;
 

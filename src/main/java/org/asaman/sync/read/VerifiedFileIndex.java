@@ -80,7 +80,7 @@ public record VerifiedFileIndex(
     return notes.getOrDefault(release.withoutLocal(), List.of());
   }
 
-  /// Returns the digests in this package's `# inputs:` comment.
+  /// Returns a digest of the build inputs for each of this package's listed wheels.
   public List<String> inputsOf(Release release) {
     return inputs.getOrDefault(release.name().value(), List.of()).stream()
         .filter(digest -> !digest.equals(VerifiedNotes.UNKNOWN))

@@ -41,7 +41,7 @@ record GeneratedFileComparer(
       Set<String> wheelNames,
       boolean outsideGit) {}
 
-  /// @param targets collects further wheels to verify, from files that `asaman-generate` wrote
+  /// @param targets collects the wheels that `asaman sync` did not build, for a separate check
   void compare(List<RebuildResult> inputs, VerifyTargets targets) throws InterruptedException {
     Map<Path, List<GeneratedFile>> pylocks = new TreeMap<>();
     Set<String> wheelNames = new HashSet<>();

@@ -92,7 +92,7 @@ public final class ProjectVerifier {
 
   /// Verifies these wheel folders, and the generated files of their projects.
   ///
-  /// @param targets collects further wheels to verify, from files that `asaman-generate` wrote
+  /// @param targets collects the wheels that `asaman sync` did not build, for a separate check
   public SyncedResults run(List<SyncOutputFolder> folders, VerifyTargets targets)
       throws InterruptedException {
     for (SyncOutputFolder folder : folders) {

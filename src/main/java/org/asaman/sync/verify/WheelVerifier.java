@@ -113,8 +113,8 @@ final class WheelVerifier {
         .forEach(planned -> inFolder.put(Key.of(planned), planned));
   }
 
-  /// Plans a sync as if the wheel folder were empty. It skips only the builds of published wheels,
-  /// and of wheels that `--since` or a trusted signature covers.
+  /// Plans a sync as if the wheel folder were empty. Everything is rebuilt, except `only-binary`
+  /// wheels, those unchanged since `--since`, and those that a trusted builder may have signed.
   SyncPlan planFromScratch(VerifyOptions options) throws InterruptedException {
     boolean signed = options.trust().isPresent() && options.rebuild() != RebuildMode.ALWAYS;
     SyncPlan plan =

@@ -39,7 +39,7 @@ import org.asaman.sync.read.WheelFile;
 /// replaces a wheel, it saves a copy in the cache.
 record WheelFolderUpdate(
     BuildService engine, SyncProject project, WheelOwnership ownership, SyncLog log) {
-  /// Copies new wheels in. Throws first if that would overwrite a foreign file or break `--locked`.
+  /// Copies new wheels into the folder, after checking that each may be written.
   void addWheels(SyncPlan plan, List<WheelFile> outdated) {
     AsamanException.throwIfAny(
         plan.wheels().stream().flatMap(planned -> obstacle(planned).stream()).distinct().toList());

@@ -28,7 +28,7 @@ import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 
 /// Compares each newly added `only-binary` wheel with its sdist, and warns if they differ.
-record PublishedWheelCheck(BuildService engine, Listener log) {
+record WheelSdistComparison(BuildService engine, Listener log) {
   void run(SyncPlan plan) throws InterruptedException {
     Map<Path, SyncedWheels.Published> added = new TreeMap<>();
     for (PlannedWheel planned : plan.wheels()) {
