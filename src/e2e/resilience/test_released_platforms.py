@@ -146,6 +146,7 @@ def test_after_any_change_verify_fails_or_each_platform_gets_its_own_wheels(proj
     project.run("asaman sync --no-install; asaman-generate --format pylock; cp -r wheels ../honest")
     project.commit()
     digests = sorted(hashes(sample / "wheels").values())
+    files = ["verified-uv.txt", "pylock.verified.toml"]
     changes = [
         "sed -i 's/{first}/{second}/' {file}",
         "sed -i 's/{first}/& --hash=sha256:{second}/' verified-uv.txt",
@@ -160,7 +161,7 @@ def test_after_any_change_verify_fails_or_each_platform_gets_its_own_wheels(proj
     for case in range(40 if pytestconfig.option.long else 6):
         # The first case changes nothing, and must pass.
         script = [
-            change.format(first=first, second=second, name=chance.choice(["fast", "mixed"]), file=chance.choice(["verified-uv.txt", "pylock.verified.toml"]))
+            change.format(first=first, second=second, name=chance.choice(["fast", "mixed"]), file=chance.choice(files))
             for change in chance.sample(changes, min(case, chance.randint(1, 2)))
             for first, second in [chance.sample(digests, 2)]
         ]
