@@ -39,10 +39,10 @@ class HintsTest {
           entry(
               "InstallText|LineOption|OwnProcessor|UnifiedDiff|BuildPin|VerifiedFile|ZstdFrames|GitFolder|git/History|Clone|Fetcher|Unshare|Unprivileged|Restrictions|Legacy\\w*|Program",
               ""),
-          entry("apps/generate/\\w+|GenerateCommand", "generate"),
+          entry("sync/(generate|verified)/\\w+|GenerateCommand", "generate"),
           entry("apps/serve/\\w+|Serve(Run|Command)", "serve"),
-          entry("EarlierSync|FolderProof", "verify"),
-          entry("apps/sync/\\w+|InstallPart", "sync"),
+          entry("sync/verify/\\w+", "verify"),
+          entry("asaman/sync/.+|InstallPart", "sync"),
           entry("LockChoice|UpgradeOption", "sync lock"),
           entry("SdistFinder", "sync build stress lock bundle"),
           entry("CanonicaliseCommand", "canonicalize"),
