@@ -316,7 +316,7 @@ public final class PackageIndex {
   /// The same file where files are looked for now, `--find-links` first; none if the index cannot
   /// be asked.
   public Optional<DistributionFile> listed(ProjectName project, DistributionFile wanted) {
-    // What is wrong with the file's own address is told.
+    // Ignore errors here, so that the user sees why the file's original URL failed.
     return Attempt.find(() ->
         among(linked(project), wanted)
             .or(() -> indexed(project).flatMap(found -> among(found.files(), wanted))));
