@@ -65,6 +65,7 @@ public record Sync(
     plan =
         new BuildStep(engine, log, command)
             .build(plan, settings -> plan(ProjectLayout.of(layout.input(), settings), log));
+    // The build may have pinned new tools, which the first plan did not know.
     watchLocalTools(plan, log);
     new WriteStep(engine, log).run(plan, GeneratedFiles.render(plan).verified());
     String installed =

@@ -77,6 +77,14 @@ public record LockStatus(
     public Difference(Reason reason, String text) {
       this(reason, Optional.empty(), text);
     }
+
+    /// Whether another machine may find the same lock up to date, as it has another Python or other
+    /// settings of pip and uv. A rebuild detects any effect of this on a wheel.
+    public boolean mayDependOnMachine(LockKind kind) {
+      return reason == Reason.INSTALLER_SETTINGS
+          || reason == Reason.DATE
+          || (reason == Reason.PYTHON && !kind.hermetic());
+    }
   }
 
   /// Compares the lock of a requirements file with the lines that apply to `python`.

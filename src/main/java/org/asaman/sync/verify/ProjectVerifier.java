@@ -42,10 +42,6 @@ import org.asaman.sync.verify.GeneratedFileComparer.RebuildResult;
 /// It reads, plans, builds and renders with the code of `asaman sync`. So whatever a sync generates
 /// is verified, and needs no check of its own here.
 public final class ProjectVerifier {
-  /// Ways in which asaman's lock may seem outdated only on this machine. They are not errors, as
-  /// the rebuild detects any effect on a wheel.
-  private static final Set<LockStatus.Reason> MACHINE_DEPENDENT =
-      Set.of(LockStatus.Reason.INSTALLER_SETTINGS, LockStatus.Reason.DATE);
 
   private final BuildService engine;
   private final VerifyOptions options;
@@ -145,10 +141,7 @@ public final class ProjectVerifier {
   private boolean hasCurrentLock(SyncProject project) {
     List<String> differences =
         project.outdated().stream()
-            .filter(difference ->
-                !MACHINE_DEPENDENT.contains(difference.reason())
-                    && (difference.reason() != LockStatus.Reason.PYTHON
-                        || project.request().kind().hermetic()))
+            .filter(difference -> !difference.mayDependOnMachine(project.request().kind()))
             .map(LockStatus.Difference::text)
             .distinct()
             .toList();

@@ -18,7 +18,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.ShellWords;
-import org.asaman.sync.generate.GenerateRun;
+import org.asaman.sync.generate.VerifiedFileWriter;
 import org.asaman.sync.verified.OutputFormat;
 import org.asaman.sync.verified.VerifiedFile;
 import picocli.CommandLine.Command;
@@ -165,8 +165,8 @@ public final class GenerateCommand extends ProgramCommand {
     AsamanException.throwIfAny(problems);
   }
 
-  private GenerateRun generate() {
-    return new GenerateRun(
+  private VerifiedFileWriter generate() {
+    return new VerifiedFileWriter(
         format,
         output,
         wheels,
@@ -177,7 +177,7 @@ public final class GenerateCommand extends ProgramCommand {
         listener);
   }
 
-  private void report(GenerateRun.Generated generated, String how) {
+  private void report(VerifiedFileWriter.Generated generated, String how) {
     VerifiedFile file = generated.content();
     console.line(
         generated.path()

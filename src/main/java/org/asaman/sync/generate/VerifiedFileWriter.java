@@ -53,7 +53,7 @@ import org.asaman.sync.verified.VerifiedNotes;
 /// @param skipped the packages to leave out
 /// @param python the Python that markers are evaluated for
 /// @param quorum how many trusted signatures each wheel needs
-public record GenerateRun(
+public record VerifiedFileWriter(
     OutputFormat format,
     Optional<Path> output,
     Optional<Path> wheels,
