@@ -193,8 +193,8 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
     return file;
   }
 
-  /// Returns the Poetry executable if Poetry must install the root project, which may have no build
-  /// backend. Poetry starts the environment's Python to install it.
+  /// Returns the Poetry executable if these folders include the root of a Poetry project. Such a
+  /// project may have no build backend, so only Poetry can install it.
   Optional<Path> poetryFor(List<LocalFolder> folders) {
     SyncRequest request = environment.request();
     return request.installer() == Installer.POETRY

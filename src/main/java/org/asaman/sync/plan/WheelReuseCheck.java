@@ -89,8 +89,8 @@ public final class WheelReuseCheck {
             note.seal().equals(Optional.of(seal)) && note.fileName().equals(wheel.fileName()))
         .map(WheelNote::inputs)
         .findFirst()
-        // Old verified files list build inputs by package, so they fit a wheel only if it is the
-        // only one.
+        // An old verified file does not say which wheel a digest of inputs belongs to. That is
+        // clear only if the package has a single digest.
         .or(() ->
             Optional.of(inputs.size() == 1 ? inputs.getFirst() : VerifiedNotes.UNKNOWN)
                 .filter(_ -> listed.assumedSeals().contains(seal) && wheel.hasOriginalTags()));

@@ -37,7 +37,8 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
         verified(plan, OutputFormat.REQUIREMENTS), () -> verified(plan, OutputFormat.PYLOCK));
   }
 
-  /// Returns a copy that requires a separate line, with a marker, for each platform's wheel.
+  /// Returns a copy that no longer accepts the format of older asaman versions, which listed the
+  /// hashes of all platforms on one line.
   public GeneratedFiles withoutOlderForm() {
     return new GeneratedFiles(
         new GeneratedFile(verified.path(), verified.format(), verified.text(), verified::text),

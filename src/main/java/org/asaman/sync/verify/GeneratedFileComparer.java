@@ -92,8 +92,8 @@ record GeneratedFileComparer(
     errors.add(candidates.getFirst().path(), problems.getFirst());
   }
 
-  /// Checks a verified file that `asaman-generate` wrote instead of `asaman sync`. Each wheel that
-  /// it lists must exist, and is queued for a rebuild.
+  /// Checks a verified file that the older command `asaman-generate` wrote. Each wheel that it
+  /// lists must exist, and is added to `targets` to be compared with a rebuild.
   private void checkUnplanned(Path file, Set<String> wheelNames, VerifyTargets targets)
       throws InterruptedException {
     if (folder.hasTables()) {
