@@ -53,7 +53,7 @@ def test_sync_sends_a_team_to_its_own_tool_and_to_ci(arm, project):
 def test_sync_installs_and_checks_the_wheels_that_x86_64_has_built(arm, project, shared):
     project.run(f"cp -r {team(shared)}/. .; mv wheels ../place")
     arm.run([*ASAMAN, "sync", project], "let CI build the wheels", code=2)
-    arm.run([*ASAMAN, "sync", project, "--locked", "--wheels-from", project / "../place"], "4 fetched; checked in")
+    arm.run([*ASAMAN, "sync", project, "--locked", "--wheels-from", project / "../place"], "4 fetched; installed and verified in")
     arm.run([project / ".venv/bin/python", "-c", "import armonly, fast, plain; print(fast.text)"], ON_ARM)
 
 
