@@ -4,7 +4,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.event.Listener;
+import org.asaman.engine.lockfile.LockChanges;
+import org.asaman.engine.plan.Planner;
 import org.asaman.engine.service.BuildService;
+import org.asaman.sync.build.FetchStep;
+import org.asaman.sync.build.LockUpdater;
 import org.asaman.sync.install.InstallTarget;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.plan.PlanRestrictions;
@@ -21,6 +25,8 @@ import org.asaman.sync.write.WriteStep;
 /// What `asaman sync` would do, as `--dry-run` prints it.
 ///
 /// @param lock why the lock would be renewed
+/// @param upgrade the pins that `--upgrade` would change
+/// @param tag the wheels that would only get an automatic build tag
 /// @param fetch the already built wheels that it would download from `--wheels-from`
 /// @param verifiedFile present if it would be written, or may be once the wheels are there
 /// @param environment where the wheels would be installed
@@ -28,7 +34,9 @@ public record SyncPreview(
     Optional<SyncChange.Chosen> settings,
     Path lockFile,
     List<String> lock,
+    Optional<LockChanges> upgrade,
     List<String> keep,
+    List<String> tag,
     List<String> published,
     List<String> fetch,
     List<String> build,
@@ -40,13 +48,34 @@ public record SyncPreview(
       throws InterruptedException {
     Listener listener = BuildService.once(progress);
     SyncPlan plan = Sync.plan(options, engine, listener);
+    Optional<LockChanges> upgrade = Optional.empty();
+    if (options.upgrade().isUpgrade()) {
+      Planner planner = engine.planner(plan.project().files(), listener);
+      plan = new LockUpdater(engine, planner).preview(new FetchStep(plan, planner).run());
+      upgrade = Optional.of(plan.lockChanges());
+    }
+    return of(plan, upgrade, engine, listener);
+  }
+
+  private static SyncPreview of(
+      SyncPlan plan, Optional<LockChanges> upgrade, BuildService engine, Listener listener) {
     SyncProject project = plan.project();
     SyncRequest request = plan.request();
+    List<String> tag =
+        plan.wheels().stream()
+            .filter(PlannedWheel::needsBuildTag)
+            .map(PlannedWheel::subject)
+            .distinct()
+            .sorted()
+            .toList();
     boolean rewrites =
-        plan.hasAllWheels()
+        plan.hasAllWheels() && tag.isEmpty()
             ? WriteStep.needsRewrite(plan, GeneratedFiles.render(plan).verified(), listener)
             : !request.locked()
-                && (!project.outdated().isEmpty() || project.listed().text().isEmpty());
+                && (!project.outdated().isEmpty()
+                    || upgrade.isPresent()
+                    || !tag.isEmpty()
+                    || project.listed().text().isEmpty());
     List<String> fetch =
         plan.wheels(PlannedWheel.Action.BUILD).stream()
             .filter(
@@ -64,10 +93,12 @@ public record SyncPreview(
         SettingsUpdate.pending(project, request)
             .map(update -> new SyncChange.Chosen(update.file(), update.edits())),
         request.lockFile(),
-        request.upgrade().isUpgrade()
-            ? List.of("--upgrade may change pins, and then their wheels are built again")
-            : project.lockDifferences(),
-        plan.subjects(PlannedWheel.Action.KEEP),
+        project.lockDifferences(),
+        upgrade,
+        plan.subjects(PlannedWheel.Action.KEEP).stream()
+            .filter(name -> !tag.contains(name))
+            .toList(),
+        tag,
         plan.subjects(PlannedWheel.Action.DOWNLOAD),
         fetch,
         build,

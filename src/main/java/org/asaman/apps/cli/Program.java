@@ -28,6 +28,7 @@ import org.asaman.apps.cli.commands.GenerateCommand;
 import org.asaman.apps.cli.commands.KeyCommand;
 import org.asaman.apps.cli.commands.LockCommand;
 import org.asaman.apps.cli.commands.ProgramCommand;
+import org.asaman.apps.cli.commands.SbomCommand;
 import org.asaman.apps.cli.commands.ServeCommand;
 import org.asaman.apps.cli.commands.StressCommand;
 import org.asaman.apps.cli.commands.SyncCommand;
@@ -71,6 +72,7 @@ public final class Program implements CurrentProgram {
     SUBCOMMANDS.put("serve", ServeCommand::new);
     SUBCOMMANDS.put("key", KeyCommand::new);
     SUBCOMMANDS.put("evidence", EvidenceCommand::new);
+    SUBCOMMANDS.put("sbom", SbomCommand::new);
     SUBCOMMANDS.put("affected", AffectedCommand::new);
     SUBCOMMANDS.put("cache", CacheCommand::new);
     SUBCOMMANDS.put("canonicalize", CanonicaliseCommand::new);

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.asaman.engine.fetch.SourcePackage;
@@ -15,9 +16,11 @@ import org.asaman.formats.archive.Limits;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.wheel.BuildTag;
 import org.asaman.formats.wheel.CanonicalWheel;
 import org.asaman.formats.wheel.Change;
 import org.asaman.formats.wheel.Wheel;
+import org.asaman.formats.wheel.WheelName;
 
 /// The canonical forms of the wheels that backends wrote, remembered so that each is checked and
 /// written once.
@@ -46,6 +49,33 @@ public record CanonicalForms(Store store, long epoch) {
     return CachedJson.find(store, key, Form.class)
         .filter(form -> store.has(form.digest()))
         .orElseGet(() -> CachedJson.keep(store, key, make(source, built)));
+  }
+
+  /// Returns a finished wheel with the build tag that its content gives, for `build-tag = "auto"`.
+  public Backend.Built withAutoBuildTag(Backend.Built plain) {
+    WheelName name = WheelName.parse(plain.fileName());
+    BuildTag tag = BuildTag.automatic(name, plain.wheel());
+    Digest key =
+        Digest.ofLines(
+            "tagged wheel 1", plain.wheel().toString(), plain.fileName(), Long.toString(epoch));
+    return new Backend.Built(
+        name.with(tag).fileName(),
+        store
+            .cachedDigest(key)
+            .filter(store::has)
+            .orElseGet(() -> {
+              Path folder = store.temporaryFolder("wheel");
+              try (Wheel wheel =
+                  Wheel.open(store.withName(plain.wheel(), plain.fileName()), Limits.DEFAULT)) {
+                Digest tagged =
+                    store.putFile(
+                        CanonicalWheel.write(wheel, folder, epoch, Optional.of(tag)).file());
+                store.cache(key, tagged);
+                return tagged;
+              } finally {
+                store.discard(folder);
+              }
+            }));
   }
 
   private Digest key(SourcePackage source, Backend.Built built) {

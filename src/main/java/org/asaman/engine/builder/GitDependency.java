@@ -159,6 +159,6 @@ public record GitDependency(
         kind,
         new SdistFile(name, packed.archive(), Optional.empty(), Optional.of(packed.time())),
         release,
-        wanted.config().of(release.name(), release.version()).withLine(wanted.line()));
+        wanted.config().of(release, Optional.of(wanted.line())));
   }
 }

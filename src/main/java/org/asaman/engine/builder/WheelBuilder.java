@@ -135,8 +135,9 @@ public record WheelBuilder(
     Backend.Built wheel = last.map(CanonicalForms.Form::wheel).orElse(plain);
     last.ifPresent(done -> requireTarget(source, done.wheel(), form));
 
+    // The automatic build tag comes last, so that turning it on repeats no build and no repair.
     return new Finished(
-        wheel,
+        source.config().wheel().autoBuildTag() && !raw ? forms.withAutoBuildTag(wheel) : wheel,
         system.bundlesLibraries() ? wheel : plain,
         repaired,
         last.filter(_ -> system.rules().shipsFiles()).orElse(form));

@@ -293,8 +293,7 @@ public record Sources(
       Optional<RequirementLine> line) {
     SourceFacts facts = unpacked().facts(file, PackageConfig.NONE, "");
     Release release = identity(file, facts, name, version);
-    PackageConfig named = config.of(release.name(), release.version());
-    PackageConfig own = line.map(named::withLine).orElse(named);
+    PackageConfig own = config.of(release, line);
     SourceFacts built = own.changesSource() ? unpacked().facts(file, own, config.file()) : facts;
     return sourcePackage(kind, release, file, built, own);
   }

@@ -206,7 +206,7 @@ public record PinChooser(
                   + setting));
     }
     for (Solution.HeldBack held : solution.heldBack()) {
-      String cause = cause(held, libraries);
+      String cause = held.cause(libraries);
       found.packages().keySet().stream()
           .filter(one ->
               one.name().equals(held.name())
@@ -218,19 +218,6 @@ public record PinChooser(
                       "%s: its library %s is held behind %s, as %s"
                           .formatted(source.subject(), one.subject(), held.newest(), cause))));
     }
-  }
-
-  private static String cause(Solution.HeldBack held, List<CondaRequest> libraries) {
-    if (held.requirement().isEmpty()) {
-      return "no newer one fits the other libraries";
-    }
-    String requires = " requires " + held.requirement();
-    if (!held.holder().isEmpty()) {
-      return held.holder() + requires;
-    }
-    return libraries.contains(CondaRequest.Kind.NAMED.of(held.requirement()))
-        ? "the setting 'libraries'" + requires
-        : "its source, or conda-forge's build of it," + requires;
   }
 
   private void warn(SourcePackage source, String text) {

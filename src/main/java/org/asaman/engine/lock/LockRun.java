@@ -66,6 +66,7 @@ public final class LockRun {
       pinned.addAll(pin(tools, builds, jobs));
     }
 
+    upgradeKept();
     List<WheelOutput.Pending> pending = new ArrayList<>();
     pinned.forEach(result -> result.outcome().ifPresent(pending::add));
     List<PublishedPlan> fetched = new ArrayList<>();
@@ -87,6 +88,25 @@ public final class LockRun {
             ? Optional.of(make(files))
             : Optional.empty(),
         builds.output().finish(pending, fetched, jobs));
+  }
+
+  /// Gives the kept entries the libraries and compilers that `--upgrade` names. Their other pins
+  /// stay, so no backend runs.
+  private void upgradeKept() throws InterruptedException {
+    List<LockedPackage> entries =
+        packages.values().stream()
+            .filter(entry ->
+                plan.kept().containsKey(entry.release())
+                    && plan.upgrade().filter(upgrade -> upgrade.mayChange(entry)).isPresent())
+            .toList();
+    for (LockedPackage entry : entries) {
+      PackagePlan source =
+          plan.requested().stream()
+              .filter(kept -> kept.locked().orElseThrow().entry().release().equals(entry.release()))
+              .findFirst()
+              .orElseGet(() -> forBuild(entry.release()));
+      packages.put(entry.release(), pinner.upgrade(source, entry));
+    }
   }
 
   private static boolean isComplete(List<PackagePinner.Pinned> pinned) {

@@ -24,10 +24,13 @@ import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.frontend.Frontend;
 import org.asaman.engine.frontend.PackageCrates;
 import org.asaman.engine.frontend.RequirementSource;
+import org.asaman.engine.hermetic.PinUpgrade;
+import org.asaman.engine.hermetic.PinUpgrader;
 import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.lockfile.LockedRequirement;
 import org.asaman.engine.output.WheelOutput;
 import org.asaman.engine.plan.BuildPlan;
+import org.asaman.engine.plan.LockPlan;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.Pins;
 import org.asaman.engine.process.ValueOrProblem;
@@ -47,15 +50,17 @@ public final class PackagePinner {
   private final Preparation preparation;
   private final LockEntries entries;
   private final PinFile file;
+  private final Optional<PinUpgrade> upgrade;
   private final Listener listener;
 
   public PackagePinner(
       WheelBuilder builder,
       Preparation preparation,
       LockEntries entries,
-      PinFile file,
+      LockPlan plan,
       Listener listener) {
-    this.file = file;
+    this.file = plan.file();
+    this.upgrade = plan.upgrade();
     this.builder = builder;
     this.preparation = preparation;
     this.entries = entries;
@@ -90,6 +95,25 @@ public final class PackagePinner {
             builder.sources(), plans, Collections.nCopies(plans.size(), Set.of()), pass, listener)
         .run(atOnce);
     return IntStream.range(0, plans.size()).mapToObj(pass::result).toList();
+  }
+
+  /// Returns an entry with the newer packages of conda-forge that `--upgrade` names.
+  LockedPackage upgrade(PackagePlan plan, LockedPackage entry) throws InterruptedException {
+    SourcePackage source =
+        builder
+            .system()
+            .withPins(
+                builder.sources().read(plan),
+                Optional.of(entry.pins()),
+                entries.sources().index(),
+                true,
+                listener);
+    return entry.withPins(upgrader(entry, source).orElseThrow().move());
+  }
+
+  private Optional<PinUpgrader> upgrader(LockedPackage entry, SourcePackage source) {
+    return upgrade.flatMap(
+        libraries -> builder.system().upgrader(libraries, entry, source, listener));
   }
 
   private final class Pass implements Pipeline.Steps {
@@ -174,7 +198,9 @@ public final class PackagePinner {
     }
 
     private void keep(int task, SourcePackage source, Frontend.Attempt attempt) {
-      found.put(task, entry(plans.get(task).wanted(), source, attempt));
+      LockedPackage entry = entry(plans.get(task).wanted(), source, attempt);
+      found.put(task, entry);
+      upgrader(entry, source).ifPresent(PinUpgrader::check);
     }
 
     @Override

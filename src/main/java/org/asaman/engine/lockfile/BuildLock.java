@@ -27,6 +27,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Target;
+import org.asaman.formats.sbom.UpstreamProject;
 import org.asaman.formats.wheel.WheelName;
 
 /// All inputs of the builds of one requirements file, for one Python on one platform.
@@ -183,13 +184,19 @@ public record BuildLock(
     return interpreter.fits(LockedInterpreter.of(other));
   }
 
-  /// Whether it pins a package, a build tool or a library of this name.
-  public boolean has(ProjectName name) {
-    return packages.values().stream().anyMatch(one -> one.needsAnyOf(Set.of(name)))
-        || published.stream().anyMatch(wheel -> wheel.version(name).isPresent())
-        || toolchain.stream()
-            .flatMap(pinned -> pinned.packages().stream())
-            .anyMatch(one -> one.isAmong(Set.of(name)));
+  /// Whether it pins a Python package or a build tool of this name.
+  public boolean hasProject(ProjectName name) {
+    return packages.values().stream().anyMatch(entry -> entry.needsAnyOf(Set.of(name)))
+        || published.stream().anyMatch(wheel -> wheel.version(name).isPresent());
+  }
+
+  /// Whether this name means one of its packages of conda-forge.
+  public boolean hasCondaPackage(ProjectName name) {
+    return Stream.concat(
+            toolchain.stream().map(PinnedToolchain::packages),
+            packages.values().stream().map(entry -> entry.pins().packages()))
+        .flatMap(List::stream)
+        .anyMatch(pin -> UpstreamProject.isMeant(name, pin.name()));
   }
 
   /// Whether another lock builds a package from the same inputs, down to those of its build tools.

@@ -2,7 +2,6 @@ package org.asaman.engine.lockfile;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +13,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.platform.Platform;
 import org.asaman.engine.toolchain.CondaPackage;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.requirements.ProjectName;
@@ -25,24 +25,37 @@ import org.asaman.formats.requirements.Release;
 ///   packages
 public record LockChanges(Set<Release> removed, Set<Release> added, Map<Pin, Users> pins) {
   /// A build tool, a package of conda-forge or a setting. A side that lacks it is empty.
-  public record Pin(String name, String before, String after) {}
+  public record Pin(Kind kind, String name, String before, String after) {}
+
+  /// What a pin is for, in the order in which changes are listed.
+  public enum Kind {
+    /// A library that the package's wheel bundles.
+    LIBRARY,
+    /// A setting, or the lock's Pythons or platforms.
+    SETTING,
+    /// Anything else in the build environment.
+    TOOL
+  }
 
   /// The packages that a change is in.
   ///
-  /// @param shared whether it is in all builds. Then only those with compilers or libraries are
-  ///   named
+  /// @param shared whether it is in all builds
   public record Users(SortedSet<ProjectName> names, boolean shared) {}
 
-  public static LockChanges between(Optional<LockTargets> old, LockTargets now) {
+  public static LockChanges between(
+      Optional<LockTargets> old, LockTargets now, BundledLibraries bundled) {
     Set<Release> before = old.map(LockChanges::releases).orElseGet(TreeSet::new);
     Set<Release> added = releases(now);
     added.removeAll(before);
     before.removeAll(releases(now));
     LockChanges changes =
-        new LockChanges(before, added, new TreeMap<>(Comparator.comparing(Pin::toString)));
+        new LockChanges(
+            before,
+            added,
+            new TreeMap<>(Comparator.comparing(Pin::kind).thenComparing(Pin::toString)));
     for (BuildLock target : now.all()) {
       old.flatMap(lock -> lock.find(target.target()))
-          .ifPresent(earlier -> changes.compare(earlier, target));
+          .ifPresent(earlier -> changes.compare(earlier, target, bundled));
     }
     old.map(LockKind::of)
         .ifPresent(kind -> {
@@ -56,7 +69,9 @@ public record LockChanges(Set<Release> removed, Set<Release> added, Map<Pin, Use
     Function<List<?>, String> text =
         all -> all.stream().map(Object::toString).collect(Collectors.joining(", "));
     if (!old.equals(now)) {
-      pins.put(new Pin(name, text.apply(old), text.apply(now)), new Users(new TreeSet<>(), false));
+      pins.put(
+          new Pin(Kind.SETTING, name, text.apply(old), text.apply(now)),
+          new Users(new TreeSet<>(), false));
     }
   }
 
@@ -67,45 +82,59 @@ public record LockChanges(Set<Release> removed, Set<Release> added, Map<Pin, Use
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  private void compare(BuildLock old, BuildLock now) {
+  private void compare(BuildLock old, BuildLock now, BundledLibraries bundled) {
     List<Pin> shared = libraries(old.toolchain(), now.toolchain());
     for (LockedPackage entry : now.packages().values()) {
       LockedPackage before = old.packages().get(entry.release());
       if (before == null || (shared.isEmpty() && before.equals(entry))) {
         continue;
       }
-      List<Pin> changed =
-          new ArrayList<>(
-              libraries(
-                  old.toolchain().map(all -> all.with(before.pins())),
-                  now.toolchain().map(all -> all.with(entry.pins()))));
-      changed.addAll(differences(toolsAndSettings(before), toolsAndSettings(entry)));
+      Set<String> inWheel = bundled.of(entry.release().name(), now.interpreter()).orElse(Set.of());
+      List<Pin> changed = new ArrayList<>();
+      for (Pin pin :
+          libraries(
+              old.toolchain().map(all -> all.with(before.pins())),
+              now.toolchain().map(all -> all.with(entry.pins())))) {
+        // A name such as `openssl:linux-aarch64` belongs to the wheel only on that platform.
+        String name =
+            now.target().platform() == Platform.BUILDER
+                ? pin.name()
+                : pin.name().replaceFirst("^[^:]*$|:.*", "");
+        changed.add(
+            inWheel.contains(name)
+                ? new Pin(Kind.LIBRARY, pin.name(), pin.before(), pin.after())
+                : pin);
+      }
+      changed.addAll(differences(Kind.TOOL, tools(before), tools(entry)));
+      changed.addAll(differences(Kind.SETTING, settings(before), settings(entry)));
       for (Pin pin : changed) {
         Users users =
             pins.computeIfAbsent(pin, _ -> new Users(new TreeSet<>(), shared.contains(pin)));
-        if (entry.source().isPresent() && (!users.shared() || !entry.pins().packages().isEmpty())) {
+        if (entry.source().isPresent()) {
           users.names().add(entry.release().name());
         }
       }
     }
   }
 
-  private static Map<String, String> toolsAndSettings(LockedPackage entry) {
-    Map<String, String> all = new HashMap<>();
-    entry
-        .buildRequirements()
-        .forEach(tool -> all.put(tool.name().value(), tool.version().toString()));
-    Stream.concat(entry.settings().stream(), entry.installer().facts().stream())
-        .forEach(fact -> all.put(fact, "(a setting)"));
-    return all;
+  private static Map<String, String> tools(LockedPackage entry) {
+    return entry.buildRequirements().stream()
+        .collect(Collectors.toMap(tool -> tool.name().value(), tool -> tool.version().toString()));
+  }
+
+  private static Map<String, String> settings(LockedPackage entry) {
+    return Stream.concat(entry.settings().stream(), entry.installer().facts().stream())
+        .distinct()
+        .collect(Collectors.toMap(fact -> fact, _ -> "(a setting)"));
   }
 
   /// A new build of the same version is shown with its build string.
   private static List<Pin> libraries(Optional<PinnedToolchain> old, Optional<PinnedToolchain> now) {
-    return differences(builds(old), builds(now)).stream()
+    return differences(Kind.TOOL, builds(old), builds(now)).stream()
         .map(pin -> {
           Pin plain =
               new Pin(
+                  pin.kind(),
                   pin.name(),
                   pin.before().replaceFirst("-.*", ""),
                   pin.after().replaceFirst("-.*", ""));
@@ -121,10 +150,11 @@ public record LockChanges(Set<Release> removed, Set<Release> added, Map<Pin, Use
             Collectors.toMap(CondaPackage::fullName, CondaPackage::build, (first, _) -> first));
   }
 
-  private static List<Pin> differences(Map<String, String> old, Map<String, String> now) {
+  private static List<Pin> differences(
+      Kind kind, Map<String, String> old, Map<String, String> now) {
     return Stream.concat(old.keySet().stream(), now.keySet().stream())
         .distinct()
-        .map(name -> new Pin(name, old.getOrDefault(name, ""), now.getOrDefault(name, "")))
+        .map(name -> new Pin(kind, name, old.getOrDefault(name, ""), now.getOrDefault(name, "")))
         .filter(pin -> !pin.before().equals(pin.after()))
         .toList();
   }

@@ -54,10 +54,18 @@ public record LockedPackage(
   }
 
   public LockedPackage withRequested(boolean now) {
+    return with(now, pins);
+  }
+
+  public LockedPackage withPins(PackagePins now) {
+    return with(requested, now);
+  }
+
+  private LockedPackage with(boolean isRequested, PackagePins newPins) {
     return new LockedPackage(
         release,
         source,
-        now,
+        isRequested,
         asOf,
         undated,
         backend,
@@ -67,14 +75,13 @@ public record LockedPackage(
         buildRequirements,
         settings,
         crates,
-        pins,
+        newPins,
         installer);
   }
 
   public boolean needsAnyOf(Collection<ProjectName> names) {
     return names.contains(release.name())
-        || buildRequirements.stream().map(Release::name).anyMatch(names::contains)
-        || pins.packages().stream().anyMatch(one -> one.isAmong(names));
+        || buildRequirements.stream().map(Release::name).anyMatch(names::contains);
   }
 
   public DistributionFile sdist() {

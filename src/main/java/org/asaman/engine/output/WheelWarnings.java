@@ -61,8 +61,10 @@ public record WheelWarnings(
       warnings.add(
           "'include' and 'system-libraries' change nothing here; run asaman lock --hermetic --upgrade");
     }
-    if (settings.buildTag().isPresent()
-        && !settings.buildTag().equals(WheelName.parse(made.fileName()).build())) {
+    WheelName name = WheelName.parse(made.fileName());
+    if (settings.autoBuildTag()
+        ? !name.hasAutoBuildTag()
+        : settings.buildTag().isPresent() && !settings.buildTag().equals(name.build())) {
       warnings.add("'build-tag' changes nothing in a raw wheel");
     }
     bundled(made, Repaired.Bundled::isGpl)

@@ -12,6 +12,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.fetch.SdistRequest;
+import org.asaman.engine.hermetic.PinUpgrade;
 import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockTargets;
@@ -33,6 +34,7 @@ import org.asaman.formats.requirements.RequirementLine;
 /// @param kept all entries of the old lock that still hold
 /// @param old the files of their build tools
 /// @param refresh whether indexes are asked again for what the cache has resolved
+/// @param upgrade what `--upgrade` changes in the kept entries; empty unless the lock is hermetic
 public record LockPlan(
     BuildPlan unlocked,
     PinFile file,
@@ -41,17 +43,20 @@ public record LockPlan(
     List<PackagePlan> requested,
     SortedMap<Release, LockedPackage> kept,
     SortedMap<Release, LockedRequirement> old,
-    boolean refresh) {
+    boolean refresh,
+    Optional<PinUpgrade> upgrade) {
   /// The wheels of the `wanted` lines that can be built while the lock is made.
   ///
-  /// A build tool that is built from source may get new pins, so its users wait for the new lock.
+  /// A package waits for the new lock if it gets a newer library, or has a build tool that is built
+  /// from source and may get new pins.
   public BuildPlan wheels(Predicate<RequirementLine> wanted) {
     Stream<PackagePlan> ready =
         requested.stream()
             .filter(plan -> {
               Pins.Locked pins = plan.locked().orElseThrow();
-              return pins.entry().buildRequirements().stream()
-                  .noneMatch(tool -> pins.lock().requirement(tool).isSource());
+              return upgrade.filter(libraries -> libraries.mayChange(pins.entry())).isEmpty()
+                  && pins.entry().buildRequirements().stream()
+                      .noneMatch(tool -> pins.lock().requirement(tool).isSource());
             });
     return unlocked.withPackages(
         Stream.concat(unlocked.packages().stream(), ready)
@@ -91,7 +96,8 @@ public record LockPlan(
         List.of(),
         new TreeMap<>(),
         new TreeMap<>(),
-        true);
+        true,
+        Optional.empty());
   }
 
   static LockPlan ofRequirements(
@@ -156,6 +162,10 @@ public record LockPlan(
         old.filter(lock -> !lock.rules().hasLockTargets() || lock.isFor(plan.python()))
             .map(BuildLock::requirements)
             .orElseGet(TreeMap::new),
-        choice.isUpgrade());
+        choice.isUpgrade(),
+        plan.system()
+            .toolchain()
+            .filter(shared -> shared.spec().isHermetic() && choice.isUpgrade())
+            .map(shared -> new PinUpgrade(choice.upgrades(), choice.bundled(), shared)));
   }
 }

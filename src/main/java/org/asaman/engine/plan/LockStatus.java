@@ -29,7 +29,6 @@ import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.Settings;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.InstallerSettings;
-import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
@@ -218,11 +217,11 @@ public record LockStatus(
       RequirementsInput input,
       Settings settings) {
     Release release = entry.release();
-    PackageConfig named = input.config().of(release.name(), release.version());
+
     List<String> now =
         lock.rules()
             .defaults()
-            .under(line.map(named::withLine).orElse(named), entry.installer(), release)
+            .under(input.config().of(release, line), entry.installer(), release)
             .facts();
     if (!entry.settings().equals(now)) {
       add(

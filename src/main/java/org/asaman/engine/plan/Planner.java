@@ -255,7 +255,7 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
   public void warnOfUnusedNames(BuildRequest request, LockChoice choice, LockTargets lock) {
     warnOfUnusedSettings(request, lock);
     choice
-        .unknownUpgrades(lock, files.locks(request).getFirst().file().path())
+        .unusedUpgrades(lock, files.locks(request).getFirst().file().path())
         .forEach(listener::warn);
   }
 

@@ -149,14 +149,14 @@ public record ExpectedInputs(
 
   /// The user's settings over asaman's defaults. Without a lock, the record names the build rules.
   PackageConfig config(BuildRecord.Inputs recorded) {
-    PackageConfig named = installer.config().of(wheel.name(), wheel.version());
+    PackageConfig named = installer.config().of(wheel.release(), line);
     return isOfProject()
         ? named
         : locked
             .map(one -> one.lock().rules())
             .orElseGet(() -> rules(recorded))
             .defaults()
-            .under(line.map(named::withLine).orElse(named), settings(), wheel.release());
+            .under(named, settings(), wheel.release());
   }
 
   static BuildRules rules(BuildRecord.Inputs recorded) {

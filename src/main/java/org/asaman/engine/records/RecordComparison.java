@@ -243,6 +243,12 @@ public final class RecordComparison {
         system.configSettings(),
         PackageConfig.merged(expected.settings().configSettings(), config.configSettings()));
     compare("allow-network", recorded.network(), config.network());
+    if (expected.line().isPresent()) {
+      compare(
+          "build-tag",
+          expected.wheel().hasAutoBuildTag() ? "auto" : "",
+          config.wheel().autoBuildTag() ? "auto" : "");
+    }
   }
 
   /// No lock pins these, so only a setting takes the choice from the builder.

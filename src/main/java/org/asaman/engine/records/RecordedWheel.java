@@ -27,6 +27,7 @@ import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.engine.toolchain.WrapFile;
 import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.config.Config;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Attempt;
@@ -183,8 +184,12 @@ public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, boole
                     .stream()
                     .map(WrapFile::parse)
                     .toList()));
+    Config config =
+        expected.line().isPresent()
+            ? installer.config()
+            : installer.config().withAutoBuildTag(name().hasAutoBuildTag());
     return new PackagePlan(
-        new SdistRequest.Line(line, installer.config(), sdist),
+        new SdistRequest.Line(line, config, sdist),
         locked.isPresent() ? locked.get() : recorded,
         installer);
   }

@@ -1,57 +1,83 @@
 package org.asaman.engine.request;
 
 import java.nio.file.Path;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
+import org.asaman.engine.hermetic.PinUpgrade;
 import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.BundledLibraries;
 import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.requirements.Release;
 
 /// What the user says about a new lock; the rest is as in the lock that is there.
 ///
 /// @param seeds break cycles of a chain from source
 /// @param binaries are taken as wheels in a chain from source
 /// @param upgrades what is locked again, with all that needs it
+/// @param bundled the libraries in the present wheels, which show what an upgrade must rebuild
 public record LockChoice(
     Optional<BuildDeps> from,
     Set<ProjectName> seeds,
     Set<ProjectName> binaries,
     boolean upgradeAll,
-    Set<ProjectName> upgrades) {
+    Set<ProjectName> upgrades,
+    BundledLibraries bundled) {
 
   /// What `asaman lock` does without options.
   public static final LockChoice USUAL =
-      new LockChoice(Optional.empty(), Set.of(), Set.of(), false, Set.of());
+      new LockChoice(
+          Optional.empty(), Set.of(), Set.of(), false, Set.of(), BundledLibraries.UNKNOWN);
+
+  public LockChoice withWheels(List<Path> wheels) {
+    return new LockChoice(
+        from, seeds, binaries, upgradeAll, upgrades, new BundledLibraries(wheels));
+  }
 
   public boolean isUpgrade() {
     return upgradeAll || !upgrades.isEmpty();
   }
 
-  /// The toolchain of the old lock, unless an upgrade names one of its packages. A name that is
-  /// also a project of the lock, such as tzdata, means that project.
+  /// The shared packages of an old hermetic lock, unless an upgrade names Python or another program
+  /// that all builds get.
   public Optional<PinnedToolchain> keptToolchain(Optional<BuildLock> there) {
     return there
         .filter(_ -> !upgradeAll)
-        .flatMap(lock -> {
-          Set<ProjectName> libraries = new HashSet<>(upgrades);
-          Stream.concat(lock.packages().keySet().stream(), lock.requirements().keySet().stream())
-              .map(Release::name)
-              .forEach(libraries::remove);
-          return lock.toolchain()
-              .filter(old -> old.packages().stream().noneMatch(one -> one.isAmong(libraries)));
-        });
+        .flatMap(lock ->
+            lock.toolchain()
+                .filter(old ->
+                    upgrades.stream()
+                        .noneMatch(
+                            name -> old.spec().sharesProgram(name) && !lock.hasProject(name))));
   }
 
-  /// A warning for each name that may be misspelt.
-  public List<String> unknownUpgrades(LockTargets lock, Path file) {
-    return upgrades.stream()
-        .filter(name -> lock.all().stream().noneMatch(one -> one.has(name)))
-        .map(name -> "--upgrade " + name + ": " + file + " has nothing of this name")
-        .toList();
+  /// A warning for each name that changes nothing: it may be misspelt, or only the build tools use
+  /// that library.
+  public List<String> unusedUpgrades(LockTargets lock, Path file) {
+    List<String> warnings = new ArrayList<>();
+    for (ProjectName name : upgrades) {
+      if (lock.all().stream().noneMatch(target -> isUpgraded(name, target))) {
+        warnings.add(
+            "--upgrade "
+                + name
+                + ": "
+                + (lock.all().stream().anyMatch(target -> target.hasCondaPackage(name))
+                    ? "no wheel bundles it, so its pins stay; --upgrade without a name renews the build environments too"
+                    : file + " has nothing of this name"));
+      }
+    }
+    return warnings;
+  }
+
+  private boolean isUpgraded(ProjectName name, BuildLock lock) {
+    return lock.hasProject(name)
+        || lock.hermetic()
+            .map(shared ->
+                shared.spec().sharesProgram(name)
+                    || lock.packages().values().stream()
+                        .anyMatch(new PinUpgrade(Set.of(name), bundled, shared)::mayChange))
+            .orElseGet(() -> lock.hasCondaPackage(name));
   }
 }

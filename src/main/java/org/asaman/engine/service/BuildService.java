@@ -304,7 +304,7 @@ public final class BuildService implements AutoCloseable {
     planner.warnOfUnusedNames(request, choice, lock);
     return new Locked(
         lock,
-        LockChanges.between(before.readable(), lock),
+        LockChanges.between(before.readable(), lock, choice.bundled()),
         planner.files().write(lock, request.packages(), before.file().path()));
   }
 

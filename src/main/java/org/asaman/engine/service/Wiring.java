@@ -335,7 +335,7 @@ final class Wiring {
     }
     try (Preparation preparation = preparation(jobs)) {
       PackagePinner pinner =
-          new PackagePinner(builder, preparation, entries(wanted), wanted.file(), listener);
+          new PackagePinner(builder, preparation, entries(wanted), wanted, listener);
       return new LockRun(wanted, pinner, published).run(builds, jobs);
     }
   }

@@ -8,8 +8,11 @@ import org.asaman.engine.exec.SandboxChoice;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.hermetic.PinCheck;
 import org.asaman.engine.hermetic.PinChooser;
+import org.asaman.engine.hermetic.PinUpgrade;
+import org.asaman.engine.hermetic.PinUpgrader;
 import org.asaman.engine.index.Once;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.platform.SystemPackages;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.Store;
@@ -76,6 +79,13 @@ final class Hermetic implements TargetSystem {
         locked.orElseGet(() ->
             new PinChooser(store, channel, shared, index, python.markers(), refresh, listener)
                 .of(source)));
+  }
+
+  @Override
+  public Optional<PinUpgrader> upgrader(
+      PinUpgrade upgrade, LockedPackage entry, SourcePackage source, Listener listener) {
+    return Optional.of(
+        new PinUpgrader(store, channel, python.markers(), upgrade, entry, source, listener));
   }
 
   @Override

@@ -17,8 +17,11 @@ import org.asaman.engine.exec.SystemLibraries;
 import org.asaman.engine.exec.Toolchains;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.hermetic.PinCheck;
+import org.asaman.engine.hermetic.PinUpgrade;
+import org.asaman.engine.hermetic.PinUpgrader;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.platform.SystemPackages;
 import org.asaman.engine.process.Site;
 import org.asaman.engine.python.Interpreter;
@@ -88,6 +91,13 @@ public sealed interface TargetSystem permits Host, Image, PinnedCompilers, Herme
       boolean refresh,
       Listener listener) {
     return source;
+  }
+
+  /// Returns what upgrades the compilers and libraries of one build; empty if builds have none of
+  /// their own.
+  default Optional<PinUpgrader> upgrader(
+      PinUpgrade upgrade, LockedPackage entry, SourcePackage source, Listener listener) {
+    return Optional.empty();
   }
 
   /// Refuses pins that neither the source nor the settings ask for.

@@ -166,6 +166,58 @@ public final class CondaForge {
     return solution;
   }
 
+  /// Finds the newest versions of some packages of a build that fit its Python, its compilers and
+  /// its `requests`.
+  ///
+  /// @param move false to keep all pins, and only find out which of these packages are behind
+  /// @return the packages that change, and those that stay behind
+  public Solution upgrade(
+      PinnedToolchain root,
+      Collection<CondaRequest> requests,
+      List<CondaPackage> wanted,
+      boolean move) {
+    List<String> found = new ArrayList<>();
+    for (Platform side : root.spec().method().platforms()) {
+      List<String> names =
+          root.on(side).stream()
+              .filter(wanted::contains)
+              .map(pin -> (move ? "move " : "check ") + pin.name())
+              .toList();
+      List<String> items =
+          Stream.of(
+                  names.stream(),
+                  root.on(side).stream().map(pin -> "pin " + pin.requirement()),
+                  Stream.concat(shared(root.spec(), side), compilers(root.spec(), side))
+                      .map("bound "::concat),
+                  requests.stream()
+                      .filter(request -> request.kind() != CondaRequest.Kind.GUESSED)
+                      .flatMap(request -> request.on(side, root.spec().method()))
+                      .map(request -> "bound " + request.requirement()))
+              .flatMap(lines -> lines)
+              .toList();
+      if (!names.isEmpty()) {
+        found.addAll(
+            ask(
+                Rattler.Task.UPGRADE,
+                on(side, withCutoff(items, root.on(side))),
+                today(),
+                true,
+                checkedBy(Solution::parse)));
+      }
+    }
+    Solution solution = Solution.parse(found);
+    PinnedToolchain _ = usable(() -> root.with(new PackagePins(solution.packages(), List.of())));
+    return solution;
+  }
+
+  private static Stream<String> compilers(ToolchainSpec spec, Platform side) {
+    return Stream.of(
+            ToolchainSpec.Component.GCC,
+            ToolchainSpec.Component.BINUTILS,
+            ToolchainSpec.Component.RUST)
+        .flatMap(compiler -> spec.method().requirements(side, spec.requirement(compiler), true));
+  }
+
   private static UnaryOperator<List<String>> checkedBy(Consumer<List<String>> reader) {
     return lines -> {
       reader.accept(lines);
@@ -237,15 +289,22 @@ public final class CondaForge {
       PinnedToolchain toolchain, Collection<CondaRequest> requests, boolean refresh) {
     List<CondaPackage> left = new ArrayList<>(toolchain.packages());
     for (Platform side : toolchain.spec().method().platforms()) {
-      Set<String> needed = needed(toolchain, side, requests, refresh);
+      Set<String> needed =
+          needed(toolchain, side, shared(toolchain.spec(), side).toList(), requests, refresh);
       left.removeIf(one -> one.runsOn(side) && needed.contains(one.name()));
     }
     return left;
   }
 
+  /// The names of the packages that these libraries lead to, and that a wheel may therefore bundle.
+  public Set<String> linkedBy(PinnedToolchain toolchain, Collection<CondaRequest> libraries) {
+    return needed(toolchain, toolchain.spec().platform(), List.of(), libraries, false);
+  }
+
   private Set<String> needed(
       PinnedToolchain toolchain,
       Platform side,
+      List<String> shared,
       Collection<CondaRequest> requests,
       boolean refresh) {
     Map<String, List<String>> dependencies =
@@ -262,7 +321,7 @@ public final class CondaForge {
                             pair -> pair[0],
                             Collectors.mapping(pair -> pair[1], Collectors.toList()))));
     Set<String> needed = new HashSet<>();
-    Deque<String> open = new ArrayDeque<>(shared(toolchain.spec(), side).toList());
+    Deque<String> open = new ArrayDeque<>(shared);
     requests.stream()
         .flatMap(request -> request.on(side, toolchain.spec().method()))
         .flatMap(CondaRequest::namesWithHeaders)

@@ -73,7 +73,7 @@ public record PinnedToolchain(ToolchainSpec spec, List<CondaPackage> packages) {
   }
 
   /// Its packages for one platform, with those for all.
-  List<CondaPackage> on(Platform platform) {
+  public List<CondaPackage> on(Platform platform) {
     return packages.stream().filter(one -> one.runsOn(platform)).toList();
   }
 

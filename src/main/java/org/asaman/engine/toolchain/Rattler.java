@@ -79,6 +79,7 @@ public final class Rattler {
     VERSIONS,
     SOLVE,
     CHOOSE,
+    UPGRADE,
     LIBRARIES,
     DEPENDENCIES,
     ADDRESS,

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.cross.BuildMethod;
 import org.asaman.engine.platform.Platform;
 import org.asaman.engine.platform.PythonTarget;
+import org.asaman.formats.requirements.ProjectName;
 
 /// The compilers that a user asks for, such as `gcc=14.2,rust=1.89`.
 ///
@@ -187,6 +188,13 @@ public record ToolchainSpec(
       all.add("libstdcxx"); // every Linux has it, so the load test must too
     }
     return all;
+  }
+
+  /// Whether all builds ask for a program of this name, such as `python` or `bash`.
+  public boolean sharesProgram(ProjectName name) {
+    return Stream.concat(shared().stream().map(component -> component.packageName), SHELL.stream())
+        .map(ProjectName::normalise)
+        .anyMatch(name.value()::equals);
   }
 
   public String requirement(Component component) {

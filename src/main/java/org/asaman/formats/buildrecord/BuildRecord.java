@@ -44,6 +44,14 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
     this(SCHEMA, wheel, inputs, run);
   }
 
+  /// The record of the same build, after its wheel got another name and content.
+  public BuildRecord withWheel(String fileName, Digest content) {
+    return new BuildRecord(
+        new WheelFile(fileName, content.hash(), content.size(), wheel.pure(), wheel.canonical()),
+        inputs,
+        run);
+  }
+
   /// The wheel that was handed out.
   ///
   /// @param canonical whether it was written anew, or has the backend's own bytes

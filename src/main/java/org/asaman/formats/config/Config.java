@@ -11,6 +11,8 @@ import java.util.TreeSet;
 import org.asaman.formats.project.ProjectRoot;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
 
@@ -32,6 +34,8 @@ public record Config(
     List<String> options,
     Optional<RemoteConfig> remote,
     List<SyncTable> sync) {
+
+  private static final String AUTO_BUILD_TAG = "--build-tag=auto";
 
   public static final Config NONE = empty("");
 
@@ -74,6 +78,28 @@ public record Config(
                 ? PackageConfig.NONE
                 : PackageConfig.of(Map.of(), "", new SettingsFile(file, false)),
             PackageConfig::with);
+  }
+
+  /// The same for a dependency, with the options of its `line`. Only dependencies get an automatic
+  /// build tag, so a release of the user's own project never has one.
+  public PackageConfig of(Release release, Optional<RequirementLine> line) {
+    PackageConfig named = of(release.name(), release.version());
+    return line.map(dependency -> named.withLine(dependency).withAutoBuildTag(hasAutoBuildTag()))
+        .orElse(named);
+  }
+
+  /// Whether the settings have `build-tag = "auto"`.
+  public boolean hasAutoBuildTag() {
+    return options.contains(AUTO_BUILD_TAG);
+  }
+
+  public Config withAutoBuildTag(boolean on) {
+    List<String> words = new ArrayList<>(options);
+    words.remove(AUTO_BUILD_TAG);
+    if (on) {
+      words.add(AUTO_BUILD_TAG);
+    }
+    return with(words, sync);
   }
 
   /// The value that the settings give to an option such as `--output`. That of a switch is empty

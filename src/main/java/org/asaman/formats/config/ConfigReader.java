@@ -46,7 +46,7 @@ public record ConfigReader(Path folder) {
   /// Options of the command line that a project can set for itself. None of them weakens the
   /// sandbox or the checks of servers: the settings may be a stranger's.
   private static final String TEXTS =
-      "index-url exclude-newer source-date-epoch build-deps plat toolchain";
+      "index-url exclude-newer source-date-epoch build-deps plat toolchain build-tag";
 
   private static final String PATHS = "output root find-links toolchain-mirror wheels-from";
   private static final String SWITCHES =
@@ -185,6 +185,7 @@ public record ConfigReader(Path folder) {
     List<String> words = new ArrayList<>();
     Optional<String> _ =
         table.parsedIfAny("build-deps", text -> oneOf(text, List.of("binary", "source")));
+    Optional<String> _ = table.parsedIfAny("build-tag", ConfigReader::projectBuildTag);
     Stream.of(TEXTS.split(" "))
         .filter(table::has)
         .forEach(key -> words.add("--" + key + "=" + table.text(key)));
@@ -195,6 +196,14 @@ public record ConfigReader(Path folder) {
     Stream.of(SWITCHES.split(" ")).filter(table::isTrue).forEach(key -> words.add("--" + key));
     timeout(table).ifPresent(time -> words.add("--timeout=" + time.toSeconds()));
     return words;
+  }
+
+  private static String projectBuildTag(String text) {
+    if (!text.equals("auto")) {
+      throw new IllegalArgumentException(
+          "a whole project takes only \"auto\"; put another tag into the table of a package");
+    }
+    return text;
   }
 
   private static Optional<String> python(Table table) {

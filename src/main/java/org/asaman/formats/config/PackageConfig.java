@@ -136,12 +136,28 @@ public record PackageConfig(
   }
 
   /// These settings with those of a requirements line over them.
-  public PackageConfig withLine(RequirementLine line) {
+  PackageConfig withLine(RequirementLine line) {
     return with(
         of(
             line.configSettings(),
             line.target() instanceof Target.Git git ? git.source().directory() : "",
             file));
+  }
+
+  PackageConfig withAutoBuildTag(boolean on) {
+    return new PackageConfig(
+        buildRequires,
+        extraBuildRequires,
+        environment,
+        configSettings,
+        patches,
+        sources,
+        directory,
+        timeout,
+        network,
+        libraries,
+        wheel.withAutoBuildTag(on),
+        file);
   }
 
   /// The build requirements that they name.

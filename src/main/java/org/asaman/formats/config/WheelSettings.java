@@ -15,13 +15,17 @@ import org.asaman.formats.wheel.BuildTag;
 /// @param include the place in the wheel for each file or folder of the pinned packages
 /// @param systemLibraries libraries, or packages of conda-forge, that are not bundled
 /// @param imports the modules that the load test imports; it changes no byte
+/// @param autoBuildTag whether the finished wheel gets a build tag from its content. This changes
+///   no build, so asaman's lock does not list it
 public record WheelSettings(
     Optional<SortedMap<String, String>> include,
     Optional<List<String>> systemLibraries,
     Optional<BuildTag> buildTag,
-    Optional<List<String>> imports) {
+    Optional<List<String>> imports,
+    boolean autoBuildTag) {
   public static final WheelSettings NONE =
-      new WheelSettings(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+      new WheelSettings(
+          Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false);
 
   static final String KEYS = "include system-libraries build-tag imports";
 
@@ -36,12 +40,16 @@ public record WheelSettings(
                     matching(
                         text,
                         "(0|[1-9][0-9]{0,17})([a-z_][a-z0-9_]{0,40})?",
-                        "a build tag such as \"1\" or \"2_openssl\""))),
+                        "a build tag such as \"1\" or \"2_openssl\""
+                            + (text.equals("auto")
+                                ? "; set that for the whole project, outside the table of a package"
+                                : "")))),
         list(
             table,
             "imports",
             "(?U)\\w{1,100}(\\.\\w{1,100}){0,20}",
-            "a module such as \"lxml.etree\""));
+            "a module such as \"lxml.etree\""),
+        false);
   }
 
   private static SortedMap<String, String> paths(Table table) {
@@ -73,7 +81,12 @@ public record WheelSettings(
         later.include.or(() -> include),
         later.systemLibraries.or(() -> systemLibraries),
         later.buildTag.or(() -> buildTag),
-        later.imports.or(() -> imports));
+        later.imports.or(() -> imports),
+        autoBuildTag || later.autoBuildTag);
+  }
+
+  WheelSettings withAutoBuildTag(boolean on) {
+    return new WheelSettings(include, systemLibraries, buildTag, imports, on);
   }
 
   public SortedMap<String, String> included() {

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.ProjectName;
@@ -57,6 +59,14 @@ public record InstallPart(boolean noDev, boolean noProject, Set<ProjectName> mem
     List<RequirementLine> lines =
         input.lock().map(lock -> select(lock, all, markers)).orElseGet(input::all);
     return lines.stream().filter(line -> line.appliesTo(markers)).toList();
+  }
+
+  /// Returns a test for whether a line that is built is among the `installed` ones, which [#lines]
+  /// gave.
+  public Predicate<RequirementLine> keeps(List<RequirementLine> installed) {
+    Function<RequirementLine, List<?>> key = line -> List.of(line.origin(), line.project());
+    Set<List<?>> keys = installed.stream().map(key).collect(Collectors.toSet());
+    return line -> !isNarrow() || keys.contains(key.apply(line));
   }
 
   /// Whether `--no-install-project` leaves out a line. With one member, that member is the project.

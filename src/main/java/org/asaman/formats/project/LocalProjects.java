@@ -10,6 +10,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.DirectReference;
 import org.asaman.formats.requirements.LocalFolder;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.Whence;
@@ -57,10 +58,7 @@ public final class LocalProjects {
     }
     return name.map(known ->
         new Target.Elsewhere(
-            known,
-            declared(folder.get(), "version", Version::parse),
-            reference.marker(),
-            new Whence(reference.place())));
+            known, version(folder.get()), reference.marker(), new Whence(reference.place())));
   }
 
   /// `pip freeze` prints an editable project as its remote and its current commit. The name alone
@@ -136,6 +134,20 @@ public final class LocalProjects {
   /// The name that the `pyproject.toml` of a folder states.
   public static Optional<ProjectName> name(Path folder) {
     return declared(folder, "name", ProjectName::of);
+  }
+
+  public static Optional<Version> version(Path folder) {
+    return declared(folder, "version", Version::parse);
+  }
+
+  /// The requirements in `[project]`, without those of extras and groups.
+  public static List<Requirement> dependencies(Path folder) {
+    return fromPyproject(
+            folder,
+            file ->
+                Optional.of(
+                    file.tableOrEmpty("project").parsedAll("dependencies", Requirement::parse)))
+        .orElse(List.of());
   }
 
   private static <T> Optional<T> declared(Path folder, String key, Function<String, T> parser) {

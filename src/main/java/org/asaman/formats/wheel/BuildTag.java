@@ -4,6 +4,7 @@ import java.math.BigInteger;
 import java.util.Comparator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.asaman.formats.digest.Digest;
 
 /// The build number of a wheel: breaks ties between wheels of one version. Compares by number, then
 /// by the rest.
@@ -14,6 +15,26 @@ public record BuildTag(BigInteger number, String suffix) implements Comparable<B
 
   private static final Comparator<BuildTag> ORDER =
       Comparator.comparing(BuildTag::number).thenComparing(BuildTag::suffix);
+
+  /// How many digits of a wheel's SHA-256 an automatic tag has.
+  private static final int HASH_DIGITS = 12;
+
+  private static final Pattern AUTOMATIC = Pattern.compile(".*x[0-9a-f]{" + HASH_DIGITS + "}");
+
+  /// Returns the tag that `build-tag = "auto"` gives a wheel, such as `0x3f9a1c2b7d4e`. It starts
+  /// with the tag that the wheel already has, if any.
+  ///
+  /// @param content the digest of the wheel before it gets this tag
+  public static BuildTag automatic(WheelName name, Digest content) {
+    return parse(
+        name.build().map(BuildTag::toString).orElse("0")
+            + "x"
+            + content.hash().substring(0, HASH_DIGITS));
+  }
+
+  boolean isAutomatic() {
+    return AUTOMATIC.matcher(suffix).matches();
+  }
 
   public static BuildTag parse(String text) {
     Matcher matcher = SYNTAX.matcher(text);

@@ -5,7 +5,6 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,12 +18,8 @@ import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.asaman.formats.archive.Limits;
-import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.AsamanException;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.databind.DeserializationFeature;
@@ -74,47 +69,6 @@ public record Sbom(String text, List<String> how) {
 
   byte[] content() {
     return text.getBytes(StandardCharsets.UTF_8);
-  }
-
-  /// A package that a bill of materials names. Its version may be empty.
-  public record Component(String name, String version, boolean isCrate) {}
-
-  /// What the CycloneDX and SPDX files of a wheel name. A file that cannot be read names nothing.
-  public static List<Component> components(Path wheel) {
-    List<Component> found = new ArrayList<>();
-    try (ZipArchive archive = ZipArchive.open(wheel, Limits.DEFAULT)) {
-      for (ZipMember member :
-          archive.members().stream()
-              .filter(one -> one.name().matches("[^/]+\\.dist-info/sboms/.*\\.json"))
-              .limit(MOST)
-              .toList()) {
-        try (InputStream in = archive.read(member)) {
-          addComponents(JSON.readTree(in.readNBytes(16 * MOST_SIZE)), found);
-        } catch (JacksonException _) {
-          // The other files still count.
-        }
-      }
-    } catch (IOException | AsamanException _) {
-      // The caller says that nothing is known of this wheel.
-    }
-    return found;
-  }
-
-  private static void addComponents(JsonNode parent, List<Component> found) {
-    Stream.of(
-            parent.path("components").valueStream(),
-            parent.path("packages").valueStream(),
-            Stream.of(parent.at("/metadata/component")))
-        .flatMap(all -> all)
-        .filter(JsonNode::isObject)
-        .forEach(one -> {
-          found.add(
-              new Component(
-                  one.path("name").stringValue(""),
-                  one.path("version").stringValue(one.path("versionInfo").stringValue("")),
-                  one.path("purl").stringValue("").startsWith("pkg:cargo/")));
-          addComponents(one, found);
-        });
   }
 
   /// What is written in place of those of a wheel that are not canonical, by their paths.

@@ -64,7 +64,12 @@ public record WheelName(
     return parse(name.value().replace('-', '_') + "-" + version + "-" + fileName.split("-", 3)[2]);
   }
 
-  WheelName with(BuildTag other) {
+  /// Whether its build tag has the form that `build-tag = "auto"` gives.
+  public boolean hasAutoBuildTag() {
+    return build.filter(BuildTag::isAutomatic).isPresent();
+  }
+
+  public WheelName with(BuildTag other) {
     List<String> parts = new ArrayList<>(List.of(fileName.split("-", -1)));
     parts.subList(2, parts.size() - 3).clear();
     parts.add(2, other.toString());

@@ -1,138 +1,286 @@
 package org.asaman.proof.evidence;
 
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.index.Hashes;
+import org.asaman.engine.process.Parallel;
 import org.asaman.engine.toolchain.CondaPackage;
-import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.project.LocalProjects;
+import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.requirements.Version;
+import org.asaman.formats.sbom.Component;
 import org.asaman.formats.wheel.WheelMetadata;
 import org.asaman.proof.model.RepositoryOutcome;
-import org.asaman.proof.recipe.Recipe;
+import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// A CycloneDX 1.6 bill of materials: the wheels of an application, and what each was built with.
-final class BillOfMaterials {
+/// The CycloneDX 1.6 bill of materials (SBOM) of an application, for `asaman sbom` and `asaman
+/// evidence`.
+///
+/// Its components are flat, as scanners skip nested ones. Build tools are only in its
+/// `formulation`, so that no scanner reports them.
+public final class BillOfMaterials {
   private static final JsonMapper JSON =
-      JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
+      JsonMapper.builder()
+          .enable(SerializationFeature.INDENT_OUTPUT)
+          .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
+          .build();
+  private static final String APPLICATION = "application";
 
   /// Longer ones are texts, not names.
   private static final int LONGEST_LICENCE = 100;
 
-  private final ObjectNode document = JSON.createObjectNode();
-  private final ArrayNode components;
-  private final ArrayNode builds;
-  private final Map<Part, List<Requirement>> wheels = new LinkedHashMap<>();
+  private final Application application;
+  private final Map<ShippedWheel, EmbeddedComponents> wheels = new LinkedHashMap<>();
 
-  BillOfMaterials(Author author) {
-    document.put("bomFormat", "CycloneDX").put("specVersion", "1.6").put("version", 1);
-    ObjectNode metadata = document.putObject("metadata").put("timestamp", author.time().toString());
-    metadata
-        .putObject("tools")
-        .putArray("components")
-        .addObject()
-        .put("type", "application")
-        .put("name", "asaman")
-        .put("version", author.version());
-    components = document.putArray("components");
-    builds = document.putArray("formulation");
-  }
+  /// The libraries and crates of all wheels, by their references in the document.
+  private final SortedMap<String, Component> embedded = new TreeMap<>();
 
-  void add(
-      Part wheel,
-      Optional<Recipe.ListedFile> source,
-      List<Part> tools,
-      List<CondaPackage> toolchain,
-      List<BuildRecord.Graft> bundled) {
-    ObjectNode component = component(components, wheel).put("bom-ref", wheel.id());
-    source.ifPresent(sdist -> {
-      ObjectNode reference = component.putArray("externalReferences").addObject();
-      reference
-          .put("type", "source-distribution")
-          .put("url", sdist.url().map(Object::toString).orElse(sdist.filename()));
-      hash(reference.putArray("hashes"), "SHA-256", sdist.sha256());
-    });
-    wheel.repository().ifPresent(outcome -> repository(component, outcome));
-    wheel
-        .file()
-        .map(file -> EmbeddedLibrary.in(file, bundled))
-        .orElse(List.of())
-        .forEach(library -> embedded(component, library, bundled));
-    wheels.put(wheel, wheel.file().map(BillOfMaterials::requirements).orElse(List.of()));
-    if (!tools.isEmpty() || !toolchain.isEmpty()) {
-      ObjectNode build = builds.addObject().put("bom-ref", "build of " + wheel.id());
-      ArrayNode used = build.putArray("components");
-      tools.forEach(tool -> component(used, tool));
-      toolchain.forEach(one -> toolchainPackage(used, one));
+  /// The application that the wheels belong to. Its version is empty if it states none.
+  ///
+  /// @param requirements the dependencies that it declares, with their extras
+  public record Application(String name, String version, List<Requirement> requirements) {
+    /// Reads the `pyproject.toml` of a folder. Without a name there, the application is called
+    /// `fallback`.
+    public static Application in(Path folder, String fallback) {
+      return new Application(
+          LocalProjects.name(folder).map(ProjectName::value).orElse(fallback),
+          LocalProjects.version(folder).map(Version::toString).orElse(""),
+          LocalProjects.dependencies(folder));
     }
   }
 
-  void markPublished(Part wheel) {
-    components
-        .valueStream()
-        .filter(one -> one.path("bom-ref").asString("").equals(wheel.id()))
-        .forEach(one ->
-            one.withArray("properties")
+  public BillOfMaterials(Application application, List<ShippedWheel> shipped)
+      throws InterruptedException {
+    this.application = application;
+    Map<String, ShippedWheel> byReference = new TreeMap<>();
+    shipped.forEach(wheel -> byReference.putIfAbsent(wheel.wheel().id(), wheel));
+    List<ShippedWheel> sorted = List.copyOf(byReference.values());
+    Iterator<EmbeddedComponents> contents =
+        Parallel.build(Runtime.getRuntime().availableProcessors(), sorted, EmbeddedComponents::new)
+            .iterator();
+    sorted.forEach(wheel -> wheels.put(wheel, contents.next()));
+    // Only some wheels say the licence of a crate, or that they do not ship it.
+    wheels.values().stream()
+        .flatMap(content -> content.all().stream())
+        .forEach(component ->
+            embedded.merge(
+                reference(component),
+                component,
+                (first, second) ->
+                    (first.shipped() ? first : second)
+                        .withLicenses(
+                            first.licenses().isEmpty() ? second.licenses() : first.licenses())));
+  }
+
+  /// The libraries that no scanner can match, as they have no CPE and no package of a Linux
+  /// distribution.
+  public List<String> librariesWithoutCpe() {
+    return embedded.values().stream()
+        .filter(component ->
+            component.cpes().isEmpty()
+                && (component.purl().isEmpty() || component.is("conda") || component.is("generic")))
+        .map(component ->
+            component.name() + (component.version().isEmpty() ? " (version unknown)" : ""))
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  /// The wheels with machine code. Their builds may have linked code statically that no component
+  /// names.
+  public List<Part> wheelsWithMachineCode() {
+    return wheels.entrySet().stream()
+        .filter(entry -> entry.getValue().hasMachineCode())
+        .map(entry -> entry.getKey().wheel())
+        .toList();
+  }
+
+  /// Renders the document. It depends only on the wheels and on these arguments.
+  public String text(String asamanVersion, Optional<Instant> time) {
+    ObjectNode document =
+        JSON.createObjectNode()
+            .put("bomFormat", "CycloneDX")
+            .put("specVersion", "1.6")
+            .put("version", 1);
+    ObjectNode metadata = document.putObject("metadata");
+    time.ifPresent(moment -> metadata.put("timestamp", moment.toString()));
+    write(
+        metadata.putObject("tools").putArray("components").addObject(),
+        APPLICATION,
+        Component.of("asaman", asamanVersion, ""));
+    write(
+            metadata.putObject("component"),
+            APPLICATION,
+            Component.of(application.name(), application.version(), ""))
+        .put("bom-ref", APPLICATION);
+
+    ArrayNode components = document.putArray("components");
+    wheels.keySet().forEach(wheel -> writeWheel(components.addObject(), wheel));
+    embedded.forEach((reference, component) ->
+        write(components.addObject(), "library", component).put("bom-ref", reference));
+
+    ArrayNode dependencies = document.putArray("dependencies");
+    dependencies()
+        .forEach((user, used) ->
+            used.forEach(dependencies.addObject().put("ref", user).putArray("dependsOn")::add));
+
+    if (!wheelsWithMachineCode().isEmpty()) {
+      ArrayNode uncertain =
+          document
+              .putArray("compositions")
+              .addObject()
+              .put("aggregate", "unknown")
+              .putArray("dependencies");
+      wheelsWithMachineCode().forEach(wheel -> uncertain.add(wheel.id()));
+    }
+    ArrayNode builds = document.putArray("formulation");
+    wheels.keySet().forEach(wheel -> writeBuild(builds, wheel));
+    return JSON.writeValueAsString(document).replace("\r\n", "\n") + "\n";
+  }
+
+  /// Two builds of one library differ in their hashes. A crate has only one content.
+  private static String reference(Component component) {
+    return component.is("cargo")
+        ? Component.purl("cargo", component.name(), component.version())
+        : (component.purl().isEmpty()
+                ? (component.name() + " " + component.version()).strip()
+                : component.purl())
+            + "#"
+            + component.hashes().getOrDefault("SHA-256", "");
+  }
+
+  private SortedMap<String, SortedSet<String>> dependencies() {
+    SortedMap<String, SortedSet<String>> edges = new TreeMap<>();
+    Function<String, SortedSet<String>> usedBy =
+        reference -> edges.computeIfAbsent(reference, _ -> new TreeSet<>());
+    Map<String, Set<ProjectName>> required = requirements();
+    wheels.forEach((wheel, content) -> {
+      String id = wheel.wheel().id();
+      usedBy.apply(id).addAll(referencesOf(required.getOrDefault(id, Set.of())::contains));
+      content.all().stream()
+          .filter(Component::shipped)
+          .forEach(component -> usedBy.apply(id).add(reference(component)));
+      content
+          .dependencies()
+          .forEach((user, used) ->
+              used.forEach(component -> usedBy.apply(reference(user)).add(reference(component))));
+    });
+    // A package that no other one requires is there because the application asks for it.
+    usedBy
+        .apply(APPLICATION)
+        .addAll(
+            referencesOf(name ->
+                application.requirements().stream()
+                        .anyMatch(requirement -> requirement.name().equals(name))
+                    || required.values().stream().noneMatch(names -> names.contains(name))));
+    edges.forEach((user, used) -> used.remove(user));
+    return edges;
+  }
+
+  private List<String> referencesOf(Predicate<ProjectName> packages) {
+    return wheels.keySet().stream()
+        .map(ShippedWheel::wheel)
+        .filter(wheel -> packages.test(ProjectName.of(wheel.name())))
+        .map(Part::id)
+        .toList();
+  }
+
+  /// Returns the packages that each wheel requires, with the extras that others ask of it.
+  private Map<String, Set<ProjectName>> requirements() {
+    Map<Part, List<Requirement>> declared = new HashMap<>();
+    wheels
+        .keySet()
+        .forEach(wheel ->
+            declared.put(
+                wheel.wheel(),
+                wheel.wheel().file().map(WheelMetadata::requirements).orElse(List.of())));
+    Map<ProjectName, Set<String>> extras = new HashMap<>();
+    Function<ProjectName, Set<String>> extrasOf =
+        name -> extras.computeIfAbsent(name, _ -> new HashSet<>());
+    application
+        .requirements()
+        .forEach(requirement -> extrasOf.apply(requirement.name()).addAll(requirement.extras()));
+    Map<String, Set<ProjectName>> required = new HashMap<>();
+    for (boolean changed = true; changed; ) {
+      changed = false;
+      for (var entry : declared.entrySet()) {
+        ProjectName name = ProjectName.of(entry.getKey().name());
+        for (Requirement requirement : entry.getValue()) {
+          if (requirement.appliesTo(Marker.ANY_PLATFORM, extrasOf.apply(name))) {
+            changed |= extrasOf.apply(requirement.name()).addAll(requirement.extras());
+            if (!requirement.name().equals(name)) {
+              required
+                  .computeIfAbsent(entry.getKey().id(), _ -> new HashSet<>())
+                  .add(requirement.name());
+            }
+          }
+        }
+      }
+    }
+    return required;
+  }
+
+  private static void writeWheel(ObjectNode node, ShippedWheel wheel) {
+    write(node, "library", component(wheel.wheel())).put("bom-ref", wheel.wheel().id());
+    wheel
+        .sdist()
+        .ifPresent(sdist ->
+            node.putArray("externalReferences")
                 .addObject()
-                .put("name", "asaman:origin")
-                .put("value", "published"));
+                .put("type", "source-distribution")
+                .put("url", sdist.url().map(Object::toString).orElse(sdist.filename()))
+                .putArray("hashes")
+                .addObject()
+                .put("alg", "SHA-256")
+                .put("content", sdist.sha256()));
+    wheel.wheel().repository().ifPresent(outcome -> repository(node, outcome));
+    if (wheel.isPublished()) {
+      addProperty(node, "asaman:origin", "published");
+    }
   }
 
-  private static void toolchainPackage(ArrayNode list, CondaPackage one) {
-    ObjectNode component = list.addObject().put("type", "library").put("name", one.name());
-    one.version()
-        .ifPresent(version ->
-            component
-                .put("version", version)
-                .put(
-                    "purl",
-                    Provenance.purl("conda", one.name(), version) + "?channel=conda-forge"));
-    hash(component.putArray("hashes"), "SHA-256", one.content().hash());
-  }
-
-  private static void embedded(
-      ObjectNode wheel, EmbeddedLibrary library, List<BuildRecord.Graft> bundled) {
-    ObjectNode component =
-        wheel
-            .withArray("components")
-            .addObject()
-            .put("type", "library")
-            .put("name", library.name());
-    library.version().ifPresent(version -> component.put("version", version));
-    bundled.stream()
-        .filter(graft -> graft.file().equals(library.path()))
-        .flatMap(graft -> graft.owner().stream())
-        .forEach(owner -> {
-          component.put("version", owner.version()).put("purl", Provenance.purl(owner));
-          owner
-              .license()
-              .ifPresent(name ->
-                  component
-                      .putArray("licenses")
-                      .addObject()
-                      .putObject("license")
-                      .put("name", name));
-        });
-    library.sha256().ifPresent(hex -> hash(component.putArray("hashes"), "SHA-256", hex));
-    component
-        .putObject("evidence")
-        .putArray("occurrences")
-        .addObject()
-        .put("location", library.path());
+  private static void writeBuild(ArrayNode builds, ShippedWheel wheel) {
+    List<Component> tools =
+        Stream.concat(
+                wheel.tools().stream().map(BillOfMaterials::component),
+                wheel.toolchain().stream().map(BillOfMaterials::component))
+            .distinct()
+            .toList();
+    if (!tools.isEmpty()) {
+      ArrayNode used =
+          builds
+              .addObject()
+              .put("bom-ref", "build of " + wheel.wheel().id())
+              .putArray("components");
+      tools.forEach(tool -> write(used.addObject(), "library", tool).put("scope", "excluded"));
+    }
   }
 
   /// Only a verified repository becomes a reference: other tools take those as facts.
   private static void repository(ObjectNode component, RepositoryOutcome outcome) {
-    ArrayNode properties = component.putArray("properties");
+    ArrayNode properties = component.withArray("properties");
     RepositoryFacts.of(outcome)
         .forEach((name, value) ->
             properties.addObject().put("name", "asaman:repository:" + name).put("value", value));
@@ -155,68 +303,79 @@ final class BillOfMaterials {
         });
   }
 
-  String text() {
-    ArrayNode dependencies = document.putArray("dependencies");
-    wheels.forEach((wheel, requirements) -> {
-      ArrayNode needed = dependencies.addObject().put("ref", wheel.id()).putArray("dependsOn");
-      wheels.keySet().stream()
-          .filter(other ->
-              requirements.stream()
-                  .anyMatch(one -> one.name().equals(ProjectName.of(other.name()))))
-          .map(Part::id)
-          .distinct()
-          .forEach(needed::add);
-    });
-    return JSON.writeValueAsString(document) + "\n";
-  }
-
-  /// What a wheel requires on any platform, without its extras.
-  private static List<Requirement> requirements(Path wheel) {
-    return WheelMetadata.requirements(wheel).stream()
-        .filter(one -> one.marker().filter(marker -> marker.toString().contains("extra")).isEmpty())
-        .toList();
-  }
-
-  private static ObjectNode component(ArrayNode list, Part part) {
-    ObjectNode component = list.addObject().put("type", "library");
-    component.put("name", part.name()).put("version", part.version()).put("purl", part.reference());
-    ArrayNode hashes = component.putArray("hashes");
-    if (!part.sha256().isEmpty()) {
-      hash(hashes, "SHA-256", part.sha256());
+  private static ObjectNode write(ObjectNode node, String type, Component component) {
+    node.put("type", type).put("name", component.name());
+    if (!component.version().isEmpty()) {
+      node.put("version", component.version());
     }
-    part.file()
-        .ifPresent(file -> {
-          hash(hashes, "SHA-512", Hashes.of(file, List.of("sha512")).getFirst().hex());
-          licences(component, WheelMetadata.of(file));
-        });
-    return component;
+    if (!component.purl().isEmpty()) {
+      node.put("purl", component.purl());
+    }
+    // CycloneDX has room for one CPE. Syft and Grype read further ones from this property.
+    component.cpes().stream().limit(1).forEach(cpe -> node.put("cpe", cpe));
+    component.cpes().stream().skip(1).forEach(cpe -> addProperty(node, "syft:cpe23", cpe));
+    if (!component.shipped()) {
+      node.put("scope", "excluded");
+    }
+    component
+        .hashes()
+        .forEach((algorithm, hex) ->
+            node.withArray("hashes").addObject().put("alg", algorithm).put("content", hex));
+    for (Component.License license : component.licenses()) {
+      // The schema allows an expression only if it stands alone.
+      ObjectNode entry = node.withArray("licenses").addObject();
+      if (license.isExpression() && component.licenses().size() == 1) {
+        entry.put("expression", license.text());
+      } else {
+        entry.putObject("license").put("name", license.text());
+      }
+    }
+    return node;
   }
 
-  private static void hash(ArrayNode hashes, String algorithm, String hex) {
-    hashes.addObject().put("alg", algorithm).put("content", hex);
+  private static void addProperty(ObjectNode node, String name, String value) {
+    node.withArray("properties").addObject().put("name", name).put("value", value);
+  }
+
+  private static Component component(CondaPackage pin) {
+    return Component.of(
+            pin.name(),
+            pin.version().orElse(""),
+            pin.version()
+                .map(version ->
+                    Component.purl("conda", pin.name(), version) + "?channel=conda-forge")
+                .orElse(""))
+        .withHash("SHA-256", pin.content().hash());
+  }
+
+  private static Component component(Part part) {
+    Component component =
+        Component.of(part.name(), part.version(), part.reference())
+            .withHash("SHA-256", part.sha256());
+    return part.file()
+        .map(file ->
+            component
+                .withHash("SHA-512", Hashes.of(file, List.of("sha512")).getFirst().hex())
+                .withLicenses(licenses(WheelMetadata.of(file))))
+        .orElse(component);
   }
 
   /// What the package says of its licence: the SPDX expression, else names in words.
-  private static void licences(ObjectNode component, MetadataHeaders metadata) {
+  private static List<Component.License> licenses(MetadataHeaders metadata) {
     List<String> expression = metadata.all("License-Expression");
     if (!expression.isEmpty()) {
-      component.putArray("licenses").addObject().put("expression", expression.getFirst());
-      return;
+      return List.of(new Component.License(expression.getFirst(), true));
     }
-    List<String> names =
-        Stream.concat(
-                metadata.all("Classifier").stream()
-                    .filter(text -> text.startsWith("License :: "))
-                    .map(text -> text.substring(text.lastIndexOf(" :: ") + 4))
-                    .filter(name -> !name.equals("OSI Approved")),
-                metadata.all("License").stream()
-                    .filter(text -> text.length() <= LONGEST_LICENCE && !text.contains("\n")))
-            .filter(name -> !name.isBlank() && !name.equals("UNKNOWN"))
-            .distinct()
-            .toList();
-    if (!names.isEmpty()) {
-      ArrayNode licences = component.putArray("licenses");
-      names.forEach(name -> licences.addObject().putObject("license").put("name", name));
-    }
+    return Stream.concat(
+            metadata.all("Classifier").stream()
+                .filter(text -> text.startsWith("License :: "))
+                .map(text -> text.substring(text.lastIndexOf(" :: ") + 4))
+                .filter(name -> !name.equals("OSI Approved")),
+            metadata.all("License").stream()
+                .filter(text -> text.length() <= LONGEST_LICENCE && !text.contains("\n")))
+        .filter(name -> !name.isBlank() && !name.equals("UNKNOWN"))
+        .distinct()
+        .map(name -> new Component.License(name, false))
+        .toList();
   }
 }

@@ -19,7 +19,9 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.wheel.Sbom;
+import org.asaman.formats.sbom.Component;
+import org.asaman.formats.sbom.UpstreamProject;
+import org.asaman.formats.sbom.WheelSbom;
 import tools.jackson.databind.JsonNode;
 
 /// What a wheel was built with, as its build record or a statement on it says.
@@ -32,7 +34,7 @@ public record BuildTools(
     String sha256,
     boolean isPublished,
     Optional<List<String>> packages,
-    List<Sbom.Component> declared) {
+    List<Component> declared) {
   private static final Pattern PURL = Pattern.compile("pkg:([a-z]+)/(?:[^@/]*/)?([^@]+)@([^?]+).*");
 
   /// All that the files below a folder say.
@@ -50,7 +52,9 @@ public record BuildTools(
         sha256,
         false,
         Optional.empty(),
-        sha256.isEmpty() || WheelFolder.hasRecord(file) ? List.of() : Sbom.components(file));
+        sha256.isEmpty() || WheelFolder.hasRecord(file)
+            ? List.of()
+            : WheelSbom.read(file).components());
   }
 
   /// Empty for a file that says nothing of a build.
@@ -108,7 +112,7 @@ public record BuildTools(
 
   private static Optional<String> matching(String purl, Requirement wanted) {
     Matcher parts = PURL.matcher(purl);
-    if (!parts.matches() || !ProjectName.normalise(parts.group(2)).equals(wanted.name().value())) {
+    if (!parts.matches() || !hasName(purl, parts.group(2), wanted)) {
       return Optional.empty();
     }
     String version = URLDecoder.decode(parts.group(3), StandardCharsets.UTF_8);
@@ -124,16 +128,20 @@ public record BuildTools(
         : Optional.empty();
   }
 
-  /// The same for its own bill of materials. A distribution may call a library `openssl-libs` or
-  /// `libopenssl3`.
+  /// The same for its own bill of materials.
   public List<String> declaring(Requirement wanted) {
     return declared.stream()
-        .filter(one ->
-            ProjectName.normalise(one.name())
-                    .matches("(lib)?" + Pattern.quote(wanted.name().value()) + "\\d*(-libs)?")
-                && isMeant(one.version(), wanted))
-        .map(one -> (one.isCrate() ? "crate " : "") + one.name() + " " + one.version())
+        .filter(
+            part -> hasName(part.purl(), part.name(), wanted) && isMeant(part.version(), wanted))
+        .map(part -> (part.is("cargo") ? "crate " : "") + part.name() + " " + part.version())
         .toList();
+  }
+
+  /// A package or a crate has one name. A library has others in each distribution.
+  private static boolean hasName(String purl, String name, Requirement wanted) {
+    return purl.matches("pkg:(pypi|cargo)/.*")
+        ? ProjectName.normalise(name).equals(wanted.name().value())
+        : UpstreamProject.isMeant(wanted.name(), name);
   }
 
   /// A version that cannot be compared may be meant.

@@ -17,13 +17,10 @@ import java.util.stream.Stream;
 import org.asaman.engine.store.Resource;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.store.WholeFile;
-import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.archive.CanonicalZip;
-import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PortablePath;
-import org.asaman.proof.recipe.Recipe;
 
 /// One file with all that somebody else needs to check the wheels of an application: a bill of
 /// materials, statements on each wheel, and the source distributions.
@@ -40,7 +37,7 @@ public final class EvidenceArchive {
       """;
 
   private final SortedMap<String, CanonicalZip.Content> members = new TreeMap<>();
-  private final BillOfMaterials bill;
+  private final List<ShippedWheel> wheels = new ArrayList<>();
   private final Source source;
   private final Store store;
   private final Path folder;
@@ -57,7 +54,6 @@ public final class EvidenceArchive {
     this.source = source;
     this.author = author;
     this.folder = store.temporaryFolder("evidence");
-    this.bill = new BillOfMaterials(author);
   }
 
   /// Where the statements on the wheels are put.
@@ -69,56 +65,27 @@ public final class EvidenceArchive {
     members.put(name, CanonicalZip.Content.of(text.getBytes(UTF_8)));
   }
 
-  private void addFile(Part wheel, String filename) {
-    wheel
+  /// Adds a wheel, with its source distribution if that is known.
+  public void add(ShippedWheel shipped, String filename) {
+    wheels.add(shipped);
+    shipped
+        .wheel()
         .file()
         .ifPresent(file -> members.put("wheels/" + filename, () -> Files.newInputStream(file)));
-  }
-
-  /// Adds a wheel of which is not known how it was built.
-  public void add(Part wheel, String filename) {
-    addFile(wheel, filename);
-    bill.add(wheel, Optional.empty(), List.of(), List.of(), List.of());
-  }
-
-  /// Adds a wheel with its source distribution and build tools.
-  public void add(
-      Part wheel,
-      String filename,
-      Recipe.ListedFile sdist,
-      List<Recipe.Tool> tools,
-      Optional<PinnedToolchain> toolchain,
-      List<BuildRecord.Graft> bundled) {
-    addFile(wheel, filename);
-    source
-        .file(wheel.name(), sdist.filename(), sdist.sha256(), sdist.url())
-        .ifPresent(
-            file -> members.put("sources/" + sdist.filename(), () -> Files.newInputStream(file)));
-    bill.add(
-        wheel,
-        Optional.of(sdist),
-        tools.stream()
-            .map(tool ->
-                new Part(
-                    tool.name(),
-                    tool.version(),
-                    tool.sha256(),
-                    source.file(tool.name(), tool.filename(), tool.sha256(), Optional.empty()),
-                    Optional.empty()))
-            .toList(),
-        toolchain.map(PinnedToolchain::packages).orElse(List.of()),
-        bundled);
-  }
-
-  /// Notes that a wheel which was added is not one of the user's builds.
-  public void markPublished(Part wheel) {
-    bill.markPublished(wheel);
+    shipped
+        .sdist()
+        .ifPresent(sdist ->
+            source
+                .file(shipped.wheel().name(), sdist.filename(), sdist.sha256(), sdist.url())
+                .ifPresent(file ->
+                    members.put("sources/" + sdist.filename(), () -> Files.newInputStream(file))));
   }
 
   /// Writes the archive; the same content gives the same bytes.
   ///
   /// @param results a line for each wheel
-  public void write(Path target, List<String> results, long epochSecond) {
+  public void write(Path target, List<String> results, long epochSecond)
+      throws InterruptedException {
     try (Stream<Path> statements = Files.walk(folder)) {
       statements
           .filter(Files::isRegularFile)
@@ -126,7 +93,10 @@ public final class EvidenceArchive {
               members.put(
                   "evidence/" + PortablePath.between(folder, file),
                   () -> Files.newInputStream(file)));
-      add("bom.cdx.json", bill.text());
+      add(
+          "bom.cdx.json",
+          new BillOfMaterials(BillOfMaterials.Application.in(Path.of(""), "application"), wheels)
+              .text(author.version(), Optional.of(author.time())));
       add(
           "README.txt",
           Resource.text(EvidenceArchive.class, "readme.txt")

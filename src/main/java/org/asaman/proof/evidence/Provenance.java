@@ -3,8 +3,6 @@ package org.asaman.proof.evidence;
 import static org.asaman.formats.evidence.Refusal.unless;
 import static org.asaman.formats.evidence.Statement.text;
 
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
@@ -18,6 +16,7 @@ import org.asaman.formats.evidence.Refusal;
 import org.asaman.formats.evidence.RefusedException;
 import org.asaman.formats.evidence.Statement;
 import org.asaman.formats.evidence.VerifyingKey;
+import org.asaman.formats.sbom.Component;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
@@ -128,7 +127,7 @@ public record Provenance(
     ObjectNode predicate =
         predicate(
             Kind.BUILD,
-            purl("pypi", inputs.name(), inputs.version()),
+            Component.purl("pypi", inputs.name(), inputs.version()),
             sdist,
             record.inputsJson(),
             files,
@@ -142,7 +141,11 @@ public record Provenance(
     recipe
         .tools()
         .forEach(tool ->
-            add(files, tool.filename(), purl("pypi", tool.name(), tool.version()), tool.sha256()));
+            add(
+                files,
+                tool.filename(),
+                Component.purl("pypi", tool.name(), tool.version()),
+                tool.sha256()));
     recipe.toolchain().ifPresent(pinned -> add(files, pinned));
     rebuilt.libraries().forEach(graft -> add(files, graft));
     rebuilt.crates().forEach(crate -> crate(files, crate));
@@ -153,7 +156,7 @@ public record Provenance(
     ObjectNode predicate =
         predicate(
             Kind.REBUILD,
-            purl("pypi", recipe.name(), recipe.version()),
+            Component.purl("pypi", recipe.name(), recipe.version()),
             recipe.sdist(),
             recipe.json(),
             files,
@@ -205,7 +208,7 @@ public record Provenance(
   }
 
   private static void add(ArrayNode files, BuildRecord.Requirement tool) {
-    add(files, tool.filename(), purl("pypi", tool.name(), tool.version()), tool.sha256());
+    add(files, tool.filename(), Component.purl("pypi", tool.name(), tool.version()), tool.sha256());
   }
 
   private static void add(ArrayNode files, BuildRecord.Graft library) {
@@ -214,8 +217,10 @@ public record Provenance(
 
   static String purl(BuildRecord.Owner owner) {
     return owner.type().equals("conda")
-        ? purl(owner.type(), owner.name(), owner.version()) + "?channel=" + owner.distribution()
-        : purl(owner.type(), owner.distribution() + "/" + owner.name(), owner.version());
+        ? Component.purl(owner.type(), owner.name(), owner.version())
+            + "?channel="
+            + owner.distribution()
+        : Component.purl(owner.type(), owner.distribution() + "/" + owner.name(), owner.version());
   }
 
   /// @param crate as records name it: `NAME VERSION sha256:HASH`
@@ -224,7 +229,7 @@ public record Provenance(
     add(
         files,
         words[0] + "-" + words[1] + ".crate",
-        purl("cargo", words[0], words[1]),
+        Component.purl("cargo", words[0], words[1]),
         words[2].replaceFirst("^sha256:", ""));
   }
 
@@ -238,11 +243,6 @@ public record Provenance(
       file.put("uri", uri);
     }
     file.putObject("digest").put("sha256", sha256);
-  }
-
-  /// A package URL.
-  static String purl(String type, String name, String version) {
-    return "pkg:" + type + "/" + name + "@" + URLEncoder.encode(version, StandardCharsets.UTF_8);
   }
 
   /// Reads what a builder signed.

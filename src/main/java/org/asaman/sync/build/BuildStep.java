@@ -46,7 +46,7 @@ public record BuildStep(BuildService engine, SyncLog log, List<String> command) 
                   log)
               .run(results);
     }
-    WriteStep.writeLock(results.plan().project(), log);
+    WriteStep.writeLock(results.plan(), log);
     List<Outcome.Failed> failures =
         Stream.concat(
                 results.failures().stream(), ReproducibilityCheck.failures(results.plan()).stream())
@@ -56,7 +56,7 @@ public record BuildStep(BuildService engine, SyncLog log, List<String> command) 
       throw new FailureSummary(request, command, published, results.failedOn()).of(failures);
     }
     new WheelSdistComparison(engine, log).run(results.plan());
-    return results.plan();
+    return new BuildTagStep(engine.store()).run(results.plan());
   }
 
   private BuildResults attempt(BuildResults start) throws InterruptedException {
@@ -64,7 +64,9 @@ public record BuildStep(BuildService engine, SyncLog log, List<String> command) 
     Planner planner = engine.planner(project.files(), log);
     BuildResults results = start;
     if (project.needsNewLock()) {
-      results = new LockUpdater(engine, planner, log).run(start);
+      results =
+          new LockUpdater(engine, planner)
+              .run(start, request -> SettingsWriter.savePending(project, request, log), true);
     } else {
       planner.warnOfUnusedSettings(
           project.request().build(), project.committedLock().orElseThrow());

@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
 import org.asaman.engine.lock.TargetResult;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockTargets;
@@ -17,11 +19,12 @@ import org.asaman.engine.lockfile.LockedInterpreter;
 import org.asaman.engine.plan.LockPlan;
 import org.asaman.engine.plan.Planner;
 import org.asaman.engine.request.LockChoice;
+import org.asaman.engine.run.Outcome;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.TargetPlan;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.ProjectReader;
 import org.asaman.sync.read.PythonFinder;
@@ -29,15 +32,25 @@ import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.WheelFile;
-import org.asaman.sync.write.SettingsWriter;
 
 /// Pins the build tools of new and changed packages, and builds their wheels in the same pass. The
 /// updated lock stays in memory.
-record LockUpdater(BuildService engine, Planner planner, SyncLog log) {
+public record LockUpdater(BuildService engine, Planner planner) {
+  /// Returns the plan with the updated lock, for `--dry-run`. It builds no wheel of the project.
+  public SyncPlan preview(SyncPlan plan) throws InterruptedException {
+    BuildResults results = run(BuildResults.start(plan), _ -> {}, false);
+    AsamanException.throwIfAny(results.failures().stream().map(Outcome.Failed::problem).toList());
+    return results.plan();
+  }
+
   /// Returns the results with the updated lock, or the old lock if a package could not be pinned.
-  BuildResults run(BuildResults before) throws InterruptedException {
+  ///
+  /// @param beforeBuilds receives the request once the exact Python versions are known
+  BuildResults run(BuildResults before, Consumer<SyncRequest> beforeBuilds, boolean buildsWheels)
+      throws InterruptedException {
     SyncProject project = before.plan().project();
-    LockChoice upgrade = project.request().upgrade();
+    LockChoice upgrade = before.plan().upgrade();
+    Listener log = planner.listener();
     PythonFinder pythons = new PythonFinder(project.request(), planner);
     log.on(new Event.Stage("getting Python"));
     List<LockPlan> plans =
@@ -47,14 +60,19 @@ record LockUpdater(BuildService engine, Planner planner, SyncLog log) {
     SyncRequest request =
         pythons.withFullVersions(
             plans.stream().map(plan -> LockedInterpreter.of(plan.unlocked().python())).toList());
-    SettingsWriter.savePending(project, request, log);
+    beforeBuilds.accept(request);
 
     BuildResults results = before;
     List<BuildLock> locks = new ArrayList<>();
     for (LockPlan plan : plans) {
       LockedInterpreter python = LockedInterpreter.of(plan.unlocked().python());
       log.on(new Event.Stage("building for Python " + python.target()));
-      TargetResult result = engine.build(target(plan, python, results), log);
+      TargetResult result =
+          engine.build(
+              buildsWheels
+                  ? target(plan, python, results)
+                  : TargetPlan.toLock(plan, _ -> false, Map.of()),
+              log);
       result.lock().ifPresent(locks::add);
       results = results.with(python.target(), result.outcomes(), engine.store());
     }

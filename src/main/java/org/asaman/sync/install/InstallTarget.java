@@ -6,9 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.lockfile.LockedInterpreter;
 import org.asaman.engine.plan.Planner;
@@ -131,12 +129,7 @@ public record InstallTarget(
 
   /// Drops the requirements that options such as `--no-dev` exclude from the install.
   List<RequirementLine> select(List<RequirementLine> built) {
-    Set<List<?>> chosen = lines.stream().map(InstallTarget::key).collect(Collectors.toSet());
-    return built.stream().filter(line -> !part.isNarrow() || chosen.contains(key(line))).toList();
-  }
-
-  private static List<?> key(RequirementLine line) {
-    return List.of(line.origin(), line.project());
+    return built.stream().filter(part.keeps(lines)).toList();
   }
 
   /// Returns the environment, after creating it if it does not exist.

@@ -84,6 +84,14 @@ public record PlannedWheel(
         target.input().installer());
   }
 
+  /// Whether this is a reusable wheel that only lacks the tag of `build-tag = "auto"`.
+  public boolean needsBuildTag() {
+    return action == Action.KEEP
+        && entry().isPresent()
+        && target.input().config().hasAutoBuildTag()
+        && !chosenWheel().name().hasAutoBuildTag();
+  }
+
   /// Returns the instructions to build this wheel.
   ///
   /// @param strict whether to fail if the index does not list the file of a pinned build tool

@@ -14,7 +14,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.index.Wheelhouse;
+import org.asaman.engine.lockfile.LockChanges;
 import org.asaman.engine.platform.PythonTarget;
+import org.asaman.engine.request.LockChoice;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
@@ -183,6 +185,19 @@ public final class SyncPlan {
     Map<Path, WheelFile> byPath = new TreeMap<>();
     wheels.forEach(planned -> planned.wheel().ifPresent(wheel -> byPath.put(wheel.file(), wheel)));
     return List.copyOf(byPath.values());
+  }
+
+  /// The options of `--upgrade`, with the libraries that the plan's wheels bundle.
+  public LockChoice upgrade() {
+    return request().upgrade().withWheels(files().stream().map(WheelFile::file).toList());
+  }
+
+  /// What the updated lock changes.
+  public LockChanges lockChanges() {
+    return LockChanges.between(
+        project.committedLock(),
+        project.newLock().or(project::committedLock).orElseThrow(),
+        upgrade().bundled());
   }
 
   /// Maps each Python and platform to the hash of its wheel for this release.

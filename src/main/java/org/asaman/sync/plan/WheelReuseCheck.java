@@ -18,6 +18,8 @@ import org.asaman.engine.system.Repair;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.BuildTag;
+import org.asaman.formats.wheel.WheelName;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.VerifiedFileIndex;
@@ -69,10 +71,19 @@ public final class WheelReuseCheck {
     if (candidate.isEmpty() || !keepsPins(planned)) {
       return Optional.empty();
     }
+    boolean autoBuildTag = planned.target().input().config().hasAutoBuildTag();
+    WheelName name = wheel.name();
+    if (autoBuildTag && !name.hasAutoBuildTag() && !project.request().verifies()) {
+      // A sync adds the missing tag to the existing wheel, which needs no build.
+      name = name.with(BuildTag.automatic(name, wheel.digest()));
+    }
+    if (name.hasAutoBuildTag() != autoBuildTag) {
+      return Optional.empty();
+    }
     if (!wheel.hasRecordFile()) {
       return notedInputs(planned, wheel).map(wheel::withInputs);
     }
-    ExpectedInputs expected = planned.expectedInputs(wheel.name());
+    ExpectedInputs expected = planned.expectedInputs(name);
     return wheel
         .recorded()
         .filter(recorded ->

@@ -45,7 +45,10 @@ public final class ProjectReader {
     ProjectLayout layout = options.layout();
     layout.requireOwnFiles();
     InputFiles files = planner.files();
-    files.open(layout.input(), layout.root(), layout.settings());
+    files.open(
+        layout.input(),
+        layout.root(),
+        options.addsAutoBuildTag() ? layout.settings().withAutoBuildTag(true) : layout.settings());
     SyncRequest request;
     List<SyncTarget> targets;
     try {

@@ -32,8 +32,8 @@ import org.asaman.formats.toml.TomlEdit;
 /// The options of this sync that the settings file lacks, and that must be saved to it.
 ///
 /// @param table the keys to add to `[tool.asaman.sync."FILE"]`
-/// @param tools the build tools to add to those that may come from published wheels
-public record SettingsUpdate(Path file, TomlEdit table, TomlEdit tools) {
+/// @param topLevel the keys to add to `[tool.asaman]`
+public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
   private static final long LIMIT = 4L << 20;
 
   /// Computes the settings to save. For a project from an older asaman version, this includes the
@@ -64,6 +64,9 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit tools) {
             new TomlEdit(settings.keys(), new LinkedHashMap<>()));
     update.comparePackages(request, stored);
     update.compareOptions(request);
+    if (request.addsAutoBuildTag()) {
+      update.topLevel.values().put("build-tag", "auto");
+    }
     lock.ifPresent(pins -> {
       update.addTools("seed", root.seeds(), pins, ToolWheel.Origin.SEED);
       update.addTools("allow-binary", root.binaries(), pins, ToolWheel.Origin.ALLOWED);
@@ -76,12 +79,12 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit tools) {
     Set<ProjectName> names = new HashSet<>(stated);
     lock.all().forEach(target -> names.addAll(target.binaries(origin)));
     if (!names.equals(stated)) {
-      tools.values().put(key, sorted(names));
+      topLevel.values().put(key, sorted(names));
     }
   }
 
   public List<TomlEdit> edits() {
-    return Stream.of(tools, table).filter(edit -> !edit.isEmpty()).toList();
+    return Stream.of(topLevel, table).filter(edit -> !edit.isEmpty()).toList();
   }
 
   List<String> lines() {

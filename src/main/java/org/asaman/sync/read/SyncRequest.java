@@ -18,6 +18,7 @@ import org.asaman.engine.system.Repair;
 import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.otherlocks.InstallPart;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.project.InlineScript;
 
 /// The options of one sync, combined with the project's settings.
 ///
@@ -86,6 +87,18 @@ public record SyncRequest(
 
   SyncRequest with(LockKind newKind) {
     return with(newKind, build.packages().onlyBinary(), usesTable());
+  }
+
+  /// Whether this sync saves `build-tag = "auto"`. Only the first sync of a project with a
+  /// wheelhouse does, as the setting renames all its wheels.
+  boolean addsAutoBuildTag() {
+    return sources.hasWheelhouse()
+        && !locked()
+        && !layout.isSynced()
+        && layout.rootSettings().sync().isEmpty()
+        && !layout.rootSettings().hasAutoBuildTag()
+        && InlineScript.ofLock(input()).isEmpty()
+        && Files.notExists(verifiedFile());
   }
 
   /// Whether the settings have a `[tool.asaman.sync]` table, or will get one in this sync.

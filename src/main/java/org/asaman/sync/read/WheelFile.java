@@ -44,6 +44,8 @@ public record WheelFile(
     DOWNLOADED,
     /// It was built earlier, and downloaded from the team's wheelhouse (`--wheels-from`).
     FETCHED,
+    /// It was built earlier, and this run added the tag of `build-tag = "auto"`.
+    TAGGED,
     /// It was already in the output folder.
     KEPT,
     /// The verified file lists it, but this run has no copy.

@@ -8,8 +8,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
-import org.asaman.engine.lockfile.LockChanges;
-import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.output.MissingDependencies;
 import org.asaman.engine.service.BuildService;
 import org.asaman.formats.digest.Digest;
@@ -36,7 +34,8 @@ public record WriteStep(BuildService engine, SyncLog log) {
   private static final long LARGEST_IN_GIT = 50L << 20;
 
   /// Writes asaman's lock if every package is pinned, and the file on disk is out of date.
-  public static void writeLock(SyncProject project, SyncLog log) {
+  public static void writeLock(SyncPlan plan, SyncLog log) {
+    SyncProject project = plan.project();
     if (project.request().locked() || project.needsNewLock()) {
       return;
     }
@@ -46,10 +45,8 @@ public record WriteStep(BuildService engine, SyncLog log) {
         ? !lock.isCurrent(actual)
         : lock.unknownComment(actual).isPresent()) {
       OutputFormat.write(lock.path(), lock.text());
-      LockTargets pins = project.newLock().or(project::committedLock).orElseThrow();
-      log.wrote(
-          lock.path(),
-          new SyncChange.Locked(lock.path(), LockChanges.between(project.committedLock(), pins)));
+
+      log.wrote(lock.path(), new SyncChange.Locked(lock.path(), plan.lockChanges()));
     }
   }
 
@@ -136,7 +133,7 @@ public record WriteStep(BuildService engine, SyncLog log) {
       log.warn(
           (inGit
                   ? "%s: more than 50 MiB is much for git, and GitHub refuses 100 MiB; keep your wheels elsewhere, and set wheels-from"
-                  : "%s: a new wheel has the name of an old one, and a wheelhouse holds only one of them; raise build-tag in the package's settings")
+                  : "%s: a new wheel has the name of an old one, and a wheelhouse holds only one of them; set build-tag = \"auto\" for the whole project")
               .formatted(Wording.some(names, 8)));
     }
   }

@@ -4,6 +4,7 @@ It answers each line of its input with a line of JSON. The variable CHANNEL name
 """
 
 import asyncio
+import contextlib
 import functools
 import importlib
 import json
@@ -11,6 +12,7 @@ import os
 import re
 import resource
 import sys
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime, timezone
 from typing import Any
@@ -19,6 +21,8 @@ ADDRESS = os.environ.get("CHANNEL", "")
 # The oldest system that asaman builds on. The answer must not depend on this machine.
 SYSTEM = {"__glibc": "2.17", "__linux": "4.18", "__unix": "0"}
 NOT_BUNDLED = re.compile(r"_.*|.*_linux-.*|cmake|perl|python|swig|tk")
+# The upgrade of a library keeps a build's Python and compilers.
+NEVER_MOVED = re.compile(r"python|python_abi|rust|rust-std-.*|clang.*|.*_linux-.*")
 LARGEST_FILE = 1 << 30
 
 sys.path.insert(0, sys.argv[1])
@@ -103,7 +107,7 @@ async def libraries(channel: Channel, release: list[str]) -> set[str]:
     return {needed for needed in needs if needed.split()[0] in known}
 
 
-async def solution(channel: Channel, specs: list[str]) -> dict[str, Any]:
+async def solution(channel: Channel, specs: list[str], constraints: Sequence[str] = ()) -> dict[str, Any]:
     """A requirement of a virtual package, such as `__glibc 2.28`, states what the system has."""
     stated = dict(spec.split() for spec in specs if spec.startswith("__"))
     if not await builds(channel, "libstdcxx"):  # only the load test needs it, so pure packages get by without
@@ -115,7 +119,8 @@ async def solution(channel: Channel, specs: list[str]) -> dict[str, Any]:
         for name, version in (SYSTEM | stated).items()
     ]
     found = await rattler.solve([ADDRESS], specs, gateway=gateway(), platforms=[channel.platform, "noarch"], virtual_packages=system,
-                                exclude_newer=channel.cutoff, timestamp_policy="allow-missing", locked_packages=channel.pinned)
+                                exclude_newer=channel.cutoff, timestamp_policy="allow-missing", locked_packages=channel.pinned,
+                                constraints=[rattler.MatchSpec(spec, strict=False) for spec in constraints])
     return {one.name.normalized: one for one in found}
 
 
@@ -174,15 +179,70 @@ async def held_back(channel: Channel, wanted: list[str], specs: list[str], chose
         if (name := left.pop()) in chosen and name not in names and not NOT_BUNDLED.fullmatch(name):
             names.add(name)
             left += map(name_in, chosen[name].depends)
-    bounds = [("", spec) for spec in specs] + [(name, spec) for name, one in sorted(chosen.items()) for spec in (*one.depends, *one.constrains)]
     behind: list[tuple[str, ...]] = []
     for name in sorted(names):
         newest = max([*await builds(channel, name), chosen[name]], key=lambda one: one.version)
         major, minor = chosen[name].version.as_major_minor() or (sys.maxsize, 0)
         if (newest.version.as_major_minor() or (0, 0)) >= (major, minor + 2):
-            holders = (bound for bound in bounds if name_in(bound[1]) == name and not rattler.MatchSpec(bound[1], strict=False).matches(newest))
-            behind.append((name, str(newest.version), *next(holders, ("", ""))))
+            behind.append((name, str(newest.version), *holder(newest, specs, chosen)))
     return behind
+
+
+def excludes(spec: str, record: Any) -> bool:
+    return name_in(spec) == record.name.normalized and not rattler.MatchSpec(spec, strict=False).matches(record)
+
+
+def holder(record: Any, specs: list[str], chosen: dict[str, Any]) -> tuple[str, str]:
+    """The package and the requirement that exclude a record. The package is empty for one of `specs`, and both are if nothing does."""
+    names = sorted(chosen, key=lambda name: (not NEVER_MOVED.fullmatch(name), name))
+    bounds = [("", spec) for spec in specs] + [(name, spec) for name in names for spec in (*chosen[name].depends, *chosen[name].constrains)]
+    return next((bound for bound in bounds if excludes(bound[1], record)), ("", ""))
+
+
+def exactly(record: Any) -> str:
+    return f"{record.name.normalized} =={record.version} {record.build}"
+
+
+async def move(channel: Channel, name: str, free: list[str], specs: list[str], chosen: dict[str, Any]) -> dict[str, Any]:
+    """Moves a package to the newest version that fits. Packages that are not `free` move only if that version needs it."""
+    others = {other: record for other, record in chosen.items() if other not in free}
+    fixed = {other: record for other, record in others.items() if NEVER_MOVED.fullmatch(other)}
+    present = chosen[name].version, chosen[name].build_number
+    newer = [record for record in await builds(channel, name) if (record.version, record.build_number) > present]
+    newer = [record for record in newer if not any(holder(record, specs, fixed))]
+    locked = Channel(channel.platform, channel.cutoff, [record for other, record in chosen.items() if other != name])
+    # A package for all platforms may be in the root of a cross-build only for the other platform's sake.
+    needed = [other for other, record in chosen.items() if record.subdir != "noarch"]
+    for version in dict.fromkeys(str(record.version) for record in sorted(newer, key=lambda record: record.version, reverse=True)):
+        same = version == str(present[0])
+        wanted = f"{name}[version='=={version}', build_number='>={present[1] + 1 if same else 0}']"
+        for kept in [others] if same else [others, fixed]:
+            with contextlib.suppress(errors.SolverError):
+                return chosen | await solution(locked, [*specs, *needed, wanted], list(map(exactly, kept.values())))
+    return chosen
+
+
+async def upgrade(channel: Channel, requests: list[str]) -> set[str]:
+    """Moves some of a build's pins, or only checks them. The answer has the packages that change, and those that are behind."""
+    kinds = "pin ", "bound ", "move ", "check "
+    pins, bounds, moving, checked = ([text.removeprefix(kind) for text in requests if text.startswith(kind)] for kind in kinds)
+    old = {record.name.normalized: record for record in (*await builds(channel, *pins), *channel.pinned)}
+    if lost := [pin for pin in pins if name_in(pin) not in old and (name_in(pin) in moving + checked or NEVER_MOVED.fullmatch(name_in(pin)))]:
+        raise Withdrawn(", ".join(lost))
+    # The build may have dropped a bound or a dependency when it was first pinned.
+    specs = [spec for spec in bounds if spec.startswith("__") or (name_in(spec) in old and not excludes(spec, old[name_in(spec)]))]
+    dropped = {name_in(spec) for record in old.values() for spec in record.depends} - set(map(name_in, pins))
+    chosen = old
+    for index, name in enumerate(moving):
+        chosen = await move(channel, name, moving[index:], specs, chosen)
+    changed = {line(record) for name, record in chosen.items() if name not in dropped} - set(map(line, old.values()))
+    answer = {f"package {text}" for text in changed}
+    for name in moving + checked:
+        newest = max(await builds(Channel(channel.platform, None, []), name), key=lambda record: record.version)
+        if newest.version > chosen[name].version:
+            answer.add("behind " + ";".join((name, str(newest.version), *holder(newest, specs, chosen))))
+            answer |= set() if channel.allows(newest) else {f"too-new {name}"}
+    return answer
 
 
 async def answer(task: str, items: list[str]) -> set[str]:
@@ -198,7 +258,7 @@ async def answer(task: str, items: list[str]) -> set[str]:
         if not channel.allows(one):
             one.timestamp = one.indexed_timestamp = None  # the solver applies the cutoff to locked packages too
             channel.pinned.append(one)
-    tasks = {"solve": solve, "choose": choose, "versions": versions, "libraries": libraries, "dependencies": dependencies}
+    tasks = {"solve": solve, "choose": choose, "upgrade": upgrade, "versions": versions, "libraries": libraries, "dependencies": dependencies}
     return await tasks[task](channel, [text for text in items if not text.startswith("@")])
 
 

@@ -1,5 +1,6 @@
 package org.asaman.engine.lockfile;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.apps.cli.terminal.ChangeText;
+import org.asaman.formats.archive.CanonicalZip;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 import org.junit.jupiter.api.Test;
@@ -162,7 +164,8 @@ class LockTargetsTest {
   }
 
   @Test
-  void changesNameEachLibraryWithItsPackages() throws IOException {
+  void changesListBundledLibrariesFirstAndAllToolsInOneLine(@TempDir Path folder)
+      throws IOException {
     LockTargets old =
         read(
             target("3.11", "3.5.1-0")
@@ -175,13 +178,25 @@ class LockTargetsTest {
                 + entry("idna", "3.10", "")
                 + entry("psycopg2", "2", "libpq-18")
                 + entry("six", "1", ""));
-    assertThat(ChangeText.of(LockChanges.between(Optional.of(old), now)))
+    Path wheel = folder.resolve("psycopg2-2-cp311-cp311-manylinux_2_28_x86_64.whl");
+    String sbom =
+        "{\"components\": [{\"name\": \"openssl\", \"purl\": \"pkg:conda/openssl@3.5.1\"}]}";
+    CanonicalZip.write(
+        wheel,
+        List.of(
+            new CanonicalZip.Item(
+                "psycopg2-2.dist-info/sboms/a.json",
+                false,
+                CanonicalZip.Content.of(sbom.getBytes(UTF_8)))),
+        315532800);
+    BundledLibraries bundled = new BundledLibraries(List.of(wheel));
+    assertThat(ChangeText.of(LockChanges.between(Optional.of(old), now, bundled)))
         .containsExactly(
             " - idna==3.9",
             " + idna==3.10",
-            "   libpq 17 -> 18 in psycopg2",
-            "   openssl 3.5.1 -> 3.5.2 in psycopg2 and all other builds");
-    assertThat(ChangeText.of(LockChanges.between(Optional.of(now), now))).isEmpty();
+            "   openssl 3.5.1 -> 3.5.2 in psycopg2",
+            "   build tools in all builds: libpq 17 -> 18, openssl 3.5.1 -> 3.5.2");
+    assertThat(ChangeText.of(LockChanges.between(Optional.of(now), now, bundled))).isEmpty();
   }
 
   @Test

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.BundledLibraries;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.plan.ToolchainPlanner.Wanted;
@@ -106,7 +107,12 @@ final class PlannerTest {
 
   private static LockChoice upgrade(String name) {
     return new LockChoice(
-        Optional.empty(), Set.of(), Set.of(), false, Set.of(ProjectName.of(name)));
+        Optional.empty(),
+        Set.of(),
+        Set.of(),
+        false,
+        Set.of(ProjectName.of(name)),
+        BundledLibraries.UNKNOWN);
   }
 
   private static PinnedToolchain toolchain(Path requirements) {

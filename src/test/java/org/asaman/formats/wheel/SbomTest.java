@@ -14,6 +14,7 @@ import java.util.Optional;
 import org.asaman.formats.archive.CanonicalZip;
 import org.asaman.formats.archive.Limits;
 import org.asaman.formats.archive.ZipMember;
+import org.asaman.formats.sbom.WheelSbom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -203,7 +204,7 @@ final class SbomTest {
                     () -> new ByteArrayInputStream(file.getValue().getBytes(UTF_8))))
             .toList(),
         EPOCH);
-    assertThat(Sbom.components(wheel))
+    assertThat(WheelSbom.read(wheel).components())
         .map(one -> one.name() + " " + one.version())
         .containsExactlyInAnyOrder("a ", "openssl 4.0.1", "zlib 1.3");
   }

@@ -12,6 +12,7 @@ import org.asaman.apps.cli.terminal.Progress;
 import org.asaman.apps.cli.terminal.Version;
 import org.asaman.apps.report.Report;
 import org.asaman.apps.report.VerifyJson;
+import org.asaman.engine.crates.Crate;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.records.RecordedWheel;
@@ -19,7 +20,9 @@ import org.asaman.engine.request.ServerChoice;
 import org.asaman.engine.request.Settings;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.store.Store;
+import org.asaman.engine.toolchain.CondaPackage;
 import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.engine.toolchain.WrapFile;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
@@ -27,6 +30,7 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.evidence.EvidenceArchive;
 import org.asaman.proof.evidence.Part;
+import org.asaman.proof.evidence.ShippedWheel;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.policy.Verification;
 import org.asaman.proof.recipe.InputsUsed;
@@ -82,7 +86,8 @@ public final class EvidenceCommand extends VerifyCommand {
       Progress progress,
       Verification verification,
       SignedResults results,
-      Optional<SigningKey> key) {
+      Optional<SigningKey> key)
+      throws InterruptedException {
     PackageIndex index = service.index(common.request(List.of(), ServerChoice.NONE), progress);
     Download download = new Download(index, service.store(), new TreeSet<>());
     EvidenceArchive archive =
@@ -90,7 +95,8 @@ public final class EvidenceCommand extends VerifyCommand {
     results.writeTo(archive.statements());
     results.wheels().stream()
         .filter(wheel -> wheel.artifact().release().isPresent()) // a folder is no package
-        .forEach(wheel -> add(archive, wheel, results, download));
+        .forEach(
+            wheel -> archive.add(shipped(wheel, results, download), wheel.artifact().filename()));
     archive.add("verification.json", VerifyJson.of(Version.text(), Report.of(verification)));
     List<String> lines =
         results.wheels().stream()
@@ -118,6 +124,11 @@ public final class EvidenceCommand extends VerifyCommand {
   /// Gets files by their hashes, from wherever the index lists them now.
   private record Download(PackageIndex index, Store store, SortedSet<String> missing)
       implements EvidenceArchive.Source {
+    Part tool(String name, String version, String fileName, String sha256) {
+      return new Part(
+          name, version, sha256, file(name, fileName, sha256, Optional.empty()), Optional.empty());
+    }
+
     @Override
     public Optional<Path> file(String project, String name, String sha256, Optional<URI> url) {
       if (sha256.isEmpty()) {
@@ -139,8 +150,8 @@ public final class EvidenceCommand extends VerifyCommand {
     }
   }
 
-  private static void add(
-      EvidenceArchive archive, VerificationResult wheel, SignedResults results, Download download) {
+  private static ShippedWheel shipped(
+      VerificationResult wheel, SignedResults results, Download download) {
     String name = wheel.artifact().name();
     String sha256 = wheel.artifact().sha256();
     String filename = wheel.artifact().filename();
@@ -155,37 +166,44 @@ public final class EvidenceCommand extends VerifyCommand {
                 .map(RecordedWheel::wheel)
                 .or(() -> download.file(name, filename, sha256, Optional.empty())),
             wheel.repository());
+    boolean isPublished = results.isForeign(wheel);
     if (record.isPresent()) {
       BuildRecord.Inputs inputs = record.get().inputs();
-      archive.add(
+      return new ShippedWheel(
           part,
-          filename,
-          new Recipe.ListedFile(
-              inputs.sdist().filename(),
-              inputs.sdist().sha256(),
-              record.get().run().sdistUrl().map(URI::create)),
+          Optional.of(
+              new Recipe.ListedFile(
+                  inputs.sdist().filename(),
+                  inputs.sdist().sha256(),
+                  record.get().run().sdistUrl().map(URI::create))),
           inputs.buildRequirements().stream()
               .map(tool ->
-                  new Recipe.Tool(tool.name(), tool.version(), tool.filename(), tool.sha256()))
+                  download.tool(tool.name(), tool.version(), tool.filename(), tool.sha256()))
               .toList(),
-          inputs
-              .pinnedToolchain()
-              .map(pinned -> PinnedToolchain.parse(pinned.spec(), pinned.packages())),
-          inputs.repair().map(BuildRecord.Repair::grafted).orElse(List.of()));
-    } else if (wheel.attempt().recipe().isPresent()) {
-      Recipe recipe = wheel.attempt().recipe().get();
-      archive.add(
-          part,
-          filename,
-          recipe.sdist(),
-          recipe.tools(),
-          recipe.toolchain(),
-          wheel.attempt().rebuilt().map(Rebuilt::libraries).orElse(List.of()));
-    } else {
-      archive.add(part, filename);
+          inputs.pinnedToolchain().map(BuildRecord.Compilers::packages).orElse(List.of()).stream()
+              .map(CondaPackage::parse)
+              .toList(),
+          inputs.crates().stream().map(Crate::parse).toList(),
+          inputs.wraps().orElse(List.of()).stream().map(WrapFile::parse).toList(),
+          inputs.repair().map(BuildRecord.Repair::grafted).orElse(List.of()),
+          isPublished);
     }
-    if (results.isForeign(wheel)) {
-      archive.markPublished(part);
-    }
+    return wheel
+        .attempt()
+        .recipe()
+        .map(recipe ->
+            new ShippedWheel(
+                part,
+                Optional.of(recipe.sdist()),
+                recipe.tools().stream()
+                    .map(tool ->
+                        download.tool(tool.name(), tool.version(), tool.filename(), tool.sha256()))
+                    .toList(),
+                recipe.toolchain().map(PinnedToolchain::packages).orElse(List.of()),
+                List.of(),
+                List.of(),
+                wheel.attempt().rebuilt().map(Rebuilt::libraries).orElse(List.of()),
+                isPublished))
+        .orElseGet(() -> ShippedWheel.withoutBuild(part, isPublished));
   }
 }

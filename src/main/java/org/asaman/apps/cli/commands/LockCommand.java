@@ -17,9 +17,11 @@ import org.asaman.engine.request.BuildDeps;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.LockChoice;
 import org.asaman.engine.service.BuildService;
+import org.asaman.engine.store.Owners;
 import org.asaman.engine.system.Repair;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
+import org.asaman.formats.project.ProjectFiles;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.read.ProjectReader;
 import org.asaman.sync.read.SettingsUpdate;
@@ -113,7 +115,14 @@ public final class LockCommand extends ProgramCommand {
       what.requirements = List.of(requirement);
     }
     BuildRequest request = common.request(what, Repair.NONE, remote.choice(console.environment()));
-    LockChoice choice = upgrade.choice(buildDeps, seeds, binaries);
+    LockChoice choice =
+        upgrade
+            .choice(buildDeps, seeds, binaries)
+            .withWheels(
+                project
+                    ? List.of()
+                    : ProjectFiles.matching(
+                        Owners.settings(requirement).forInput(requirement).output(), "*.whl"));
     List<String> dropped =
         LockFile.choice(file).options().stream()
             .filter(option -> !request.packages().options().contains(option))

@@ -2,12 +2,15 @@ package org.asaman.apps.cli.commands;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectFiles;
+import org.asaman.sync.read.ProjectFinder;
+import org.asaman.sync.read.ProjectLayout;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -59,5 +62,18 @@ final class OneRequirement {
   /// The file of the current folder.
   private static Optional<Path> usual() {
     return SourceOptions.preferredInput().or(() -> ProjectFiles.otherLock(Path.of("")));
+  }
+
+  /// The project of this file or folder, or else of the current folder.
+  ProjectLayout layout() {
+    Path given = isEmpty() ? Path.of("") : file().normalize();
+    if (Files.isDirectory(given)) {
+      return ProjectFinder.find(given);
+    }
+    refuseIf(
+        !Files.isRegularFile(given) || given.endsWith("pyproject.toml"),
+        "'" + given + "' is no lock or requirements file",
+        "name one");
+    return ProjectLayout.of(given);
   }
 }

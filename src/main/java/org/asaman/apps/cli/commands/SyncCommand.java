@@ -3,7 +3,6 @@ package org.asaman.apps.cli.commands;
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +26,6 @@ import org.asaman.formats.requirements.ShellWords;
 import org.asaman.sync.Sync;
 import org.asaman.sync.SyncPreview;
 import org.asaman.sync.log.SyncChange;
-import org.asaman.sync.read.ProjectFinder;
 import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.WheelSources;
@@ -100,7 +98,8 @@ public final class SyncCommand extends ProgramCommand {
 
   @Option(
       names = "--dry-run",
-      description = "Show what would change, and download and write nothing.")
+      description =
+          "Show what would change, and change nothing. With --upgrade, it resolves the new pins.")
   boolean dryRun;
 
   @Mixin UpgradeOption upgrade = new UpgradeOption();
@@ -154,7 +153,9 @@ public final class SyncCommand extends ProgramCommand {
       ChangeText.of(
               this.<SyncPreview>engine(
                   common,
-                  (service, progress) -> SyncPreview.of(request(project.get()), service, progress)))
+                  (service, progress) ->
+                      SyncPreview.of(
+                          request(project.get()), service, event -> show(event, progress))))
           .forEach(console::line);
       return ExitCode.OK;
     }
@@ -195,15 +196,7 @@ public final class SyncCommand extends ProgramCommand {
 
   private ProjectLayout find() {
     upgrade.moveFilesTo(named);
-    Path given = named.isEmpty() ? Path.of("") : named.file().normalize();
-    if (Files.isDirectory(given)) {
-      return ProjectFinder.find(given);
-    }
-    refuseIf(
-        !Files.isRegularFile(given) || given.endsWith("pyproject.toml"),
-        "'" + given + "' is no lock or requirements file",
-        "name one");
-    return ProjectLayout.of(given);
+    return named.layout();
   }
 
   private SyncRequest request(ProjectLayout layout) {
@@ -238,7 +231,7 @@ public final class SyncCommand extends ProgramCommand {
         .toList();
   }
 
-  private static URI wheelhouse(String text) {
+  static URI wheelhouse(String text) {
     URI address =
         Attempt.parseArgument(
             () -> IndexOptions.location(text),

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.asaman.engine.lockfile.BundledLibraries;
 import org.asaman.engine.request.BuildDeps;
 import org.asaman.engine.request.LockChoice;
 import picocli.CommandLine.Option;
@@ -20,7 +21,7 @@ final class UpgradeOption {
       arity = "0..1",
       fallbackValue = ALL,
       description =
-          "Pin everything again, or only this project and what needs it. May be repeated.")
+          "Pin everything again, or only this package, build tool or bundled library. May be repeated.")
   List<String> names = List.of();
 
   /// In `--upgrade FILE`, that is the file to lock unless another is named.
@@ -50,6 +51,7 @@ final class UpgradeOption {
         CommonOptions.projects(seeds),
         CommonOptions.projects(binaries),
         all,
-        all ? Set.of() : CommonOptions.projects(names));
+        all ? Set.of() : CommonOptions.projects(names),
+        BundledLibraries.UNKNOWN);
   }
 }

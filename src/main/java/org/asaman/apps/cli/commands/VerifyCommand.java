@@ -453,7 +453,8 @@ public class VerifyCommand extends ProgramCommand {
       Progress progress,
       Verification verification,
       SignedResults results,
-      Optional<SigningKey> key) {
+      Optional<SigningKey> key)
+      throws InterruptedException {
     key.ifPresent(_ -> {
       results.writeTo(new EvidenceFolder(evidence.folder(), EvidenceOptions.author(key)));
       if (!common.quiet) {

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -22,6 +23,7 @@ import org.asaman.sync.log.SyncChange;
 /// Lists changes as uv does.
 public final class ChangeText {
   private static final int MOST_NAMED = 8;
+  private static final int MOST_TOOLS = 3;
 
   private ChangeText() {}
 
@@ -112,9 +114,17 @@ public final class ChangeText {
     plan.settings()
         .ifPresent(
             chosen -> list(lines, "would write to " + chosen.settings(), "   ", lines(chosen)));
-    list(lines, "would write " + plan.lockFile(), "   ", plan.lock());
+    list(
+        lines,
+        "would write " + plan.lockFile(),
+        "",
+        Stream.concat(
+                plan.lock().stream().map("   "::concat),
+                plan.upgrade().stream().flatMap(ChangeText::pins))
+            .toList());
     list(lines, "would fetch, or else build", " + ", plan.fetch());
     list(lines, "would build", " + ", plan.build());
+    list(lines, "would add a build tag to", " ~ ", plan.tag());
     list(lines, "would take as published", " + ", plan.published());
     list(lines, "would remove", " - ", plan.remove());
     plan.verifiedFile().ifPresent(file -> lines.add("would write " + file));
@@ -136,8 +146,30 @@ public final class ChangeText {
     return Stream.concat(of(changes.removed(), changes.added()).stream(), pins(changes)).toList();
   }
 
+  /// Lists each bundled library and each setting, and then all build tools in one line.
   private static Stream<String> pins(LockChanges changes) {
-    return changes.pins().entrySet().stream().map(one -> pin(one.getKey()) + users(one.getValue()));
+    List<String> lines = new ArrayList<>();
+    List<String> tools = new ArrayList<>();
+    SortedSet<ProjectName> users = new TreeSet<>();
+    boolean shared = false;
+    for (var change : changes.pins().entrySet()) {
+      LockChanges.Pin pin = change.getKey();
+      if (pin.kind() != LockChanges.Kind.TOOL) {
+        lines.add(pin(pin) + users(change.getValue()));
+      } else {
+        tools.add(pin.name().equals("python") ? 0 : tools.size(), pin(pin).strip());
+        users.addAll(change.getValue().names());
+        shared |= change.getValue().shared();
+      }
+    }
+    if (!tools.isEmpty()) {
+      lines.add(
+          "   build tools"
+              + users(new LockChanges.Users(users, shared))
+              + ": "
+              + Wording.some(tools, MOST_TOOLS));
+    }
+    return lines.stream();
   }
 
   /// A release on both sides is replaced, and gets a `~`.
@@ -158,11 +190,11 @@ public final class ChangeText {
   }
 
   private static String users(LockChanges.Users users) {
-    String names =
-        Wording.some(users.names().stream().map(ProjectName::value).toList(), MOST_NAMED);
-    if (names.isEmpty()) {
-      return users.shared() ? " in all builds" : "";
-    }
-    return " in " + names + (users.shared() ? " and all other builds" : "");
+    return users.shared()
+        ? " in all builds"
+        : users.names().isEmpty()
+            ? ""
+            : " in "
+                + Wording.some(users.names().stream().map(ProjectName::value).toList(), MOST_NAMED);
   }
 }

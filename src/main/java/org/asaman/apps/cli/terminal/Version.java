@@ -8,7 +8,12 @@ public final class Version {
 
   /// Such as `asaman 1.0.0`.
   public static String text() {
-    String property = Resource.text(Version.class, "version.properties").strip();
-    return "asaman " + property.substring("version=".length());
+    return "asaman " + number();
+  }
+
+  public static String number() {
+    return Resource.text(Version.class, "version.properties")
+        .strip()
+        .substring("version=".length());
   }
 }

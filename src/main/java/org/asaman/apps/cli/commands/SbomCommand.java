@@ -1,0 +1,159 @@
+package org.asaman.apps.cli.commands;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.asaman.apps.cli.terminal.Console;
+import org.asaman.apps.cli.terminal.ExitCode;
+import org.asaman.apps.cli.terminal.Version;
+import org.asaman.engine.index.Lazy;
+import org.asaman.engine.lockfile.LockKind;
+import org.asaman.engine.platform.Platform;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.request.LockChoice;
+import org.asaman.engine.request.OutputLayout;
+import org.asaman.engine.request.ServerChoice;
+import org.asaman.engine.service.BuildService;
+import org.asaman.engine.system.Repair;
+import org.asaman.formats.otherlocks.InstallPart;
+import org.asaman.formats.problem.Attempt;
+import org.asaman.proof.evidence.BillOfMaterials;
+import org.asaman.proof.evidence.Part;
+import org.asaman.sync.ProjectSbom;
+import org.asaman.sync.read.ProjectLayout;
+import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.read.WheelSources;
+import org.asaman.sync.verified.OutputFormat;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+
+/// `asaman sbom`: lists all that the wheels of an application contain, for scanners.
+@Command(
+    name = "sbom",
+    customSynopsis = "asaman sbom [FILE] [OPTIONS]",
+    header = "List the packages, bundled libraries and crates of your application.",
+    description =
+        "Writes a CycloneDX 1.6 bill of materials from your locks and wheels, without a build. It covers every Python and platform of your lock, unless you name some.",
+    exitCodeList = {"0:it is written", "1:a lock is out of date, or a wheel is missing"},
+    footer = "asaman sbom --no-dev -o sbom.cdx.json")
+public final class SbomCommand extends ProgramCommand {
+  @Mixin OneRequirement named = new OneRequirement();
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "FILE",
+      description = "Write it here (default: standard output).")
+  Optional<Path> output = Optional.empty();
+
+  @Option(names = "--no-dev", description = "Leave out the group dev.")
+  boolean noDev;
+
+  @Option(
+      names = "--platform",
+      paramLabel = "NAME",
+      description = "List only the wheels for this platform. May be repeated.")
+  List<String> platforms = List.of();
+
+  @Option(
+      names = "--wheels-from",
+      paramLabel = "WHEELHOUSE",
+      description = "Fetch missing wheels from here, as asaman sync does.")
+  List<String> wheelhouses = List.of();
+
+  @Mixin CommonOptions common = new CommonOptions();
+
+  private final Supplier<ProjectLayout> project = new Lazy<>(() -> named.layout());
+
+  @Override
+  public CommandLine in(Console caller) {
+    CommandLine commandLine = super.in(caller);
+    CommandSpec command = commandLine.getCommandSpec();
+    Stream.of(
+            "--source-date-epoch",
+            "--jobs",
+            "--exclude-newer",
+            "--sandbox",
+            "--root",
+            "--timeout",
+            "--toolchain-mirror")
+        .forEach(name -> command.remove(command.findOption(name)));
+    return commandLine;
+  }
+
+  /// The settings `output` and `python` are about the builds, and mean something else here.
+  @Override
+  public List<String> defaults() {
+    return project.get().settings().options().stream()
+        .filter(word -> !word.startsWith("--output=") && !word.startsWith("--python="))
+        .toList();
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    List<Platform> chosen =
+        platforms.stream()
+            .map(name -> Attempt.parseArgument(() -> Platform.parse(name), "--platform: ", ""))
+            .toList();
+    List<String> pythons =
+        common.pythons.stream()
+            .map(name -> name.replaceFirst("^(?:python)?(3\\.\\d+)(\\.\\d+)?$", "$1"))
+            .toList();
+    BillOfMaterials bill =
+        engine(
+            common,
+            (service, progress) ->
+                new ProjectSbom(
+                        service,
+                        BuildService.once(progress),
+                        new InstallPart(noDev, false, Set.of()),
+                        pythons,
+                        chosen)
+                    .describe(request(project.get())));
+    String text = bill.text(Version.number(), Optional.empty());
+    output.ifPresentOrElse(file -> OutputFormat.write(file, text), () -> console.lines(text));
+    if (!common.quiet) {
+      note(
+          "scanners cannot match these libraries, which have no CPE: ", bill.librariesWithoutCpe());
+      note(
+          "these wheels may hide code that their builds linked statically: ",
+          bill.wheelsWithMachineCode().stream().map(Part::name).distinct().toList());
+    }
+    return ExitCode.OK;
+  }
+
+  private void note(String start, List<String> names) {
+    if (!names.isEmpty()) {
+      console.note("note: " + start + String.join(", ", names));
+    }
+  }
+
+  private SyncRequest request(ProjectLayout layout) {
+    SourceOptions sources = new SourceOptions();
+    sources.requirements = List.of(layout.input());
+    sources.packages.stored = Optional.of(layout.storedChoice());
+    BuildRequest build =
+        common
+            .request(
+                sources,
+                layout.output(),
+                false,
+                OutputLayout.WHEELS,
+                Repair.NONE,
+                ServerChoice.NONE)
+            .withPythons(List.of());
+    return new SyncRequest(
+        layout,
+        build.with(build.requirements(), build.settings().with(layout.settings())),
+        LockChoice.USUAL,
+        LockKind.PLAIN,
+        SyncRequest.Mode.LOCKED,
+        Optional.empty(),
+        new WheelSources(wheelhouses.stream().map(SyncCommand::wheelhouse).toList(), false));
+  }
+}

@@ -1,0 +1,71 @@
+package org.asaman.formats.sbom;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.asaman.engine.store.Resource;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.wheel.BundledLibrary;
+
+/// The project that a shared library comes from, under the names that advisories use. The table
+/// `libraries.tsv` lists them.
+///
+/// @param products its `vendor:product` pairs in the CPE dictionary; empty if it has none
+/// @param packages the packages of conda-forge that hold it
+/// @param files the names of its libraries, without hash, version and `.so`
+public record UpstreamProject(
+    String name, List<String> products, List<String> packages, List<String> files) {
+  private static final List<UpstreamProject> ALL =
+      Resource.lines(UpstreamProject.class, "libraries.tsv")
+          .map(line -> line.split("\t", -1))
+          .map(row -> new UpstreamProject(row[0], list(row[1]), list(row[2]), list(row[3])))
+          .toList();
+
+  private static List<String> list(String cell) {
+    return cell.equals("-") ? List.of() : List.of(cell.split(",", -1));
+  }
+
+  /// Finds a project by its own name, or by that of one of its packages.
+  public static Optional<UpstreamProject> named(String name) {
+    String wanted = ProjectName.normalise(name);
+    return ALL.stream()
+        .filter(project -> project.packages.contains(name))
+        .findFirst()
+        .or(() ->
+            ALL.stream()
+                .filter(project ->
+                    Stream.concat(Stream.of(project.name), project.packages.stream())
+                        .map(ProjectName::normalise)
+                        .anyMatch(wanted::equals))
+                .findFirst());
+  }
+
+  /// Finds the project of a library such as `libssl`.
+  public static Optional<UpstreamProject> ofFile(String stem) {
+    return ALL.stream()
+        .filter(project ->
+            project.files.stream()
+                .map(file -> BundledLibrary.stemOf(file + ".so"))
+                .anyMatch(stem::equals))
+        .findFirst();
+  }
+
+  /// Whether a user who writes `wanted` means this package of a library. `libxml2` means
+  /// `libxml2-16` too, `openssl` means `openssl-libs`, and `postgresql` means `libpq`.
+  public static boolean isMeant(ProjectName wanted, String packageName) {
+    return ProjectName.normalise(packageName)
+            .matches("(lib)?" + Pattern.quote(wanted.value()) + "\\d*(-(libs|devel|\\d+))?")
+        || named(wanted.value())
+            .filter(project -> project.packages.contains(packageName))
+            .isPresent();
+  }
+
+  /// Returns its CPE 2.3 names for a version, the current one first.
+  public List<String> cpes(String version) {
+    String escaped = version.replaceAll("[^\\w.-]", "\\\\$0");
+    return products.stream()
+        .map(product -> "cpe:2.3:a:" + product + ":" + escaped + ":*:*:*:*:*:*:*")
+        .toList();
+  }
+}

@@ -1,0 +1,242 @@
+package org.asaman.proof.evidence;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.toolchain.WrapFile;
+import org.asaman.formats.archive.Limits;
+import org.asaman.formats.archive.ZipArchive;
+import org.asaman.formats.archive.ZipMember;
+import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.Printable;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.sbom.Component;
+import org.asaman.formats.sbom.UpstreamProject;
+import org.asaman.formats.sbom.WheelSbom;
+import org.asaman.formats.wheel.BundledLibrary;
+import org.asaman.proof.compare.MachineCode;
+
+/// Finds the libraries and crates inside a wheel: in its own SBOM, in the pins of its build, and in
+/// its files.
+final class EmbeddedComponents {
+  /// Larger files are not searched for the strings of known libraries.
+  private static final long LARGEST_SEARCHED = 64L << 20;
+
+  private static final Pattern NAME_AND_VERSION = Pattern.compile("(.+) (\\d\\S*)");
+  private static final Pattern ARCHIVE =
+      Pattern.compile("(.+?)[-_]v?(\\d[\\w.]*?)\\.(tar\\.\\w+|tgz|zip)");
+
+  private final ShippedWheel wheel;
+  private final WheelSbom sbom;
+  private final List<Component> components = new ArrayList<>();
+  private boolean hasMachineCode;
+
+  EmbeddedComponents(ShippedWheel wheel) {
+    this.wheel = wheel;
+    this.sbom =
+        wheel.wheel().file().map(WheelSbom::read).orElse(new WheelSbom(List.of(), Map.of()));
+    sbom.components().stream()
+        .filter(component -> !isTheWheel(component))
+        .map(this::complete)
+        .forEach(components::add);
+    Set<String> declared =
+        components.stream()
+            .filter(component -> component.is("cargo"))
+            .map(crate -> crate.name() + " " + crate.version())
+            .collect(Collectors.toSet());
+    wheel.crates().stream()
+        .filter(crate -> !declared.contains(crate.name() + " " + crate.version()))
+        .forEach(crate ->
+            components.add(
+                complete(
+                    Component.of(
+                        crate.name(),
+                        crate.version(),
+                        Component.purl("cargo", crate.name(), crate.version())))));
+    for (WrapFile wrap : wheel.wraps()) {
+      // An archive without a version holds only Meson's build files for another archive.
+      Matcher name = ARCHIVE.matcher(wrap.name());
+      if (name.matches()) {
+        components.add(
+            library(name.group(1), name.group(2)).withHash("SHA-256", wrap.content().hash()));
+      }
+    }
+    wheel.wheel().file().ifPresent(this::searchFiles);
+  }
+
+  List<Component> all() {
+    return components;
+  }
+
+  /// The crates and libraries that each one uses, as far as the wheel's own SBOM says.
+  Map<Component, List<Component>> dependencies() {
+    Map<Component, List<Component>> edges = new LinkedHashMap<>();
+    sbom.dependencies()
+        .forEach((user, used) -> {
+          if (!isTheWheel(user)) {
+            edges.put(
+                complete(user),
+                used.stream()
+                    .filter(component -> !isTheWheel(component))
+                    .map(this::complete)
+                    .toList());
+          }
+        });
+    return edges;
+  }
+
+  /// Whether a build may have linked code into it that nothing names.
+  boolean hasMachineCode() {
+    return hasMachineCode;
+  }
+
+  private boolean isTheWheel(Component component) {
+    return (component.is("pypi") || component.purl().isEmpty())
+        && ProjectName.normalise(component.name())
+            .equals(ProjectName.normalise(wheel.wheel().name()));
+  }
+
+  /// Adds the hash from the lock, and a library's upstream name and CPE. A Linux distribution
+  /// backports fixes, so its package URL says more than a CPE would.
+  private Component complete(Component component) {
+    if (component.is("cargo")) {
+      return wheel.crates().stream()
+          .filter(crate ->
+              crate.name().equals(component.name()) && crate.version().equals(component.version()))
+          .findFirst()
+          .map(crate -> component.withHash("SHA-256", crate.sha256()))
+          .orElse(component);
+    }
+    Component pinned =
+        wheel.toolchain().stream()
+            .filter(pin ->
+                component.is("conda")
+                    && pin.name().equals(component.name())
+                    && pin.version().equals(Optional.of(component.version())))
+            // A cross-build may have the package for the builder too.
+            .max(Comparator.comparing(pin -> !pin.fullName().equals(pin.name())))
+            .map(pin -> component.withHash("SHA-256", pin.content().hash()))
+            .orElse(component);
+    boolean isUpstream =
+        component.cpes().isEmpty()
+            && (component.is("conda") || component.is("generic") || component.purl().isEmpty());
+    return UpstreamProject.named(component.name())
+        .filter(_ -> isUpstream)
+        .map(pinned::from)
+        .orElse(pinned);
+  }
+
+  private Component library(String name, String version) {
+    return complete(
+        Component.of(
+            name,
+            version,
+            version.isEmpty()
+                ? ""
+                : Component.purl("generic", name.toLowerCase(Locale.ROOT), version)));
+  }
+
+  /// Adds the libraries that the wheel's SBOM does not name: bundled files, and known libraries
+  /// that are linked into a module.
+  private void searchFiles(Path file) {
+    boolean namesAllBundled = components.stream().anyMatch(component -> component.is("conda"));
+    Set<String> known =
+        components.stream()
+            .filter(component -> !component.is("cargo"))
+            .map(Component::name)
+            .collect(Collectors.toSet());
+    Predicate<Component> isNew =
+        found ->
+            Attempt.parse(() -> ProjectName.of(found.name()))
+                .filter(
+                    name -> known.stream().anyMatch(other -> UpstreamProject.isMeant(name, other)))
+                .isEmpty();
+    try (ZipArchive archive = ZipArchive.open(file, Limits.DEFAULT)) {
+      for (ZipMember member : archive.members()) {
+        Optional<BuildRecord.Graft> graft =
+            wheel.grafts().stream()
+                .filter(candidate -> candidate.file().equals(member.name()))
+                .findFirst();
+        boolean isBundled = graft.isPresent() || BundledLibrary.at(member.name()).isPresent();
+        if (!member.regular() || (isBundled && namesAllBundled)) {
+          hasMachineCode |= isBundled;
+          continue;
+        }
+        byte[] start;
+        try (InputStream in = archive.read(member)) {
+          start = in.readNBytes(4);
+        }
+        if (isBundled || Arrays.equals(start, new byte[] {0x7f, 'E', 'L', 'F'})) {
+          hasMachineCode = true;
+          List<Component> linked = linkedInto(archive, member);
+          (isBundled ? Stream.of(bundled(archive, member, graft, linked)) : linked.stream())
+              .filter(isNew)
+              .forEach(components::add);
+        }
+      }
+    } catch (IOException e) {
+      throw AsamanException.unreadable(file, e);
+    } catch (AsamanException _) {
+      // Nothing is known of the content of a damaged wheel, so it may hide anything.
+      hasMachineCode = true;
+    }
+  }
+
+  private List<Component> linkedInto(ZipArchive archive, ZipMember member) throws IOException {
+    if (member.size() > LARGEST_SEARCHED) {
+      return List.of();
+    }
+    try (InputStream in = archive.read(member)) {
+      return MachineCode.librariesIn(in.readAllBytes()).stream()
+          .map(text -> {
+            Matcher parts = NAME_AND_VERSION.matcher(text);
+            return parts.matches() ? library(parts.group(1), parts.group(2)) : library(text, "");
+          })
+          .toList();
+    }
+  }
+
+  /// Describes a bundled file. Its version comes from the package that supplied it, or else from
+  /// its own strings.
+  private Component bundled(
+      ZipArchive archive,
+      ZipMember member,
+      Optional<BuildRecord.Graft> graft,
+      List<Component> strings)
+      throws IOException {
+    String stem = BundledLibrary.stemOf(member.name());
+    String name =
+        UpstreamProject.ofFile(stem).map(UpstreamProject::name).orElse(Printable.of(stem));
+    Component library =
+        graft
+            .flatMap(BuildRecord.Graft::owner)
+            .map(owner ->
+                complete(Component.of(owner.name(), owner.version(), Provenance.purl(owner)))
+                    .withLicenses(
+                        owner.license().map(text -> new Component.License(text, false)).stream()
+                            .toList()))
+            .or(() -> strings.stream().filter(found -> found.name().equals(name)).findFirst())
+            .orElse(Component.of(name, "", ""));
+    try (InputStream in = archive.read(member)) {
+      return library.withHash("SHA-256", Digest.copy(in, OutputStream.nullOutputStream()).hash());
+    }
+  }
+}

@@ -1,0 +1,50 @@
+package org.asaman.sync.build;
+
+import java.util.List;
+import org.asaman.engine.builder.CanonicalForms;
+import org.asaman.engine.frontend.Backend;
+import org.asaman.engine.process.Parallel;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.project.RealPath;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.SyncTarget;
+import org.asaman.sync.read.WheelFile;
+
+/// Adds the tag of `build-tag = "auto"` to the wheels that were built without it. The result has
+/// the same bytes as a new build with that setting.
+record BuildTagStep(Store store) {
+  /// Returns the plan with the tagged wheels, which are in the cache.
+  SyncPlan run(SyncPlan plan) throws InterruptedException {
+    CanonicalForms forms = new CanonicalForms(store, plan.request().build().settings().epoch());
+    SyncPlan result = plan;
+    for (SyncTarget target : plan.project().targets()) {
+      List<WheelFile> untagged =
+          plan.wheels(target).stream()
+              .filter(PlannedWheel::needsBuildTag)
+              .map(PlannedWheel::chosenWheel)
+              .toList();
+      result =
+          result.withBuilt(
+              target.key(),
+              Parallel.build(
+                  Runtime.getRuntime().availableProcessors(),
+                  untagged,
+                  wheel -> tag(wheel, forms)));
+    }
+    return result;
+  }
+
+  private WheelFile tag(WheelFile wheel, CanonicalForms forms) {
+    Backend.Built tagged =
+        forms.withAutoBuildTag(
+            new Backend.Built(wheel.fileName(), store.putFile(RealPath.of(wheel.file()))));
+    return new WheelFile(
+        store.withName(tagged.wheel(), tagged.fileName()),
+        tagged.wheel(),
+        wheel.record().map(record -> record.withWheel(tagged.fileName(), tagged.wheel())),
+        wheel.inputs(),
+        WheelFile.Origin.TAGGED,
+        false);
+  }
+}
