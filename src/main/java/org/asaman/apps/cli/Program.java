@@ -2,6 +2,7 @@ package org.asaman.apps.cli;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -42,6 +43,7 @@ import org.asaman.apps.cli.terminal.Version;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Nearest;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Secrets;
 import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.snapshot.FileSnapshot;
 import picocli.CommandLine;
@@ -335,12 +337,13 @@ public final class Program implements CurrentProgram {
     String where;
     try {
       Path report = Files.createTempFile("asaman-bug-", ".txt");
-      try (PrintWriter writer =
-          new PrintWriter(Files.newBufferedWriter(report, StandardCharsets.UTF_8))) {
+      StringWriter text = new StringWriter();
+      try (PrintWriter writer = new PrintWriter(text)) {
         writer.println(Version.text());
         writer.println("Java " + Runtime.version() + ", " + System.getProperty("os.name"));
         e.printStackTrace(writer);
       }
+      Files.write(report, Secrets.hide(text.toString()).getBytes(StandardCharsets.UTF_8));
       where = "; please report it with " + report;
     } catch (IOException _) {
       where = "";

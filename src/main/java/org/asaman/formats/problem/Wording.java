@@ -42,7 +42,7 @@ public final class Wording {
 
   private static Stream<String> raw(Problem problem) {
     return switch (problem) {
-      case Problem.Usage p -> Stream.of(p.what() + hint(p.hint()));
+      case Problem.Usage p -> Stream.of(Secrets.hide(p.what() + hint(p.hint())));
       case Problem.BadPlace p ->
           Stream.of(
               p.file()

@@ -21,6 +21,7 @@ import org.asaman.formats.config.RepositoryConfig;
 import org.asaman.formats.config.TrustConfig;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.problem.Printable;
+import org.asaman.formats.problem.Secrets;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Result;
@@ -99,7 +100,7 @@ final class SettingsDiff {
   }
 
   static String withoutLogin(String text) {
-    return text.replaceAll("//\\S*@", "//").replaceAll("\\?\\S*", "");
+    return Secrets.hide(text).replaceAll("//\\S*@", "//").replaceAll("\\?\\S*", "");
   }
 
   private void compareVerify(VerifyConfig old, VerifyConfig now) {
