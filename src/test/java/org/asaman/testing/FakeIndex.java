@@ -62,7 +62,7 @@ public final class FakeIndex implements AutoCloseable {
   }
 
   /// A request as it arrived; header names are in lower case.
-  public record Request(String path, Map<String, String> headers) {
+  public record Request(String path, String query, Map<String, String> headers) {
     public Optional<String> header(String name) {
       return Optional.ofNullable(headers.get(name));
     }
@@ -244,7 +244,8 @@ public final class FakeIndex implements AutoCloseable {
                   Collectors.toMap(
                       entry -> entry.getKey().toLowerCase(java.util.Locale.ROOT),
                       entry -> String.join(", ", entry.getValue())));
-      requests.add(new Request(path, headers));
+      String query = Optional.ofNullable(exchange.getRequestURI().getRawQuery()).orElse("");
+      requests.add(new Request(path, query, headers));
       Fault fault = faults.getOrDefault(path, new ArrayDeque<>()).poll();
       if (fault instanceof Fault.Status(int status, Map<String, String> extra)) {
         extra.forEach(exchange.getResponseHeaders()::set);

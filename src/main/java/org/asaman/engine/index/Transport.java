@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.asaman.engine.process.Backoff;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -65,6 +66,7 @@ final class Transport {
   private final Credentials credentials;
   private final Backoff pause;
   private final Map<String, String> headers;
+  private final UnaryOperator<URI> addToken;
   private final Lazy<Connections> connections;
 
   /// @param headers of every request, beside those of its exchange
@@ -73,10 +75,21 @@ final class Transport {
       Map<String, String> environment,
       Backoff pause,
       Map<String, String> headers) {
+    this(configuration, environment, pause, headers, url -> url);
+  }
+
+  /// @param addToken gives the address to request for each address, also after a redirect
+  Transport(
+      IndexConfiguration configuration,
+      Map<String, String> environment,
+      Backoff pause,
+      Map<String, String> headers,
+      UnaryOperator<URI> addToken) {
     this.configuration = configuration;
     this.credentials = new Credentials(configuration, environment);
     this.pause = pause;
     this.headers = headers;
+    this.addToken = addToken;
     this.connections = new Lazy<>(() -> new Connections(configuration, environment));
   }
 
@@ -204,7 +217,7 @@ final class Transport {
       Map<String, String> all = new HashMap<>(headers);
       all.putAll(exchange.requestHeaders());
       sent.ifPresent(value -> all.put("Authorization", value));
-      Answer answer = connections.get().get(url, all, exchange.pace());
+      Answer answer = connections.get().get(addToken.apply(url), all, exchange.pace());
       try (InputStream _ = answer.body()) {
         int status = answer.status();
         Optional<String> location = answer.header("Location");
@@ -251,7 +264,7 @@ final class Transport {
           connections
               .get()
               .get(
-                  front,
+                  addToken.apply(front),
                   login(front).map(value -> Map.of("Authorization", value)).orElse(Map.of()),
                   ServerStream.Pace.OF_PAGE);
       answer.body().close();

@@ -49,7 +49,7 @@ final class Urls {
       throw new IllegalArgumentException("'" + shown(trimmed) + "' names no valid host and port");
     }
     if (isFile(url) && url.getRawPath() == null) {
-      throw new IllegalArgumentException("'" + trimmed + "' names no absolute path");
+      throw new IllegalArgumentException("'" + shown(trimmed) + "' names no absolute path");
     }
     return url;
   }
@@ -163,6 +163,13 @@ final class Urls {
   static URI withPath(URI url, String rawPath) {
     String authority = url.getRawAuthority();
     return URI.create(url.getScheme() + "://" + (authority == null ? "" : authority) + rawPath);
+  }
+
+  /// Adds the query of `folder` to an address below it that has none.
+  static URI withQueryOf(URI folder, URI url) {
+    return folder.getRawQuery() != null && url.getRawQuery() == null && isBelow(url, folder)
+        ? URI.create(withoutFragment(url) + "?" + folder.getRawQuery())
+        : url;
   }
 
   static URI withoutFragment(URI url) {

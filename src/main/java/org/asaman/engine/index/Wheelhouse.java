@@ -48,6 +48,9 @@ public final class Wheelhouse {
   /// Once it has given a file by its name, it is no index, and nobody asks it for pages.
   private volatile boolean servesFiles;
 
+  /// Whether it has sent a page or a file, which shows that it does not hide them from this user.
+  private volatile boolean hasServed;
+
   /// A wheel with a known hash.
   ///
   /// @param fileName without it, only a list of files can lead to the wheel
@@ -68,11 +71,14 @@ public final class Wheelhouse {
 
   public enum Reason {
     ABSENT,
+    /// Some hosts, such as GitHub, answer 404 for a private file if the login is missing.
+    ABSENT_OR_HIDDEN,
     OTHER_HASH,
     NO_LOGIN,
     NO_ANSWER
   }
 
+  /// @param address may have a token in its query, which each request below it then gets
   /// @param network has the user's logins, proxy, certificates and limits
   public Wheelhouse(
       URI address,
@@ -91,11 +97,12 @@ public final class Wheelhouse {
               usual.isSecure(address) ? usual.alsoAt(address) : usual,
               environment,
               Backoff.USUAL,
-              Map.of());
+              Map.of(),
+              url -> Urls.withQueryOf(address, url));
         });
   }
 
-  /// Without its login.
+  /// Without its login and its query.
   @Override
   public String toString() {
     return Urls.shown(address);
@@ -113,6 +120,13 @@ public final class Wheelhouse {
     } catch (AsamanException e) {
       return failed(Reason.NO_ANSWER, e);
     }
+  }
+
+  /// Returns what a miss means in view of all other answers. Call it after the last [#fetch].
+  public Miss explain(Miss miss) {
+    return miss.equals(Miss.ABSENT) && Urls.isWeb(address) && !hasServed
+        ? new Miss(Reason.ABSENT_OR_HIDDEN, "")
+        : miss;
   }
 
   private Miss failed(Reason reason, AsamanException e) {
@@ -189,11 +203,9 @@ public final class Wheelhouse {
       return List.of();
     }
     try {
-      return transport
-          .get()
-          .untrustedPage(url, mostBytes)
-          .map(SimplePage.Listing::files)
-          .orElse(List.of());
+      Optional<SimplePage.Listing> page = transport.get().untrustedPage(url, mostBytes);
+      page.ifPresent(_ -> hasServed = true);
+      return page.map(SimplePage.Listing::files).orElse(List.of());
     } catch (AsamanException e) {
       if (e.getCause() instanceof IOException) {
         throw e;
@@ -212,6 +224,9 @@ public final class Wheelhouse {
     try (FileDownload download = new FileDownload(file, List.of(wanted.hash()), target, listener)) {
       download.limit = Math.min(wanted.mostBytes(), FileDownload.MOST_BYTES);
       Optional<Miss> miss = receive(file.url(), download, target);
+      if (download.status() == 200 || miss.isEmpty()) {
+        hasServed = true;
+      }
       if (miss.isPresent()) {
         return miss.get();
       }

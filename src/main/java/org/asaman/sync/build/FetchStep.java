@@ -153,14 +153,17 @@ public final class FetchStep {
   }
 
   private static String text(Miss miss) {
-    String detail = miss.cause().detail();
-    return switch (miss.cause().reason()) {
-          case ABSENT -> "absent from ";
-          case OTHER_HASH -> "another hash in ";
-          case NO_LOGIN -> "no login for ";
-          case NO_ANSWER -> "no answer from ";
-        }
-        + miss.wheelhouse()
-        + (detail.isEmpty() ? "" : ": " + detail);
+    Wheelhouse.Miss cause = miss.wheelhouse().explain(miss.cause());
+    String where = miss.wheelhouse() + (cause.detail().isEmpty() ? "" : ": " + cause.detail());
+    return switch (cause.reason()) {
+      case ABSENT -> "absent from " + where;
+      case ABSENT_OR_HIDDEN ->
+          "missing from "
+              + where
+              + ", or hidden without a login (status 404); upload the wheels, or check the address and its login";
+      case OTHER_HASH -> "another hash in " + where;
+      case NO_LOGIN -> "no login for " + where;
+      case NO_ANSWER -> "no answer from " + where;
+    };
   }
 }

@@ -22,6 +22,7 @@ import org.asaman.engine.request.BuildDeps;
 import org.asaman.engine.request.OutputLayout;
 import org.asaman.formats.otherlocks.InstallPart;
 import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.Secrets;
 import org.asaman.formats.requirements.ShellWords;
 import org.asaman.sync.Sync;
 import org.asaman.sync.SyncPreview;
@@ -221,13 +222,13 @@ public final class SyncCommand extends ProgramCommand {
         new WheelSources(wheelhouses.stream().map(SyncCommand::wheelhouse).toList(), !noBuild));
   }
 
-  /// The command as the user typed it, without logins.
+  /// The command as the user typed it, without logins and tokens.
   private List<String> commandLine() {
     return Stream.concat(
             Stream.of("asaman"),
             spec.commandLine().getParseResult().originalArgs().stream()
                 .filter(word -> !defaults().contains(word))
-                .map(word -> ShellWords.quote(word.replaceFirst("://[^/]*@", "://LOGIN@"))))
+                .map(word -> ShellWords.quote(Secrets.hide(word))))
         .toList();
   }
 
@@ -237,10 +238,11 @@ public final class SyncCommand extends ProgramCommand {
             () -> IndexOptions.location(text),
             "--wheels-from: ",
             "name an index, a folder or an address");
+    // Messages show the whole path of a folder, so it must not be a mistyped address with a secret.
     refuseIf(
-        address.getRawQuery() != null,
-        "--wheels-from takes no address with a query",
-        "put a login into your netrc file");
+        IndexOptions.path(address).isPresent() && !Secrets.hide(text).equals(text),
+        "--wheels-from: '" + text + "' has a login or a query, but is no web address",
+        "start it with https://");
     return address;
   }
 
