@@ -2,7 +2,7 @@ name: asaman
 description: Verifies that Python wheels match their source, or builds reproducible ones
 inputs:
   mode:
-    description: Either "sync", "verify" or "build"
+    description: Either "sync", "verify" or "build"; "install" only puts asaman into $RUNNER_TEMP/asaman/bin
     default: build
   targets:
     description: The locks, requirements files or folders of wheels to verify, one a line; by default the project's lock
@@ -89,7 +89,7 @@ runs:
         key: ${{ steps.install.outputs.key }}
 
     - name: Build wheels
-      if: inputs.mode != 'verify'
+      if: inputs.mode == 'sync' || inputs.mode == 'build'
       id: build
       shell: bash
       env:

@@ -65,7 +65,7 @@ link_checkout() {
 }
 
 [ "${RUNNER_OS-}" != Windows ] || refuse 'this action does not run on Windows; use a Linux runner, or install a wheel of asaman with pip'
-[[ $MODE =~ ^(sync|verify|build)$ ]] || refuse 'the input "mode" must be sync, verify or build'
+[[ $MODE =~ ^(sync|verify|build|install)$ ]] || refuse 'the input "mode" must be sync, verify, build or install'
 [[ ${CACHE:-auto} =~ ^(auto|true|false)$ ]] || refuse 'the input "cache" must be auto, true or false'
 [[ $VERSION =~ ^\ *([\<\>=~!]|$) ]] || VERSION="==$VERSION"
 rm -rf "$target" "$offered"
