@@ -46,9 +46,9 @@ def contents(folder):
 
 
 @contextlib.contextmanager
-def pypiserver(shared, project):
+def pypiserver(shared, project, options="-a . -P . --disable-fallback"):
     """Yields the address of an empty index that takes uploads."""
     port = free_port()
     server = project.at("../uploads", PYTHONPATH=shared.pinned(TOOLS))
-    with server.start(f"python3 -m pypiserver run -i 127.0.0.1 -p {port} -a . -P . --disable-fallback .", port):
+    with server.start(f"python3 -m pypiserver run -i 127.0.0.1 -p {port} {options} .", port):
         yield f"http://127.0.0.1:{port}"
