@@ -11,6 +11,7 @@ from harness.packages import sha256
 
 TOOLS = "PyYAML==6.0.5 yamllint==1.38.0 pre-commit==4.7.0"
 FORK = "github.event.pull_request.head.repo.id != github.event.pull_request.base.repo.id"
+OPERATORS = {"&&": "and", "||": "or", "==": "==", "!=": "!=", "!cancelled()": "True"}
 INHERITED = re.compile(r"(PIP|UV|SSL|GIT)_.*|.*_proxy|JAVA_HOME|XDG_CACHE_HOME|CHECKOUT")
 
 
@@ -57,17 +58,18 @@ class Action:
             self.bin.symlink_to(installed)
 
     def value(self, expression):
-        if expression.startswith("'"):
-            return expression.strip("'")
-        if expression in self.context or " " not in expression:
-            return self.context.get(expression, "")
-        if " && " in expression:
-            return all(map(self.value, expression.split(" && ")))
-        left, operator, right = expression.split(" ")
-        return (self.value(left) == self.value(right)) == {"==": True, "!=": False}[operator]
+        """Evaluates an expression of GitHub as Python. A name that the context lacks is empty."""
+        if expression in self.context:
+            return self.context[expression]
+        words = [OPERATORS.get(word) or (word if word[0] == "'" else repr(self.context.get(word, ""))) for word in expression.split()]
+        return eval(" ".join(words))
 
     def fill(self, text):
-        return re.sub(r"\$\{\{ (.*?) \}\}", lambda found: self.value(found[1]), text)
+        def shown(found):
+            value = self.value(found[1])
+            return json.dumps(value) if isinstance(value, bool) else value
+
+        return re.sub(r"\$\{\{ (.*?) \}\}", shown, text)
 
     def step(self, step, code=0):
         """Returns the exit code, what was printed, and the outputs."""

@@ -1,117 +1,192 @@
-"""The workflow of docs/ci.md, with a real index and a plain file server."""
+"""The workflow of docs/ci.md, with real indexes that need a login."""
 
 import itertools
+import json
 import re
 import shutil
+import sys
 
 import pytest
 from harness import CHECKOUT
-from harness.project import free_port
-from publishing.maintainer import pypiserver
+from harness.packages import OWN_BACKEND, sdist, wheel
+from teams.applications import BACKEND
+from teams.private_indexes import READER, UPLOADER, devpi, private_pypiserver
 from teams.services import Action, yaml
 
-FETCH = "asaman sync --locked --no-build --cache-dir \"$(mktemp -d ../cache-XXXX)\""
+SYSCTL = {"run": "sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0"}
+REPORTING_BACKEND = """\
+ORIGIN = "ours"
+import http.client
+import shutil
+def build_wheel(folder, *_, **__):
+    index = http.client.HTTPConnection("127.0.0.1", {port})
+    index.request("GET", "/built/{release}")
+    index.getresponse()
+    shutil.copy(ORIGIN, folder + "/{file}")
+    return "{file}"
+"""
+PATCH = r"""printf '[tool.asaman.packages."web==2"]\npatches = ["web.patch"]\n' >> pyproject.toml
+    printf -- '--- a/backend.py\n+++ b/backend.py\n@@ -1,2 +1,2 @@\n-ORIGIN = "ours"\n+ORIGIN = "patched"\n import http.client\n' > web.patch"""
 
 
-class Workflow:
-    """Runs each job in a folder of its own. Clones of `../origin` stand in for actions/checkout, and folders for artifacts."""
-
-    def __init__(self, shared, project, index):
-        text = re.search(r"```yaml\n(.*?)```", (CHECKOUT / "docs/ci.md").read_text(), re.DOTALL)[1]
-        self.jobs, self.project, self.index, self.numbers = yaml(shared, text)["jobs"], project, index, itertools.count()
-        self.action = Action(shared, project).install(mode="sync")
-
-    def job(self, name, branch, code=0):
-        """Returns what its steps printed. `code` is that of the last one."""
-        action, said, steps = self.action, "", self.jobs[name]["steps"]
-        action.project = action.project.at(f"../{name}{next(self.numbers)}", GITHUB_HEAD_REF=branch)
-        base = self.project.run("git --git-dir ../origin rev-parse main").strip() if branch != "main" else ""
-        action.context["github.event.pull_request.base.sha"] = base
-        for step in steps:
-            action.context |= {"vars.INDEX": self.index, "secrets.INDEX_TOKEN": "test", "runner.temp": str(action.temporary)}
-            uses, given = step.get("uses", ""), step.get("with", {})
-            artifact = self.project.path.with_name("artifact-" + given.get("name", ""))
-            if "run" in step:
-                said += action.step(step, code if step is steps[-1] else 0)[1]
-            elif "OWNER/asaman" in uses:
-                said += action.build(**given).said
-            elif "checkout" in uses:
-                action.project.run(f"git clone -qb {branch} ../origin .")
-            elif "upload-artifact" in uses:
-                action.project.run(f"rm -rf {artifact}; mkdir {artifact}; cp {' '.join(given['path'].split())} {artifact}")
-            else:
-                shutil.copytree(artifact, action.project / action.fill(given["path"]), dirs_exist_ok=True)
-        return said
-
-    def propose(self, change):
-        """Opens a pull request, and returns what its jobs printed."""
-        self.project.run(f"git checkout -qB update main; {change}; git commit -qam change; git push -qf ../origin update")
-        return "".join(self.job(name, "update") for name in ("complete", "commit", "prove"))
-
-    def merge(self, code=0):
-        self.project.run("git checkout -q main; git pull -q --ff-only ../origin update; git push -q ../origin main")
-        return self.job("build", "main") + self.job("upload", "main", code)
+def publish(index, name, version):
+    """Publishes a wheel, and an sdist that gives another one. Each build reports to the index, so that none goes uncounted."""
+    wheels = {origin: wheel(name, version, {f"{name}.py": f"print('{origin}')\n"}) for origin in ("published", "ours", "patched")}
+    (file,) = wheels["published"]
+    backend = REPORTING_BACKEND.format(port=index.server_port, release=f"{name}-{version}", file=file)
+    sources = {"pyproject.toml": OWN_BACKEND, "backend.py": backend} | {origin: wheels[origin][file] for origin in ("ours", "patched")}
+    index.publish(wheels["published"] | sdist(name, version, sources))
 
 
-def set_up(project, index):
-    settings = project / "pyproject.toml"
-    settings.write_text(settings.read_text() + f'\n[tool.asaman]\nwheels-from = "{index}/simple"\n')
-    project.write({".gitignore": "wheels/\n.venv/\n*.egg-info/\n"})
-    project.run("asaman sync --no-install", "commit these files: pyproject.toml, uv.lock.build.toml, verified-uv.txt\n")
-    project.commit("first")
-    project.run("rm -r wheels; git branch update; git clone -q --bare . ../origin")
+class Team:
+    """A project with the workflow. Each job gets a new folder and an empty cache.
 
+    Clones of `../origin` stand in for actions/checkout, and folders for artifacts.
+    """
 
-def changed_setting(name):
-    """Gives a wheel other bytes."""
-    return f"""printf '[tool.asaman.packages.{name}]\\npatches = ["add.patch"]\\n' >> pyproject.toml
-        printf -- '--- a/{name}/__init__.py\\n+++ b/{name}/__init__.py\\n@@ -0,0 +1 @@\\n+# patched\\n' > add.patch; git add add.patch"""
+    def __init__(self, shared, project, index, private, hermetic=False):
+        self.shared, self.project, self.index, self.private, self.numbers = shared, project, index, private, itertools.count()
+        self.workflow = yaml(shared, re.search(r"```yaml\n(.*?)```", (CHECKOUT / "docs/ci.md").read_text(), re.DOTALL)[1])
+        self.asaman = Action(shared, project).install(mode="install").bin
+        for release in ("base-1", "web-1", "web-2"):
+            publish(index, *release.split("-"))
+        settings = f"""\
+            [project]
+            name = "app"
+            version = "1"
+            requires-python = ">=3.11"
+            dependencies = ["base==1", "web==1"]
+            {OWN_BACKEND}
+            [tool.asaman]
+            wheels-from = "{private.url}"
+            [tool.asaman.packages.base]
+            allow-network = true
+            [tool.asaman.packages.web]
+            allow-network = true
+            [tool.asaman.sync."uv.lock"]
+            hermetic = {json.dumps(hermetic)}
+            """
+        project.write({"pyproject.toml": re.sub("(?m)^ +", "", settings), "app.py": "", "backend.py": BACKEND, ".gitignore": "wheels/\n.venv/\n"})
+        project.run("uv lock --python python3; asaman sync --no-install")
+        project.commit("first")
+        project.run("rm -r wheels; git clone -q --bare . ../origin")
 
+    def propose(self, change, repository="team/app"):
+        """Opens a pull request. This method and the next ones return the builds of each job."""
+        self.project.run(f"git checkout -qB update main; {change}; git add -A; git commit -qm change; git push -qf ../origin update")
+        base, head = self.project.run("git rev-parse main update").split()
+        request = {"base.sha": base, "head.sha": head, "base.repo.id": "team/app", "head.repo.id": repository, "head.repo.full_name": repository}
+        return self.run({f"github.event.pull_request.{name}": value for name, value in request.items()}, secrets=repository == "team/app")
 
-def run_a_week(shared, project, update, rebuilt):
-    """A build, an update, a rebuilt wheel with the old name, a night, and an older commit."""
-    with pypiserver(shared, project) as index:
-        set_up(project, index)
-        ci = Workflow(shared, project, index)
-        assert "Uploading" in ci.merge()
+    def merge(self):
+        self.project.run("git checkout -q main; git pull -q --ff-only ../origin update")
+        return self.push()
 
-        said = ci.propose(update)
-        assert "[dependabot skip]" in said and " unchanged" in said and "installed and verified in .venv" in said
-        assert ci.merge().count("Uploading") == 1
+    def push(self):
+        return self.run({"github.event.after": self.project.run("git push -q ../origin main; git rev-parse main").strip()})
 
-        assert "a new wheel has the name of an old one" in ci.propose(changed_setting(rebuilt))
-        assert f"another hash in {index}/simple" in ci.merge(code=1)
-        ci.propose("""echo 'build-tag = "1"' >> pyproject.toml""")
-        ci.merge()
-        assert "unchanged" not in ci.job("prove", "main")
+    def run(self, event, secrets=True):
+        context = event | {"github.repository": "team/app"}
+        if secrets:
+            context |= {"secrets.INDEX_URL": self.private.with_login, "secrets.UPLOAD_PASSWORD": UPLOADER.password}
+            context |= {"vars.UPLOAD_URL": self.private.upload_url, "vars.UPLOAD_USER": UPLOADER.user}
+        folder, builds = self.project.at(f"../run{next(self.numbers)}"), {}
+        for name, job in self.workflow["jobs"].items():
+            action = Action(self.shared, folder.at(f"{name}/work", XDG_CACHE_HOME=folder / name / "cache"), self.asaman)
+            action.env["GITHUB_HEAD_REF"] = "update"
+            action.context = context = context | {"runner.temp": str(action.temporary)}
+            if not action.value(job.get("if", "!cancelled()").strip("${} ")):
+                continue
+            self.index.asked.clear()
+            for step in job["steps"]:
+                said, outputs = self.step(action, step, folder.at("artifacts"))
+                assert READER.password not in said and UPLOADER.password not in said
+                action.context = context | {f"steps.{step.get('id')}.outputs.{key}": value for key, value in outputs.items()}
+            context |= {f"needs.{name}.outputs.{key}": action.fill(value) for key, value in job.get("outputs", {}).items()}
+            context[f"needs.{name}.result"] = "success"
+            if built := sorted(path.removeprefix("/built/") for path in self.index.asked.elements() if path.startswith("/built/")):
+                builds[name] = built
+            # The project's own build does not report to the index, but it leaves a log or an environment.
+            if built or [*folder.path.glob(f"{name}/cache/asaman/logs/*"), *action.project.path.glob(".venv")]:
+                assert job["steps"][0] == SYSCTL and "permissions" not in job
+                assert "secrets." not in json.dumps(self.workflow | {"jobs": job})
+        folder.run(["grep", "-rl", "-e", READER.password, "-e", UPLOADER.password, "."], code=1)
+        return builds
 
-        project.run(FETCH, " fetched", "installed and verified in .venv")
+    def step(self, action, step, artifacts):
+        """Returns what a step printed, and its outputs."""
+        uses, given = step.get("uses", ""), {name: action.fill(str(value)) for name, value in step.get("with", {}).items()}
+        artifact = artifacts / given.get("name", given.get("pattern", ""))
+        if "OWNER/asaman" in uses:
+            return action.build(**given).said, {}
+        if "checkout" in uses:
+            action.project.run(f"git clone -q {self.project}/../origin .; git checkout -q --detach {given['ref']}")
+        elif "upload-artifact" in uses:
+            for file in (file for pattern in given["path"].split() for file in action.project.path.glob(pattern)):
+                shutil.copy(file, artifacts.at(artifact))
+        elif "download-artifact" in uses:
+            # Only a pattern may match no artifact.
+            if artifact.exists() or "name" in given:
+                shutil.copytree(artifact, action.project / given["path"], dirs_exist_ok=True)
+        elif "pip install uv" in step["run"]:
+            tools = self.shared.once("upload-tools", step["run"], f"{CHECKOUT} {sys.prefix} {step['run']}")
+            (action.project / "tools").symlink_to(tools / "tools")
+        elif step != SYSCTL:  # That step would change this machine.
+            return action.step(step)[1:]
+        return "", {}
+
+    def deploy(self, revision):
+        """Installs from the index with the Dockerfile of docs/deploy.md, and with uv. Returns what each `web` says of itself."""
+        image = self.project.at(f"../image{next(self.numbers)}", INDEX_URL=self.private.url, NETRC="netrc", UV_DEFAULT_INDEX=None)
+        image.write({"netrc": f"machine 127.0.0.1 login {READER.user} password {READER.password}\n"})
+        image.run(f"git --git-dir ../origin show {revision}:verified-uv.txt > verified-uv.txt")
         dockerfile = re.findall(r"```dockerfile\n(.*?)```", (CHECKOUT / "docs/deploy.md").read_text(), re.DOTALL)[1]
-        project.at(INDEX=index).run("\n".join(re.findall(r"(?m)^RUN (.*)", dockerfile)).replace("/opt/venv", "../image"))
-        project.run(f"grep -q patched ../image/lib/*/site-packages/{rebuilt}/__init__.py")
+        image.run("\n".join(re.findall(r"(?m)^RUN (.*)", dockerfile)).replace("/opt/venv", "pip"))
+        image.run(f"uv venv --python python3 uv; uv pip sync --python ./uv --index-url {self.private.with_login} --require-hashes verified-uv.txt")
+        return image.run("pip/bin/python -m web; uv/bin/python -m web").split()
 
-    port = free_port()
-    with project.at("../uploads").start(f"python3 -m http.server -b 127.0.0.1 {port}", port):
-        project.run(f"git clone -qb first ../origin ../old; cd ../old; {FETCH} --wheels-from http://127.0.0.1:{port}", " fetched")
-        project.run(f"cd ../old; ! grep -q patched .venv/lib/*/site-packages/{rebuilt}/__init__.py")
+
+def start_and_update(team):
+    assert team.push() == {"complete": ["base-1", "web-1"]}
+    assert team.propose("uv add --no-sync web==2") == {"complete": ["web-2"], "prove": ["web-2"]}
+    assert team.merge() == {}
+
+
+def test_the_update_of_a_bot_is_built_twice_and_uploaded(shared, project, index):
+    with private_pypiserver(shared, project, index) as private:
+        start_and_update(Team(shared, project, index, private))
 
 
 @pytest.mark.heavy
-def test_the_workflow_serves_a_team_for_a_week(shared, project):
-    project.env["XDG_CACHE_HOME"] = shared.conda_cache
-    project.run("uv init --bare --python python3; uv add --no-sync mdurl==0.1.2 idna==3.9")
-    run_a_week(shared, project, "uv add --no-sync idna==3.10", "idna")
+@pytest.mark.parametrize("server", [private_pypiserver, pytest.param(devpi, marks=pytest.mark.micromamba)])
+def test_a_patched_wheel_is_uploaded_beside_the_old_one(shared, project, index, server):
+    with server(shared, project, index) as private:
+        team = Team(shared, project, index, private)
+        start_and_update(team)
+        project.run("asaman sync --locked --no-build --no-install --cache-dir ../empty", f"no login for {private.url}", code=1)
+
+        assert team.propose(PATCH) == {"complete": ["web-2"], "prove": ["web-2"]}
+        assert team.deploy("main") == ["ours", "ours"]
+        assert team.deploy("update") == ["patched", "patched"]
 
 
-def test_the_update_of_a_bot_is_completed_proved_and_uploaded(shared, project):
+@pytest.mark.heavy
+def test_the_workflow_serves_a_hermetic_project_with_forks_and_nights(shared, project, index):
     project.env["XDG_CACHE_HOME"] = shared.conda_cache
-    project.run("uv init --bare --python python3; uv add --no-sync mdurl==0.1.2")
-    with pypiserver(shared, project) as index:
-        set_up(project, index)
-        ci = Workflow(shared, project, index)
-        assert "1 of 1 wheel" in ci.propose("uv add --no-sync idna==3.10")
-        ci.merge()
-        project.run(FETCH, "2 fetched")
+    with private_pypiserver(shared, project, index) as private:
+        team = Team(shared, project, index, private, hermetic=True)
+        team.push()
+
+        # A fork can neither read the index nor upload, so the merge builds its wheel.
+        update = "uv add --no-sync web==2; asaman sync --no-install"
+        assert team.propose(update, "stranger/app") == {"complete": ["base-1", "web-2"], "prove": ["web-2"]}
+        assert team.merge() == {"complete": ["web-2"]}
+
+        # The nightly run has neither a pull request nor a push.
+        assert team.run({}) == {"prove": ["base-1", "web-2"]}
+
+        fetch = f"asaman sync --locked --no-build --cache-dir ../empty --wheels-from {private.with_login}"
+        project.run(f"git clone -qb first ../origin ../old; cd ../old; {fetch}", "2 fetched; installed and verified in .venv")
 
 
 def test_the_mode_build_finds_the_lock_and_checks_a_file_with_an_extra(shared, project):
