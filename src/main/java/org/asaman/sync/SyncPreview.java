@@ -69,13 +69,13 @@ public record SyncPreview(
             .sorted()
             .toList();
     boolean rewrites =
-        plan.hasAllWheels() && tag.isEmpty()
+        (plan.hasAllWheels() && tag.isEmpty())
             ? WriteStep.needsRewrite(plan, GeneratedFiles.render(plan).verified(), listener)
-            : !request.locked()
+            : (!request.locked()
                 && (!project.outdated().isEmpty()
                     || upgrade.isPresent()
                     || !tag.isEmpty()
-                    || project.listed().text().isEmpty());
+                    || project.listed().text().isEmpty()));
     List<String> fetch =
         plan.wheels(PlannedWheel.Action.BUILD).stream()
             .filter(

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.asaman.formats.evidence.Statement;
+import org.asaman.formats.sbom.Component;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
@@ -41,7 +42,7 @@ final class Summary {
     author.describe(predicate.putObject("verifier"));
     predicate.put("timeVerified", author.time().toString());
     predicate.put(
-        "resourceUri", Provenance.purl("pypi", wheel.name().value(), wheel.version().toString()));
+        "resourceUri", Component.purl("pypi", wheel.name().value(), wheel.version().toString()));
     predicate.putObject("policy").put("uri", "urn:asaman:policy:matches-source:1");
     ArrayNode inputs = predicate.putArray("inputAttestations");
     for (Votes.File statement : statements) {

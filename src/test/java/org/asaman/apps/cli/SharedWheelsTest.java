@@ -126,6 +126,59 @@ final class SharedWheelsTest {
   }
 
   @Test
+  void automaticTagsNeedNoBuildAndAreThoseOfABuild() throws Exception {
+    String settings = world.read("asaman.toml");
+    world.write("asaman.toml", "build-tag = 'auto'\n" + settings);
+    ends(1, prove("--since", "HEAD"));
+    ends(1, fetch("--locked"), VERIFIED);
+
+    ends(0, fetch("--no-build"), "1 fetched, 2 tagged");
+    String verified = world.read(VERIFIED);
+    assertThat(verified).containsPattern("demo-1.0-0x[0-9a-f]{12}-py3");
+    ends(0, prove(), "2 of 2");
+    world.commit();
+
+    world.shell("rm wheels/*.whl* " + VERIFIED);
+    ends(0, world.sync());
+    assertThat(world.read(VERIFIED)).isEqualTo(verified);
+
+    world.write("asaman.toml", settings);
+    ends(1, prove("--since", "HEAD"));
+    ends(0, world.sync());
+    ends(0, prove(), "2 of 2");
+    world.shell("test -f " + DEMO + "; ! ls wheels/*0x*");
+  }
+
+  @Test
+  void aWheelWithARecordGetsItsTagWithoutABuildAndAnotherWheelGetsAnother() throws Exception {
+    ends(0, world.sync());
+    world.write("asaman.toml", "build-tag = 'auto'\n" + world.read("asaman.toml"));
+    ends(0, elsewhere("sync", world.app, "--no-install", "--dry-run"), "would add a build tag to");
+    ends(0, elsewhere("sync", world.app, "--no-install", "--no-build"), "2 tagged");
+    ends(0, prove(), "2 of 2");
+    world.shell("cp wheels/*.whl ../place");
+
+    assertThat(ends(0, fetch("--source-date-epoch", "1700000000"), "2 built"))
+        .doesNotContain("old one");
+    world.shell("cp wheels/*.whl ../place; test $(ls ../place/demo-* | wc -l) = 3");
+  }
+
+  @Test
+  void theSbomIsTheSameWithFetchedAndWithBuiltWheels() throws Exception {
+    String file = folder.resolve("fetched.json").toString();
+    ends(1, elsewhere("sbom", world.app, "-o", file), "lacks wheels");
+    ends(0, elsewhere("sbom", world.app, "-o", file, "--wheels-from", place));
+    assertThat(Path.of(file))
+        .content()
+        .contains("pkg:pypi/demo@1.0", "pkg:pypi/closed@1.0", "asaman:origin");
+
+    ends(0, world.sync());
+    ends(0, elsewhere("sbom", world.app, "-o", folder.resolve("built.json").toString()));
+    assertThat(folder.resolve("built.json")).hasSameBinaryContentAs(Path.of(file));
+    ends(2, elsewhere("sbom", world.app, "--python", "3.99"), "only for Python");
+  }
+
+  @Test
   void aPublishedHashThatABotWroteIsNeitherFetchedNorProved() throws Exception {
     Path published = folder.resolve("offered/demo-1.0-py3-none-any.whl");
     String own = LockWorld.sha256(Path.of(place).resolve(published.getFileName()));

@@ -135,6 +135,7 @@ final class VerifyWheelsPropertyTest {
             + ".build.json > wheels/$NAME.build.json",
         "rm -f wheels/other*; sed -i '/^other/,$d' " + VERIFIED,
         "rm $FILE",
+        "sed -i \"1i build-tag = 'auto'\" asaman.toml",
         "mv $FILE moved; ln -s $PWD/moved $FILE",
         "sed -i ${LINE}d $FILE",
         "sed -i \"${LINE}i # a comment\" " + VERIFIED,
@@ -152,6 +153,7 @@ final class VerifyWheelsPropertyTest {
             any(
                 List.of(
                     "demo-1.0-1-py3-none-any.whl",
+                    "demo-1.0-0x0123456789ab-py3-none-any.whl",
                     "Demo-1.0.0-py2.py3-none-any.whl",
                     "demo-1.0+x-py3-none-any.whl")),
             1 + random.nextInt(15),
