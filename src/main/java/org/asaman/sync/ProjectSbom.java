@@ -41,7 +41,7 @@ public record ProjectSbom(
     InstallPart part,
     List<String> pythons,
     List<Platform> platforms) {
-  /// @param request a request with `--locked` and `--no-build`
+  /// Returns the bill of materials. The request must have `--locked` and `--no-build`.
   public BillOfMaterials describe(SyncRequest request) throws InterruptedException {
     if (!request.layout().isSynced()) {
       throw AsamanException.badFile(

@@ -5,8 +5,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.asaman.engine.store.Resource;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.resource.Resource;
 import org.asaman.proof.evidence.PageStyle;
 
 /// One HTML file that needs nothing else: it holds a report's JSON, and `page.js` shows it.

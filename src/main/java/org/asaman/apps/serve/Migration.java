@@ -1,6 +1,6 @@
 package org.asaman.apps.serve;
 
-import org.asaman.engine.store.Resource;
+import org.asaman.formats.resource.Resource;
 import org.flywaydb.core.api.MigrationVersion;
 import org.flywaydb.core.api.migration.Context;
 import org.flywaydb.core.api.migration.JavaMigration;

@@ -21,13 +21,13 @@ import org.asaman.engine.exec.Conditions;
 import org.asaman.engine.exec.LocalExecutor;
 import org.asaman.engine.exec.Tree;
 import org.asaman.engine.python.LibraryPath;
-import org.asaman.engine.store.Resource;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.InstalledToolchain;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.resource.Resource;
 import org.asaman.formats.toml.Table;
 import tools.jackson.databind.json.JsonMapper;
 

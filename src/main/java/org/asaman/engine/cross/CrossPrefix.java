@@ -9,9 +9,9 @@ import org.asaman.engine.exec.Directory.Node;
 import org.asaman.engine.exec.Folders;
 import org.asaman.engine.exec.Tree;
 import org.asaman.engine.platform.Platform;
-import org.asaman.engine.store.Resource;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.resource.Resource;
 
 /// Lays out one `/usr` for two processors: `bin` has the builder's programs, and `include` and
 /// `lib` have the target's headers and libraries. So a build finds the right ones wherever it

@@ -11,7 +11,7 @@ import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.process.Site;
 import org.asaman.engine.process.WorkerPool;
 import org.asaman.engine.python.Interpreter;
-import org.asaman.engine.store.Resource;
+import org.asaman.formats.resource.Resource;
 
 /// Lets an interpreter compile modules. It runs none of them.
 final class ModuleCompiler {

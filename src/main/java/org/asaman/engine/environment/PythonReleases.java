@@ -6,7 +6,7 @@ import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.SequencedMap;
-import org.asaman.engine.store.Resource;
+import org.asaman.formats.resource.Resource;
 
 /// When each minor version of Python was first released: nothing older was made for it.
 public final class PythonReleases {

@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 import org.asaman.engine.process.SearchPath;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.Permissions;
-import org.asaman.engine.store.Resource;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.resource.Resource;
 
 /// The sandbox for machines without user namespaces: Landlock, a filter of system calls, and a
 /// supervisor in Python. It has no mounts, so its working directory is a [HostBox].

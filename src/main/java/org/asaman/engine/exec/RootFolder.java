@@ -15,10 +15,10 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.store.Resource;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.resource.Resource;
 
 /// A root file system, laid out as a folder of this machine that nobody writes to.
 ///

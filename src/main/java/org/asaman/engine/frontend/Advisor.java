@@ -6,13 +6,13 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.platform.SystemPackages;
-import org.asaman.engine.store.Resource;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.problem.BuildAdvice;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.resource.Resource;
 
 /// Turns what a build lacks into settings for its package. The names that it gets come from a log.
 /// They only select from asaman's tables and the application's lock.

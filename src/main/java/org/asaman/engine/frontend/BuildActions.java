@@ -23,12 +23,12 @@ import org.asaman.engine.hermetic.MesonWraps;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.Settings;
-import org.asaman.engine.store.Resource;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.system.BuildHost;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.resource.Resource;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Makes the action of a build, which names every input that can change the wheel: the files below

@@ -10,9 +10,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.engine.platform.SystemPackages;
 import org.asaman.engine.platform.SystemPackages.Kind;
-import org.asaman.engine.store.Resource;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.resource.Resource;
 
 /// A way to recognise why a build failed: a line of its log, or two that were one before a tool
 /// wrapped them. `log-causes.tsv` lists them and tells what they are made of.

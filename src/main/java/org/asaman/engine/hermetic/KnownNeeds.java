@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.platform.Platform;
-import org.asaman.engine.store.Resource;
+import org.asaman.formats.resource.Resource;
 
 /// The table `needs.tsv`, which says what its kinds mean.
 enum KnownNeeds {

@@ -14,12 +14,12 @@ import org.asaman.engine.exec.Tree;
 import org.asaman.engine.frontend.BuildActions;
 import org.asaman.engine.frontend.BuildVariables;
 import org.asaman.engine.frontend.BuildVariant;
-import org.asaman.engine.store.Resource;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.resource.Resource;
 import tools.jackson.databind.json.JsonMapper;
 
 /// The action that runs `load.py`. In a hermetic build it has the shared root, without the

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.store.Resource;
+import org.asaman.formats.resource.Resource;
 
 /// The names that a distribution gives to the packages that have what builds ask the system for.
 ///

@@ -7,12 +7,12 @@ import org.asaman.engine.environment.BuildPin;
 import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.environment.ToolWheels;
 import org.asaman.engine.python.Interpreter;
-import org.asaman.engine.store.Resource;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.resource.Resource;
 
 /// The tools that repair wheels: pinned with this program, each file by its hash.
 public record RepairTools(

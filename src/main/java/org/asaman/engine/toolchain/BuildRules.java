@@ -3,8 +3,8 @@ package org.asaman.engine.toolchain;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.index.Lazy;
-import org.asaman.engine.store.Resource;
 import org.asaman.formats.config.PackageDefaults;
+import org.asaman.formats.resource.Resource;
 
 /// A revision of all that asaman itself adds to the bytes of a hermetic wheel. A lock names one,
 /// and a released one never changes.

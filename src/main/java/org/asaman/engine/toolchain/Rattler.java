@@ -27,7 +27,6 @@ import org.asaman.engine.process.Parallel;
 import org.asaman.engine.process.SearchPath;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.NewFolder;
-import org.asaman.engine.store.Resource;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -35,6 +34,7 @@ import org.asaman.formats.problem.Printable;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.resource.Resource;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Runs py-rattler, the conda project's client. Its wheel is pinned, and comes from the user's

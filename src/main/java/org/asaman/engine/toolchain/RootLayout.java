@@ -14,9 +14,9 @@ import org.asaman.engine.exec.Folders;
 import org.asaman.engine.exec.RootFolder;
 import org.asaman.engine.exec.Tree;
 import org.asaman.engine.platform.Platform;
-import org.asaman.engine.store.Resource;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.resource.Resource;
 
 /// Makes a Linux system of conda's packages: they lie in `/usr`, and glibc comes from the sysroot.
 /// A change here can change the bytes of hermetic wheels.

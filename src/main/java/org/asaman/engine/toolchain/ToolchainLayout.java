@@ -5,9 +5,9 @@ import org.asaman.engine.exec.Directory.Node;
 import org.asaman.engine.exec.Folders;
 import org.asaman.engine.exec.Tree;
 import org.asaman.engine.platform.Platform;
-import org.asaman.engine.store.Resource;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.resource.Resource;
 
 /// Merges unpacked packages into one folder, and gives their programs the usual names.
 record ToolchainLayout(Store store) {

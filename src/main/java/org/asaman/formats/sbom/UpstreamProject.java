@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.store.Resource;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.resource.Resource;
 import org.asaman.formats.wheel.BundledLibrary;
 
 /// The project that a shared library comes from, under the names that advisories use. The table

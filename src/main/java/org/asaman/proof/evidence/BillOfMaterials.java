@@ -52,6 +52,8 @@ public final class BillOfMaterials {
   private static final int LONGEST_LICENCE = 100;
 
   private final Application application;
+  private final Map<Part, Component> packages = new HashMap<>();
+  private final Map<Part, List<Requirement>> declared = new HashMap<>();
   private final Map<ShippedWheel, EmbeddedComponents> wheels = new LinkedHashMap<>();
 
   /// The libraries and crates of all wheels, by their references in the document.
@@ -71,6 +73,7 @@ public final class BillOfMaterials {
     }
   }
 
+  /// Reads the wheels. Their files are not needed afterwards.
   public BillOfMaterials(Application application, List<ShippedWheel> shipped)
       throws InterruptedException {
     this.application = application;
@@ -80,7 +83,13 @@ public final class BillOfMaterials {
     Iterator<EmbeddedComponents> contents =
         Parallel.build(Runtime.getRuntime().availableProcessors(), sorted, EmbeddedComponents::new)
             .iterator();
-    sorted.forEach(wheel -> wheels.put(wheel, contents.next()));
+    for (ShippedWheel wheel : sorted) {
+      wheels.put(wheel, contents.next());
+      declared.put(
+          wheel.wheel(), wheel.wheel().file().map(WheelMetadata::requirements).orElse(List.of()));
+      Stream.concat(Stream.of(wheel.wheel()), wheel.tools().stream())
+          .forEach(part -> packages.computeIfAbsent(part, BillOfMaterials::component));
+    }
     // Only some wheels say the licence of a crate, or that they do not ship it.
     wheels.values().stream()
         .flatMap(content -> content.all().stream())
@@ -209,13 +218,7 @@ public final class BillOfMaterials {
 
   /// Returns the packages that each wheel requires, with the extras that others ask of it.
   private Map<String, Set<ProjectName>> requirements() {
-    Map<Part, List<Requirement>> declared = new HashMap<>();
-    wheels
-        .keySet()
-        .forEach(wheel ->
-            declared.put(
-                wheel.wheel(),
-                wheel.wheel().file().map(WheelMetadata::requirements).orElse(List.of())));
+
     Map<ProjectName, Set<String>> extras = new HashMap<>();
     Function<ProjectName, Set<String>> extrasOf =
         name -> extras.computeIfAbsent(name, _ -> new HashSet<>());
@@ -242,8 +245,9 @@ public final class BillOfMaterials {
     return required;
   }
 
-  private static void writeWheel(ObjectNode node, ShippedWheel wheel) {
-    write(node, "library", component(wheel.wheel())).put("bom-ref", wheel.wheel().id());
+  private void writeWheel(ObjectNode node, ShippedWheel wheel) {
+    write(node, "library", Objects.requireNonNull(packages.get(wheel.wheel())))
+        .put("bom-ref", wheel.wheel().id());
     wheel
         .sdist()
         .ifPresent(sdist ->
@@ -261,10 +265,10 @@ public final class BillOfMaterials {
     }
   }
 
-  private static void writeBuild(ArrayNode builds, ShippedWheel wheel) {
+  private void writeBuild(ArrayNode builds, ShippedWheel wheel) {
     List<Component> tools =
         Stream.concat(
-                wheel.tools().stream().map(BillOfMaterials::component),
+                wheel.tools().stream().map(packages::get),
                 wheel.toolchain().stream().map(BillOfMaterials::component))
             .distinct()
             .toList();

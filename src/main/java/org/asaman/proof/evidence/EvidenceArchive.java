@@ -14,13 +14,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.store.Resource;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.store.WholeFile;
 import org.asaman.formats.archive.CanonicalZip;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PortablePath;
+import org.asaman.formats.resource.Resource;
 
 /// One file with all that somebody else needs to check the wheels of an application: a bill of
 /// materials, statements on each wheel, and the source distributions.

@@ -6,10 +6,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.asaman.engine.store.Resource;
 import org.asaman.formats.evidence.RefusedException;
 import org.asaman.formats.evidence.Statement;
 import org.asaman.formats.evidence.VerifyingKey;
+import org.asaman.formats.resource.Resource;
 import tools.jackson.databind.JsonNode;
 
 /// The page of a folder of evidence: what is there, how to use it with asaman, and the commands

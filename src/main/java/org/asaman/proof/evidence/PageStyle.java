@@ -1,6 +1,6 @@
 package org.asaman.proof.evidence;
 
-import org.asaman.engine.store.Resource;
+import org.asaman.formats.resource.Resource;
 
 /// The colours, type and header that reports, the server and evidence pages share.
 public final class PageStyle {

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.store.Permissions;
-import org.asaman.engine.store.Resource;
+import org.asaman.formats.resource.Resource;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

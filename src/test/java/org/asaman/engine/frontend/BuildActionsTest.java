@@ -2,7 +2,7 @@ package org.asaman.engine.frontend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.asaman.engine.store.Resource;
+import org.asaman.formats.resource.Resource;
 import org.junit.jupiter.api.Test;
 
 class BuildActionsTest {

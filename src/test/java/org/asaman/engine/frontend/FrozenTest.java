@@ -2,8 +2,8 @@ package org.asaman.engine.frontend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.asaman.engine.store.Resource;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.resource.Resource;
 import org.junit.jupiter.api.Test;
 
 /// What decides the hashes of wheels stays as it is from version 1 on.

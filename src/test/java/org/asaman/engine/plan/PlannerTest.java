@@ -208,12 +208,13 @@ final class PlannerTest {
   }
 
   @Test
-  void theSharedPinsStayUntilAnUpgradeNamesOne() throws IOException {
+  void theSharedPinsStayUntilAnUpgradeNamesPython() throws IOException {
     Path file = locked("hermetic", TINY);
     ToolchainPlanner toolchains = toolchains(request(file));
     assertThat(toolchains.toLock(LockChoice.USUAL)).contains(Wanted.exactly(toolchain(file)));
     assertThat(toolchains.toLock(upgrade("tiny"))).contains(Wanted.exactly(toolchain(file)));
-    assertThat(toolchains.toLock(upgrade("openssl"))).contains(Wanted.of(toolchain(file).spec()));
+    assertThat(toolchains.toLock(upgrade("openssl"))).contains(Wanted.exactly(toolchain(file)));
+    assertThat(toolchains.toLock(upgrade("python"))).contains(Wanted.of(toolchain(file).spec()));
   }
 
   @Test

@@ -13,7 +13,7 @@ import org.asaman.apps.cli.commands.ProgramCommand;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.Interruption;
 import org.asaman.engine.process.ChildProcess;
-import org.asaman.engine.store.Resource;
+import org.asaman.formats.resource.Resource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

@@ -1,6 +1,6 @@
 package org.asaman.apps.cli.terminal;
 
-import org.asaman.engine.store.Resource;
+import org.asaman.formats.resource.Resource;
 
 /// The program's version, as the build wrote it into a resource.
 public final class Version {

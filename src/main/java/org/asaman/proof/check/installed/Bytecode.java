@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.python.Interpreter;
-import org.asaman.engine.store.Resource;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.resource.Resource;
 import org.asaman.proof.tree.FolderTree;
 
 /// Compares the `.pyc` files of an environment with their sources. No module is run.

@@ -1,4 +1,4 @@
-package org.asaman.engine.store;
+package org.asaman.formats.resource;
 
 import java.io.IOException;
 import java.io.InputStream;
