@@ -59,6 +59,7 @@ class Team:
             {OWN_BACKEND}
             [tool.asaman]
             wheels-from = "{private.url}"
+            build-tag = "auto"
             [tool.asaman.packages.base]
             allow-network = true
             [tool.asaman.packages.web]
