@@ -58,24 +58,22 @@ public record CanonicalForms(Store store, long epoch) {
     Digest key =
         Digest.ofLines(
             "tagged wheel 1", plain.wheel().toString(), plain.fileName(), Long.toString(epoch));
-    return new Backend.Built(
-        name.with(tag).fileName(),
-        store
-            .cachedDigest(key)
-            .filter(store::has)
-            .orElseGet(() -> {
-              Path folder = store.temporaryFolder("wheel");
-              try (Wheel wheel =
-                  Wheel.open(store.withName(plain.wheel(), plain.fileName()), Limits.DEFAULT)) {
-                Digest tagged =
-                    store.putFile(
-                        CanonicalWheel.write(wheel, folder, epoch, Optional.of(tag)).file());
-                store.cache(key, tagged);
-                return tagged;
-              } finally {
-                store.discard(folder);
-              }
-            }));
+    Digest tagged = store.cachedDigest(key).filter(store::has).orElse(null);
+    if (tagged == null) {
+      tagged = withTag(plain, tag);
+      store.cache(key, tagged);
+    }
+    return new Backend.Built(name.with(tag).fileName(), tagged);
+  }
+
+  private Digest withTag(Backend.Built plain, BuildTag tag) {
+    Path folder = store.temporaryFolder("wheel");
+    try (Wheel wheel =
+        Wheel.open(store.withName(plain.wheel(), plain.fileName()), Limits.DEFAULT)) {
+      return store.putFile(CanonicalWheel.write(wheel, folder, epoch, Optional.of(tag)).file());
+    } finally {
+      store.discard(folder);
+    }
   }
 
   private Digest key(SourcePackage source, Backend.Built built) {

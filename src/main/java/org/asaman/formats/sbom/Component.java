@@ -38,6 +38,12 @@ public record Component(
     return purl.startsWith("pkg:" + type + "/");
   }
 
+  /// Whether scanners need a CPE to match it, and it has none. They match Python packages, crates
+  /// and the packages of a Linux distribution by their package URLs.
+  public boolean lacksCpe() {
+    return cpes.isEmpty() && (purl.isEmpty() || is("conda") || is("generic"));
+  }
+
   /// Returns a copy with one more hash, unless `hex` is empty.
   public Component withHash(String algorithm, String hex) {
     SortedMap<String, String> all = new TreeMap<>(hashes);

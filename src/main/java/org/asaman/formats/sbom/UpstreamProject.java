@@ -1,9 +1,10 @@
 package org.asaman.formats.sbom;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.resource.Resource;
 import org.asaman.formats.wheel.BundledLibrary;
@@ -22,23 +23,24 @@ public record UpstreamProject(
           .map(row -> new UpstreamProject(row[0], list(row[1]), list(row[2]), list(row[3])))
           .toList();
 
+  private static final Map<String, UpstreamProject> BY_NAME = byName();
+
+  private static Map<String, UpstreamProject> byName() {
+    Map<String, UpstreamProject> byName = new HashMap<>();
+    for (UpstreamProject project : ALL) {
+      project.packages.forEach(name -> byName.put(ProjectName.normalise(name), project));
+      byName.putIfAbsent(ProjectName.normalise(project.name), project);
+    }
+    return byName;
+  }
+
   private static List<String> list(String cell) {
     return cell.equals("-") ? List.of() : List.of(cell.split(",", -1));
   }
 
   /// Finds a project by its own name, or by that of one of its packages.
   public static Optional<UpstreamProject> named(String name) {
-    String wanted = ProjectName.normalise(name);
-    return ALL.stream()
-        .filter(project -> project.packages.contains(name))
-        .findFirst()
-        .or(() ->
-            ALL.stream()
-                .filter(project ->
-                    Stream.concat(Stream.of(project.name), project.packages.stream())
-                        .map(ProjectName::normalise)
-                        .anyMatch(wanted::equals))
-                .findFirst());
+    return Optional.ofNullable(BY_NAME.get(ProjectName.normalise(name)));
   }
 
   /// Finds the project of a library such as `libssl`.

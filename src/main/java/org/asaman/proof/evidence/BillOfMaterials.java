@@ -108,9 +108,7 @@ public final class BillOfMaterials {
   /// distribution.
   public List<String> librariesWithoutCpe() {
     return embedded.values().stream()
-        .filter(component ->
-            component.cpes().isEmpty()
-                && (component.purl().isEmpty() || component.is("conda") || component.is("generic")))
+        .filter(Component::lacksCpe)
         .map(component ->
             component.name() + (component.version().isEmpty() ? " (version unknown)" : ""))
         .distinct()
@@ -285,10 +283,9 @@ public final class BillOfMaterials {
 
   /// Only a verified repository becomes a reference: other tools take those as facts.
   private static void repository(ObjectNode component, RepositoryOutcome outcome) {
-    ArrayNode properties = component.withArray("properties");
+
     RepositoryFacts.of(outcome)
-        .forEach((name, value) ->
-            properties.addObject().put("name", "asaman:repository:" + name).put("value", value));
+        .forEach((name, value) -> addProperty(component, "asaman:repository:" + name, value));
     outcome
         .source()
         .filter(_ -> outcome.status() == RepositoryOutcome.Status.VERIFIED)

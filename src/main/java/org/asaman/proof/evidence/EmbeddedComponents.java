@@ -5,7 +5,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,6 +32,7 @@ import org.asaman.formats.sbom.UpstreamProject;
 import org.asaman.formats.sbom.WheelSbom;
 import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.proof.compare.MachineCode;
+import org.asaman.proof.tree.Content;
 
 /// Finds the libraries and crates inside a wheel: in its own SBOM, in the pins of its build, and in
 /// its files.
@@ -114,8 +114,7 @@ final class EmbeddedComponents {
             .equals(ProjectName.normalise(wheel.wheel().name()));
   }
 
-  /// Adds the hash from the lock, and a library's upstream name and CPE. A Linux distribution
-  /// backports fixes, so its package URL says more than a CPE would.
+  /// Adds the hash from the lock, and a library's upstream name and CPE.
   private Component complete(Component component) {
     if (component.is("cargo")) {
       return wheel.crates().stream()
@@ -135,11 +134,9 @@ final class EmbeddedComponents {
             .max(Comparator.comparing(pin -> !pin.fullName().equals(pin.name())))
             .map(pin -> component.withHash("SHA-256", pin.content().hash()))
             .orElse(component);
-    boolean isUpstream =
-        component.cpes().isEmpty()
-            && (component.is("conda") || component.is("generic") || component.purl().isEmpty());
+
     return UpstreamProject.named(component.name())
-        .filter(_ -> isUpstream)
+        .filter(_ -> component.lacksCpe())
         .map(pinned::from)
         .orElse(pinned);
   }
@@ -184,7 +181,7 @@ final class EmbeddedComponents {
         try (InputStream in = archive.read(member)) {
           start = in.readNBytes(4);
         }
-        if (isBundled || Arrays.equals(start, new byte[] {0x7f, 'E', 'L', 'F'})) {
+        if (isBundled || Content.isElf(start)) {
           hasMachineCode = true;
           List<Component> linked = linkedInto(archive, member);
           (isBundled ? Stream.of(bundled(archive, member, graft, linked)) : linked.stream())

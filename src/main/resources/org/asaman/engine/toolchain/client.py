@@ -59,6 +59,11 @@ def name_in(requirement: str) -> str:
     return re.split(r"[^\w.+-]", requirement)[0]
 
 
+def by_prefix(items: list[str], *prefixes: str) -> list[list[str]]:
+    """For each prefix, the rest of the items that start with it."""
+    return [[text.removeprefix(prefix) for text in items if text.startswith(prefix)] for prefix in prefixes]
+
+
 def is_for_python(one: Any) -> bool:
     return any(name_in(needed) == "python" for needed in one.depends)
 
@@ -130,8 +135,7 @@ async def solve(channel: Channel, specs: list[str]) -> set[str]:
 
 async def choose(channel: Channel, requests: list[str]) -> set[str]:
     """Solves for one build. `CondaRequest` explains the kinds of requests, and `Solution` those of the answer."""
-    kinds = "shared ", "tool ", "named ", "found ", "bound ", "guessed "
-    shared, tools, named, found, bounds, guessed = ([text.removeprefix(kind) for text in requests if text.startswith(kind)] for kind in kinds)
+    shared, tools, named, found, bounds, guessed = by_prefix(requests, "shared ", "tool ", "named ", "found ", "bound ", "guessed ")
     specs: list[str] = []
     chosen: dict[str, Any] = {}
     answer = set()
@@ -224,8 +228,7 @@ async def move(channel: Channel, name: str, free: list[str], specs: list[str], c
 
 async def upgrade(channel: Channel, requests: list[str]) -> set[str]:
     """Moves some of a build's pins, or only checks them. The answer has the packages that change, and those that are behind."""
-    kinds = "pin ", "bound ", "move ", "check "
-    pins, bounds, moving, checked = ([text.removeprefix(kind) for text in requests if text.startswith(kind)] for kind in kinds)
+    pins, bounds, moving, checked = by_prefix(requests, "pin ", "bound ", "move ", "check ")
     old = {record.name.normalized: record for record in (*await builds(channel, *pins), *channel.pinned)}
     if lost := [pin for pin in pins if name_in(pin) not in old and (name_in(pin) in moving + checked or NEVER_MOVED.fullmatch(name_in(pin)))]:
         raise Withdrawn(", ".join(lost))
@@ -251,8 +254,7 @@ async def answer(task: str, items: list[str]) -> set[str]:
         return set()
     if task == "address":
         return {rattler.Channel(*items).base_url}
-    kinds = "@before ", "@pinned ", "@platform "
-    cutoffs, pins, platforms = ([text.removeprefix(kind) for text in items if text.startswith(kind)] for kind in kinds)
+    cutoffs, pins, platforms = by_prefix(items, "@before ", "@pinned ", "@platform ")
     channel = Channel(platforms[0] if platforms else sys.argv[2], datetime.fromtimestamp(int(cutoffs[0]), timezone.utc) if cutoffs else None, [])
     for one in await builds(Channel(channel.platform, None, []), *pins):
         if not channel.allows(one):

@@ -39,7 +39,6 @@ import org.asaman.proof.recipe.Recipe;
 import org.asaman.proof.verify.SignedResults;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /// `asaman evidence`: all that somebody else needs to check the wheels of an application.
@@ -66,18 +65,15 @@ public final class EvidenceCommand extends VerifyCommand {
 
   @Override
   public CommandLine in(Console caller) {
-    CommandLine commandLine = super.in(caller);
-    CommandSpec command = commandLine.getCommandSpec();
-    List.of(
-            "--rebuild",
-            "--no-rebuild",
-            "--evidence",
-            "--quick",
-            "--all-platforms",
-            "--accept",
-            "--reason")
-        .forEach(name -> command.remove(command.findOption(name)));
-    return commandLine;
+    return without(
+        super.in(caller),
+        "--rebuild",
+        "--no-rebuild",
+        "--evidence",
+        "--quick",
+        "--all-platforms",
+        "--accept",
+        "--reason");
   }
 
   @Override

@@ -12,6 +12,7 @@ import org.asaman.apps.cli.terminal.Version;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.store.Owners;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 
 /// A command of the program: its options are fields that picocli fills in.
 public abstract class ProgramCommand implements Callable<Integer> {
@@ -21,6 +22,15 @@ public abstract class ProgramCommand implements Callable<Integer> {
   public CommandLine in(Console caller) {
     console = caller;
     return new CommandLine(this);
+  }
+
+  /// Removes options that a command inherits, but has no use for.
+  static CommandLine without(CommandLine commandLine, String... options) {
+    CommandSpec command = commandLine.getCommandSpec();
+    for (String name : options) {
+      command.remove(command.findOption(name));
+    }
+    return commandLine;
   }
 
   /// A file beside which the settings of the project are that this is about, if it is about one.

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.Version;
@@ -19,7 +18,6 @@ import org.asaman.engine.request.ServerChoice;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.system.Repair;
 import org.asaman.formats.otherlocks.InstallPart;
-import org.asaman.formats.problem.Attempt;
 import org.asaman.proof.evidence.BillOfMaterials;
 import org.asaman.proof.evidence.Part;
 import org.asaman.sync.ProjectSbom;
@@ -30,7 +28,6 @@ import org.asaman.sync.verified.OutputFormat;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /// `asaman sbom`: lists all that the wheels of an application contain, for scanners.
@@ -57,8 +54,9 @@ public final class SbomCommand extends ProgramCommand {
   @Option(
       names = "--platform",
       paramLabel = "NAME",
+      converter = ToolchainOption.PlatformConverter.class,
       description = "List only the wheels for this platform. May be repeated.")
-  List<String> platforms = List.of();
+  List<Platform> platforms = List.of();
 
   @Option(
       names = "--wheels-from",
@@ -72,18 +70,15 @@ public final class SbomCommand extends ProgramCommand {
 
   @Override
   public CommandLine in(Console caller) {
-    CommandLine commandLine = super.in(caller);
-    CommandSpec command = commandLine.getCommandSpec();
-    Stream.of(
-            "--source-date-epoch",
-            "--jobs",
-            "--exclude-newer",
-            "--sandbox",
-            "--root",
-            "--timeout",
-            "--toolchain-mirror")
-        .forEach(name -> command.remove(command.findOption(name)));
-    return commandLine;
+    return without(
+        super.in(caller),
+        "--source-date-epoch",
+        "--jobs",
+        "--exclude-newer",
+        "--sandbox",
+        "--root",
+        "--timeout",
+        "--toolchain-mirror");
   }
 
   /// The settings `output` and `python` are about the builds, and mean something else here.
@@ -96,10 +91,7 @@ public final class SbomCommand extends ProgramCommand {
 
   @Override
   public Integer call() throws InterruptedException {
-    List<Platform> chosen =
-        platforms.stream()
-            .map(name -> Attempt.parseArgument(() -> Platform.parse(name), "--platform: ", ""))
-            .toList();
+
     List<String> pythons =
         common.pythons.stream()
             .map(name -> name.replaceFirst("^(?:python)?(3\\.\\d+)(\\.\\d+)?$", "$1"))
@@ -113,7 +105,7 @@ public final class SbomCommand extends ProgramCommand {
                         BuildService.once(progress),
                         new InstallPart(noDev, false, Set.of()),
                         pythons,
-                        chosen)
+                        platforms)
                     .describe(request(project.get())));
     String text = bill.text(Version.number(), Optional.empty());
     output.ifPresentOrElse(file -> OutputFormat.write(file, text), () -> console.lines(text));

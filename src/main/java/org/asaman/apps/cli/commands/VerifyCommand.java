@@ -187,10 +187,7 @@ public class VerifyCommand extends ProgramCommand {
   }
 
   static CommandLine forHostedWheels(CommandLine commandLine) {
-    CommandSpec command = commandLine.getCommandSpec();
-    for (String name : List.of("--sde", "--no-hash")) {
-      command.remove(command.findOption(name));
-    }
+    CommandSpec command = without(commandLine, "--sde", "--no-hash").getCommandSpec();
     describe(
         command,
         "--as-of",

@@ -190,11 +190,11 @@ public final class ChangeText {
   }
 
   private static String users(LockChanges.Users users) {
-    return users.shared()
-        ? " in all builds"
-        : users.names().isEmpty()
-            ? ""
-            : " in "
-                + Wording.some(users.names().stream().map(ProjectName::value).toList(), MOST_NAMED);
+    if (users.shared()) {
+      return " in all builds";
+    }
+    String names =
+        Wording.some(users.names().stream().map(ProjectName::value).toList(), MOST_NAMED);
+    return names.isEmpty() ? "" : " in " + names;
   }
 }
