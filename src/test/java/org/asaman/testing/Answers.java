@@ -8,14 +8,15 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.asaman.engine.plan.InstalledPythons;
 import org.asaman.engine.process.Site;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.Deletion;
 import org.asaman.engine.store.HostFiles;
 import org.asaman.engine.store.Store;
 
-/// What this machine's Python says of itself. Tests share the answers: asking again took a third of
-/// their time.
+/// What this machine's Pythons say of themselves. Tests share the answers: asking again took a
+/// third of their time.
 public final class Answers {
   private static final String PART = "ac";
   private static final Map<Map<String, String>, Map<Path, byte[]>> KNOWN =
@@ -28,7 +29,10 @@ public final class Answers {
     if (Files.exists(store)) {
       return;
     }
-    Map<Path, byte[]> files = KNOWN.computeIfAbsent(environment, Answers::ask);
+    // Each test has its own index, which changes no answer.
+    Map<String, String> common = new HashMap<>(environment);
+    common.remove("PIP_INDEX_URL");
+    Map<Path, byte[]> files = KNOWN.computeIfAbsent(common, Answers::ask);
     Store.open(store).close();
     files.forEach((name, content) -> {
       try {
@@ -48,6 +52,7 @@ public final class Answers {
         try (Store store = Store.open(folder.resolve("store"))) {
           HostFiles files = HostFiles.remembered(store);
           var _ = Interpreter.probe("python3", environment, Site.HOST, files);
+          InstalledPythons.probe(environment, files);
         }
         return read(folder.resolve("store").resolve(PART));
       } finally {

@@ -36,6 +36,9 @@ final class Certificates {
       Pattern.compile("-----BEGIN (RSA )?PRIVATE KEY-----([^-]*)-----END");
   private static final List<String> KEY_ALGORITHMS = List.of("RSA", "EC", "EdDSA");
 
+  /// The parsed certificates by their PEM text. A run opens several clients, and parsing is slow.
+  private static final Once<String, List<Certificate>> PARSED = new Once<>();
+
   private Certificates() {}
 
   /// Checks servers against these authorities.
@@ -55,7 +58,9 @@ final class Certificates {
   }
 
   static List<Certificate> of(Path fileOrFolder) {
-    return read(fileOrFolder, () -> List.copyOf(certificates(fileOrFolder)));
+    String text = read(fileOrFolder, () -> texts(fileOrFolder));
+    return PARSED.get(
+        text, () -> read(fileOrFolder, () -> List.copyOf(certificates(fileOrFolder, text))));
   }
 
   static Path write(List<Certificate> certificates, Path file) {
@@ -86,7 +91,7 @@ final class Certificates {
               "client",
               privateKey(file),
               noPassword,
-              certificates(file).toArray(Certificate[]::new));
+              certificates(file, texts(file)).toArray(Certificate[]::new));
           KeyManagerFactory factory =
               KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
           factory.init(store, noPassword);
@@ -116,15 +121,10 @@ final class Certificates {
     return store;
   }
 
-  private static Collection<? extends Certificate> certificates(Path fileOrFolder)
-      throws GeneralSecurityException, IOException {
+  private static Collection<? extends Certificate> certificates(Path fileOrFolder, String text)
+      throws GeneralSecurityException {
     StringBuilder found = new StringBuilder();
-    for (Path file : files(fileOrFolder)) {
-      CERTIFICATE
-          .matcher(text(file))
-          .results()
-          .forEach(block -> found.append(block.group()).append('\n'));
-    }
+    CERTIFICATE.matcher(text).results().forEach(block -> found.append(block.group()).append('\n'));
     if (found.isEmpty()) {
       throw AsamanException.badFile(
           fileOrFolder, "holds no certificate", "name a file in PEM form");
@@ -132,6 +132,14 @@ final class Certificates {
     return CertificateFactory.getInstance("X.509")
         .generateCertificates(
             new ByteArrayInputStream(found.toString().getBytes(StandardCharsets.US_ASCII)));
+  }
+
+  private static String texts(Path fileOrFolder) throws IOException {
+    StringBuilder all = new StringBuilder();
+    for (Path file : files(fileOrFolder)) {
+      all.append(text(file)).append('\n');
+    }
+    return all.toString();
   }
 
   private static List<Path> files(Path fileOrFolder) throws IOException {

@@ -210,9 +210,12 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
   }
 
   /// The same for an input that is already selected, and names the indexes.
-  public List<BuildPlan> toVerify(BuildRequest request, RequirementsInput input) {
+  public List<BuildPlan> toVerify(
+      BuildRequest request, RequirementsInput input, boolean allPythons) {
     return toVerify(
-        request.only(List.of(), List.of()), true, system -> plan(request, system, List.of(input)));
+        request.only(List.of(), List.of()),
+        allPythons,
+        system -> plan(request, system, List.of(input)));
   }
 
   private List<BuildPlan> toVerify(

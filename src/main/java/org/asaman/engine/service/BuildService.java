@@ -373,10 +373,11 @@ public final class BuildService implements AutoCloseable {
   }
 
   /// Prepares to rebuild published wheels with the indexes of an input that is already read.
-  public HostedBuilds hosted(BuildRequest request, RequirementsInput input, Listener listener)
+  public HostedBuilds hosted(
+      BuildRequest request, RequirementsInput input, boolean allPythons, Listener listener)
       throws InterruptedException {
     Planner planner = planner(request, once(listener));
-    return hosted(planner, planner.toVerify(request, input));
+    return hosted(planner, planner.toVerify(request, input, allPythons));
   }
 
   private HostedBuilds hosted(Planner planner, List<BuildPlan> plans) throws InterruptedException {

@@ -130,8 +130,12 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
   }
 
   private List<VerificationResult> verifySynced(SyncedWheels wheels) throws InterruptedException {
+    // The project's own wheels are already rebuilt, so they need no search for other Pythons.
+    boolean allPythons =
+        options.policy().requiresRepository()
+            || wheels.published().stream().anyMatch(SyncedWheels.Published::rebuilds);
     try (BuildService.HostedBuilds builds =
-        service.hosted(wheels.request(), wheels.input(), listener)) {
+        service.hosted(wheels.request(), wheels.input(), allPythons, listener)) {
       WheelSelector selector = selector(builds);
       List<ReleasePlan> plans = new ArrayList<>();
       IdentityHashMap<RecordedBuild, SyncedWheels.Own> own = new IdentityHashMap<>();
@@ -175,7 +179,7 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
   /// `--quick` does.
   public List<DecidedWheel> screen(SyncedWheels wheels) throws InterruptedException {
     try (BuildService.HostedBuilds builds =
-        service.hosted(wheels.request(), wheels.input(), listener)) {
+        service.hosted(wheels.request(), wheels.input(), false, listener)) {
       WheelSelector selector = selector(builds);
       List<ReleasePlan> plans =
           Parallel.fetch(wheels.published(), wheel -> new TakenWheel(wheel).plan(selector, false));
