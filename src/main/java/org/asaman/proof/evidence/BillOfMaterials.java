@@ -146,8 +146,8 @@ public final class BillOfMaterials {
 
     ArrayNode components = document.putArray("components");
     wheels.keySet().forEach(wheel -> writeWheel(components.addObject(), wheel));
-    embedded.forEach((reference, component) ->
-        write(components.addObject(), "library", component).put("bom-ref", reference));
+    embedded.forEach(
+        (reference, component) -> writeEmbedded(components.addObject(), reference, component));
 
     ArrayNode dependencies = document.putArray("dependencies");
     dependencies()
@@ -217,7 +217,6 @@ public final class BillOfMaterials {
 
   /// Returns the packages that each wheel requires, with the extras that others ask of it.
   private Map<String, Set<ProjectName>> requirements() {
-
     Map<ProjectName, Set<String>> extras = new HashMap<>();
     Function<ProjectName, Set<String>> extrasOf =
         name -> extras.computeIfAbsent(name, _ -> new HashSet<>());
@@ -264,6 +263,22 @@ public final class BillOfMaterials {
     }
   }
 
+  private void writeEmbedded(ObjectNode node, String reference, Component component) {
+    write(node, "library", component).put("bom-ref", reference);
+    wheels.values().stream()
+        .flatMap(content -> content.occurrences().stream())
+        .filter(file -> reference(file.library()).equals(reference))
+        .distinct()
+        .forEach(file -> {
+          ObjectNode occurrence =
+              node.withObject("evidence")
+                  .withArray("occurrences")
+                  .addObject()
+                  .put("location", file.path());
+          file.sha256().ifPresent(hex -> occurrence.put("additionalContext", "SHA-256 " + hex));
+        });
+  }
+
   private void writeBuild(ArrayNode builds, ShippedWheel wheel) {
     List<Component> tools =
         Stream.concat(
@@ -283,7 +298,6 @@ public final class BillOfMaterials {
 
   /// Only a verified repository becomes a reference: other tools take those as facts.
   private static void repository(ObjectNode component, RepositoryOutcome outcome) {
-
     RepositoryFacts.of(outcome)
         .forEach((name, value) -> addProperty(component, "asaman:repository:" + name, value));
     outcome

@@ -12,11 +12,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.asaman.engine.toolchain.WrapFile;
 import org.asaman.formats.archive.Limits;
 import org.asaman.formats.archive.ZipArchive;
@@ -47,7 +45,13 @@ final class EmbeddedComponents {
   private final ShippedWheel wheel;
   private final WheelSbom sbom;
   private final List<Component> components = new ArrayList<>();
+  private final List<Occurrence> occurrences = new ArrayList<>();
   private boolean hasMachineCode;
+
+  /// A file of the wheel that holds a library.
+  ///
+  /// @param sha256 of that file, if it is the library alone
+  record Occurrence(Component library, String path, Optional<String> sha256) {}
 
   EmbeddedComponents(ShippedWheel wheel) {
     this.wheel = wheel;
@@ -84,6 +88,10 @@ final class EmbeddedComponents {
 
   List<Component> all() {
     return components;
+  }
+
+  List<Occurrence> occurrences() {
+    return occurrences;
   }
 
   /// The crates and libraries that each one uses, as far as the wheel's own SBOM says.
@@ -154,39 +162,26 @@ final class EmbeddedComponents {
   /// Adds the libraries that the wheel's SBOM does not name: bundled files, and known libraries
   /// that are linked into a module.
   private void searchFiles(Path file) {
-    boolean namesAllBundled = components.stream().anyMatch(component -> component.is("conda"));
-    Set<String> known =
-        components.stream()
-            .filter(component -> !component.is("cargo"))
-            .map(Component::name)
-            .collect(Collectors.toSet());
-    Predicate<Component> isNew =
-        found ->
-            Attempt.parse(() -> ProjectName.of(found.name()))
-                .filter(
-                    name -> known.stream().anyMatch(other -> UpstreamProject.isMeant(name, other)))
-                .isEmpty();
+    List<Component> declared =
+        components.stream().filter(component -> !component.is("cargo")).toList();
     try (ZipArchive archive = ZipArchive.open(file, Limits.DEFAULT)) {
       for (ZipMember member : archive.members()) {
         Optional<BuildRecord.Graft> graft =
             wheel.grafts().stream()
                 .filter(candidate -> candidate.file().equals(member.name()))
                 .findFirst();
-        boolean isBundled = graft.isPresent() || BundledLibrary.at(member.name()).isPresent();
-        if (!member.regular() || (isBundled && namesAllBundled)) {
-          hasMachineCode |= isBundled;
+
+        if (!member.regular()) {
           continue;
         }
-        byte[] start;
-        try (InputStream in = archive.read(member)) {
-          start = in.readNBytes(4);
-        }
-        if (isBundled || Content.isElf(start)) {
+        if (graft.isPresent() || BundledLibrary.at(member.name()).isPresent()) {
           hasMachineCode = true;
-          List<Component> linked = linkedInto(archive, member);
-          (isBundled ? Stream.of(bundled(archive, member, graft, linked)) : linked.stream())
-              .filter(isNew)
-              .forEach(components::add);
+          addBundled(archive, member, graft, declared);
+        } else if (isElf(archive, member)) {
+          hasMachineCode = true;
+          for (Component library : linkedInto(archive, member)) {
+            add(new Occurrence(library, member.name(), Optional.empty()), declared, true);
+          }
         }
       }
     } catch (IOException e) {
@@ -194,6 +189,28 @@ final class EmbeddedComponents {
     } catch (AsamanException _) {
       // Nothing is known of the content of a damaged wheel, so it may hide anything.
       hasMachineCode = true;
+    }
+  }
+
+  private static boolean isElf(ZipArchive archive, ZipMember member) throws IOException {
+    try (InputStream in = archive.read(member)) {
+      return Content.isElf(in.readNBytes(4));
+    }
+  }
+
+  /// Counts a file for the declared library of the same project, or else for a new component.
+  private void add(Occurrence file, List<Component> declared, boolean mayBeNew) {
+    Optional<Component> known =
+        Attempt.parse(() -> ProjectName.of(file.library().name()))
+            .flatMap(name ->
+                declared.stream()
+                    .filter(library -> UpstreamProject.isMeant(name, library.name()))
+                    .findFirst());
+    if (known.isPresent()) {
+      occurrences.add(new Occurrence(known.get(), file.path(), file.sha256()));
+    } else if (mayBeNew) {
+      components.add(file.library());
+      occurrences.add(file);
     }
   }
 
@@ -211,14 +228,17 @@ final class EmbeddedComponents {
     }
   }
 
-  /// Describes a bundled file. Its version comes from the package that supplied it, or else from
-  /// its own strings.
-  private Component bundled(
+  /// Adds a bundled file. Its version comes from the package that supplied it, or else from its own
+  /// strings.
+  private void addBundled(
       ZipArchive archive,
       ZipMember member,
       Optional<BuildRecord.Graft> graft,
-      List<Component> strings)
+      List<Component> declared)
       throws IOException {
+    // The SBOM of a hermetic build names all bundled libraries.
+    boolean mayBeNew = declared.stream().noneMatch(component -> component.is("conda"));
+    List<Component> strings = mayBeNew ? linkedInto(archive, member) : List.of();
     String stem = BundledLibrary.stemOf(member.name());
     String name =
         UpstreamProject.ofFile(stem).map(UpstreamProject::name).orElse(Printable.of(stem));
@@ -233,7 +253,11 @@ final class EmbeddedComponents {
             .or(() -> strings.stream().filter(found -> found.name().equals(name)).findFirst())
             .orElse(Component.of(name, "", ""));
     try (InputStream in = archive.read(member)) {
-      return library.withHash("SHA-256", Digest.copy(in, OutputStream.nullOutputStream()).hash());
+      String sha256 = Digest.copy(in, OutputStream.nullOutputStream()).hash();
+      add(
+          new Occurrence(library.withHash("SHA-256", sha256), member.name(), Optional.of(sha256)),
+          declared,
+          mayBeNew);
     }
   }
 }

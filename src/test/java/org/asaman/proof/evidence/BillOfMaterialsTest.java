@@ -99,6 +99,8 @@ final class BillOfMaterialsTest {
         .isEqualTo("cpe:2.3:a:postgresql:postgresql:18.1:*:*:*:*:*:*:*");
     assertThat(library.at("/hashes/0/content").asString()).isEqualTo(HASH);
     assertThat(library.at("/licenses/0/expression").asString()).isEqualTo("PostgreSQL");
+    assertThat(library.at("/evidence/occurrences").toString())
+        .contains("a.libs/libpq-0123abcd.so.5.18", Digest.of(new byte[1]).hash());
     assertThat(usedBy(bill, "pkg:pypi/a@1#"))
         .containsExactly("pkg:conda/libpq@18.1", "pkg:conda/rare@2");
     assertThat(of(wheel).librariesWithoutCpe()).containsExactly("rare");
@@ -116,6 +118,8 @@ final class BillOfMaterialsTest {
 
     JsonNode bill = bill(wheel);
     assertThat(component(bill, "zlib").path("cpe").asString()).contains(":zlib:1.3.1:");
+    assertThat(component(bill, "zlib").at("/evidence/occurrences/0/location").asString())
+        .isEqualTo("a/fast.so");
     assertThat(component(bill, "postgresql").at("/hashes/0/content").asString())
         .isEqualTo(Digest.of(module).hash());
     assertThat(of(wheel).librariesWithoutCpe()).containsExactly("postgresql (version unknown)");
