@@ -1,33 +1,100 @@
 """The update of one bundled library, as docs/patch.md describes it."""
 
 import json
+import random
+import re
 
 import pytest
+from harness import CHECKOUT, seed
 from harness.packages import sha256
+from publishing.test_evidence import judges
+from reading.test_pages import faults, steps
 
 pytestmark = [pytest.mark.x86_64, pytest.mark.slow, pytest.mark.conda, pytest.mark.heavy]
 SYNC = "sync --no-install"
+LOCK, VERIFIED = "requirements.build.toml", "verified-requirements.txt"
 
 
-def bundled_openssl(project, asaman):
-    asaman("sbom -o ../sbom.json")
-    components = json.loads(project.read("../sbom.json"))["components"]
-    (library,) = (component for component in components if component["name"] == "openssl")
-    assert f":openssl:openssl:{library['version']}:" in library["cpe"]
-    return library["version"]
+@pytest.fixture(scope="module")
+def shop(workspace):
+    """The project after all commands of the page. Its last commit has the old OpenSSL."""
+    place = workspace
+    for step in steps((CHECKOUT / "docs/patch.md").read_text(encoding="utf-8")):
+        output = place.run(step.command)
+        assert not faults(step, output, 0), output
+        place = workspace.at("shop")
+    place.run("git tag old; git add -A; git commit -qm upgrade; git tag new")
+    return place
 
 
-def test_only_the_wheel_that_bundles_a_library_is_rebuilt(project, asaman, shared):
-    project.env["XDG_CACHE_HOME"] = shared.conda_cache
-    project.write({"requirements.txt": "markupsafe==3.0.2\npsycopg2==2.9.10\n"})
-    asaman(f"{SYNC} --no-hash --python 3.13 --exclude-newer 2026-06-01")
-    project.commit()
-    old, kept = bundled_openssl(project, asaman), sha256(project.one("wheels/markupsafe*.whl"))
+@pytest.fixture
+def checkout(shop, project):
+    project.run(f"git clone -q {shop} .")
+    return project
+
+
+def test_only_the_wheel_that_bundles_a_library_is_rebuilt(checkout, asaman):
+    assert "markupsafe" not in checkout.run("git diff --name-only old new")
+    checkout.run("git checkout -q old")
+    kept = sha256(checkout.one("wheels/markupsafe*.whl"))
 
     asaman(f"{SYNC} --upgrade zlib", "no wheel bundles it", "2 kept")
-    asaman(f"{SYNC} --upgrade openssl --dry-run", f"openssl {old} -> ", "would build\n + psycopg2==2.9.10\nwould write")
-    assert not project.run("git status --porcelain").strip()
+    asaman(f"{SYNC} --upgrade openssl --exclude-newer 2026-06-01 --dry-run", "--exclude-newer excludes it; it is pinned at 3.6.2")
+    asaman(f"{SYNC} --upgrade --dry-run", "\n   openssl 3.6.2 -> ", "\n   build tools in all builds: ", " + markupsafe==3.0.2")
+    assert not checkout.run("git status --porcelain").strip()
 
-    assert "build tools" not in asaman(f"{SYNC} --upgrade openssl", "openssl cannot move to", "1 kept")
-    assert sha256(project.one("wheels/markupsafe*.whl")) == kept and bundled_openssl(project, asaman) != old
-    asaman("verify wheels --since HEAD", "1 of 1 wheel")
+    checkout.run("rm wheels/psycopg2*")
+    assert "build tools" not in asaman(f"{SYNC} --upgrade libssl", "openssl cannot move to", "1 kept")
+    assert sha256(checkout.one("wheels/markupsafe*.whl")) == kept
+    checkout.run("git add -A; git diff --exit-code new -- '*.toml' '*.txt' '*.whl'")
+
+
+def test_a_pin_must_meet_the_setting_libraries(checkout, asaman):
+    checkout.write({"asaman.toml": checkout.read("asaman.toml") + '[packages.psycopg2]\nlibraries = ["libpq>=17"]\n'})
+    asaman(SYNC)
+    checkout.run(f"sed -i 's/libpq>=17/libpq>=99/' asaman.toml {LOCK} wheels/*.json")
+    asaman("verify wheels", "requires libpq>=99, which no pin meets", code=(1, 2))
+
+
+def test_after_any_mix_of_the_old_and_the_new_files_verify_fails_or_the_wheel_has_the_locked_library(checkout, pytestconfig):
+    """This is the part of VerifyWheelsPropertyTest that needs a partly upgraded lock."""
+    print(f"E2E_SEED={seed()}")
+    chance = random.Random(seed())
+    honest = {checkout.run(f"git ls-tree -r {tag} {LOCK} {VERIFIED} wheels | grep -v json") for tag in ("old", "new")}
+    changes = [f"git checkout -q old -- {files}" for files in (LOCK, VERIFIED, "'wheels/*.whl'", "'wheels/*.json'", f"wheels {VERIFIED}")]
+    changes += ["sed -i '/openssl-3.6.2/d' " + LOCK, "sed -i '/openssl-/{/3.6.2/!d}' " + LOCK]
+    for case in range(30 if pytestconfig.option.long else 5):
+        # The first case changes nothing, and must pass.
+        script = chance.sample(changes, min(case, chance.randint(1, 3)))
+        since = chance.choice(["", "--since old", "--since new"])
+        if "PASSED" in checkout.run("; ".join([*script, f"asaman verify wheels {since} && echo PASSED || test $? -le 2"])):
+            tree = checkout.run(f"git add -A; git ls-tree -r $(git write-tree) {LOCK} {VERIFIED} wheels | grep -v json")
+            assert tree in honest, script
+        else:
+            assert script
+        checkout.run("git reset -q --hard new")
+
+
+@pytest.mark.micromamba
+def test_the_schema_accepts_the_sbom_and_scanners_read_it_back(checkout, asaman, shared):
+    checkout.run("echo orjson==3.13.0 >> requirements.txt")
+    asaman(f"{SYNC} --only-binary orjson")
+    asaman("sbom -o sbom.json; asaman sbom | cmp - sbom.json")
+    components = json.loads(checkout.read("sbom.json"))["components"]
+    urls = {re.sub(r"\?.*", "", component["purl"]) for component in components}
+    assert {url.partition("/")[0] for url in urls} == {"pkg:pypi", "pkg:conda", "pkg:cargo"}
+
+    schema = "from cyclonedx.schema import SchemaVersion as V; from cyclonedx.validation.json import JsonStrictValidator as Validator"
+    check = f"{schema}; assert not Validator(V.V1_6).validate_str(open('sbom.json').read())"
+    checkout.run([judges(shared), "-c", check])
+
+    scanner = checkout.at(SYFT_CHECK_FOR_APP_UPDATE="false")
+    scanner.run(f"{shared.program('syft', '1.44.0', go_package=None)} convert sbom.json -o syft-json=syft.json")
+    artifacts = json.loads(checkout.read("syft.json"))["artifacts"]
+    assert urls <= {re.sub(r"\?.*", "", artifact["purl"]) for artifact in artifacts}
+    assert {component["cpe"] for component in components if "cpe" in component} <= {cpe["cpe"] for entry in artifacts for cpe in entry["cpes"]}
+
+    offline = "--scanners license --offline-scan --skip-db-update --skip-version-check --disable-telemetry"
+    scanner.run(f"{shared.program('trivy', '0.70.0', go_package=None)} sbom {offline} --list-all-pkgs -q -f json -o trivy.json sbom.json")
+    packages = [package for result in json.loads(checkout.read("trivy.json"))["Results"] for package in result.get("Packages", [])]
+    assert urls <= {re.sub(r"\?.*", "", package["Identifier"]["PURL"]) for package in packages}

@@ -29,6 +29,13 @@ ADDED = '__import__("os").system("id")'
 PATCH = f"--- a/six.py\n+++ b/six.py\n@@ -23,4 +23,5 @@\n from __future__ import absolute_import\n \n+{ADDED}\n import functools\n import itertools\n"
 
 
+def judges(shared):
+    """A Python that has the libraries of in-toto and CycloneDX."""
+    pins = JUDGE / "requirements.txt"
+    install = f"uv venv -q --python python3 env; uv pip install -q --python env -r '{pins}'"
+    return shared.once("judges", install, sys.prefix + sys.version + pins.read_text()) / "env/bin/python"
+
+
 def as_builder(workspace, name, line):
     home = workspace.at(name, HOME=workspace / name, XDG_CACHE_HOME=None, ASAMAN_KEY_PASSPHRASE="correct horse")
     home.run(f"{as_user(USERS[name])} ../program/asaman {line}")
@@ -113,10 +120,7 @@ def test_wheels_that_were_built_with_a_package_are_found(builders):
 def auditor(shared, builders):
     """A folder with the published six and all that the lab says of it. changed.json is a forged summary."""
     cosign = shared.program("cosign", "3.0.4", "github.com/sigstore/cosign/v3/cmd/cosign")
-    pins = JUDGE / "requirements.txt"
-    install = f"uv venv -q --python python3 env; uv pip install -q --python env -r '{pins}'"
-    python = shared.once("judges", install, sys.prefix + sys.version + pins.read_text()) / "env/bin/python"
-    folder = builders.at("auditor", PATH=f"{cosign.parent}:{builders.env['PATH']}", PYTHON=python, JUDGE=JUDGE / "judge.py")
+    folder = builders.at("auditor", PATH=f"{cosign.parent}:{builders.env['PATH']}", PYTHON=judges(shared), JUDGE=JUDGE / "judge.py")
     as_builder(builders, "lab", f"evidence six==1.16.0 {PYTHON} --sign key.pem -o all.zip")
     folder.at("archive").write(members(builders / "lab/all.zip"))
     folder.run(f"cp ../{STATEMENTS}/* ../lab/evidence/keys/*.pem .; cp ../firm/evidence/keys/*.pem firm.key")

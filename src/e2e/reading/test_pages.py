@@ -28,6 +28,7 @@ RESULT = re.compile(
 VARYING = {
     r"^for Python [\w.+]+": "for Python VERSION",
     r"\b(\d+m)?\d+(\.\d+)?s\b": "TIME",
+    r"-> [\d.]+ in ": "-> NEWEST in ",
     # A table shortens the file name by what the other columns need.
     r"\S+(whl|gz)(?= +[0-9a-f]{12} )": "FILE",
     # The README builds the same application as the guide.

@@ -59,7 +59,6 @@ class Team:
             {OWN_BACKEND}
             [tool.asaman]
             wheels-from = "{private.url}"
-            build-tag = "auto"
             [tool.asaman.packages.base]
             allow-network = true
             [tool.asaman.packages.web]
@@ -68,7 +67,7 @@ class Team:
             hermetic = {json.dumps(hermetic)}
             """
         project.write({"pyproject.toml": re.sub("(?m)^ +", "", settings), "app.py": "", "backend.py": BACKEND, ".gitignore": "wheels/\n.venv/\n"})
-        project.run("uv lock --python python3; asaman sync --no-install")
+        project.run("uv lock --python python3; asaman sync --no-install", 'build-tag = "auto"', "commit these files: pyproject.toml, uv.lock.build")
         project.commit("first")
         project.run("rm -r wheels; git clone -q --bare . ../origin")
 
@@ -151,6 +150,7 @@ def start_and_update(team):
     assert team.push() == {"complete": ["base-1", "web-1"]}
     assert team.propose("uv add --no-sync web==2") == {"complete": ["web-2"], "prove": ["web-2"]}
     assert team.merge() == {}
+    team.project.run("git log -1 --format=%s", "[dependabot skip]")
 
 
 def test_the_update_of_a_bot_is_built_twice_and_uploaded(shared, project, index):

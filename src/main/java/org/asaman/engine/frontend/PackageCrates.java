@@ -58,11 +58,19 @@ public final class PackageCrates {
       Optional<List<ToolWheel>> installed,
       BuildVariant variant)
       throws InterruptedException {
-    if (source.cargo().isEmpty() || !installed.map(PackageCrates::callsCargo).orElse(true)) {
-      return Optional.empty();
+    boolean needsCrates =
+        !source.cargo().isEmpty() && installed.map(PackageCrates::callsCargo).orElse(true);
+    // Locked crates are checked even if the build does not use them, as the SBOM lists them.
+    if (requirements instanceof RequirementSource.Locked locked
+        && locked
+            .crates()
+            .filter(listed -> needsCrates || !listed.crates().isEmpty())
+            .isPresent()) {
+      return Optional.of(vendored(source, locked.crates().get(), locked.file()))
+          .filter(_ -> needsCrates);
     }
-    if (requirements instanceof RequirementSource.Locked locked && locked.crates().isPresent()) {
-      return Optional.of(vendored(source, locked.crates().get(), locked.file()));
+    if (!needsCrates) {
+      return Optional.empty();
     }
     Vendored found = vendored(source, LockedCrates.NONE.madeLocks(), variant.crates());
     if (!pinned && !found.madeLocks().isEmpty() && warned.add(source.subject())) {

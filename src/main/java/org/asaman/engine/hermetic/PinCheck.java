@@ -21,7 +21,7 @@ import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Release;
 
 /// Refuses switches and packages of conda-forge that are pinned for a source, and that neither it
-/// nor the user's settings ask for.
+/// nor the user's settings ask for. It also refuses pins that break the setting `libraries`.
 public final class PinCheck {
   private final Store store;
   private final CondaForge channel;
@@ -48,10 +48,23 @@ public final class PinCheck {
         throw file.refuse(source.subject() + ": its source has no switch " + name);
       }
     }
-    if (file.kind() == PinFile.Kind.BUNDLE || unreached) {
+    if (file.kind() == PinFile.Kind.BUNDLE) {
       return;
     }
     CondaRequirements wanted = new CondaRequirements(source, needs, markers);
+    if (file.kind() != PinFile.Kind.RECORD_OR_RECIPE && pinned.spec().isHermetic()) {
+      List<String> unmet = channel.unmet(pinned, wanted.added());
+      if (!unmet.isEmpty()) {
+        throw file.refuse(
+            source.subject()
+                + ": the setting 'libraries' requires "
+                + Wording.some(unmet, 10)
+                + ", which no pin meets");
+      }
+    }
+    if (unreached) {
+      return;
+    }
     List<CondaPackage> extra;
     try {
       extra =

@@ -28,7 +28,7 @@ public record PinUpgrader(
     Store store,
     CondaForge channel,
     Map<String, String> markers,
-    PinUpgrade upgrade,
+    UpgradeScope upgrade,
     LockedPackage entry,
     SourcePackage source,
     Listener listener) {
@@ -39,10 +39,11 @@ public record PinUpgrader(
         upgrade.bundledBy(entry).or(() -> Optional.of(channel.linkedBy(root(), requests)));
     List<List<CondaPackage>> libraries =
         upgrade.names().stream().map(name -> upgrade.toMove(name, entry, linked)).toList();
-    Solution solution = channel.upgrade(root(), requests, flatten(libraries), true);
-    report(solution, libraries, requests);
+    Solution solution = channel.upgrade(root(), requests, flatten(libraries));
+    PinnedToolchain moved = root().with(new PackagePins(solution.packages(), List.of()));
+    report(solution.heldBack(), moved, libraries, requests);
     return new PackagePins(
-        root().with(new PackagePins(solution.packages(), List.of())).packages().stream()
+        moved.packages().stream()
             .filter(pin -> !upgrade.shared().packages().contains(pin))
             .toList(),
         entry.pins().switches(),
@@ -50,7 +51,7 @@ public record PinUpgrader(
   }
 
   /// For pins that an upgrade has just chosen: reports each bundled library that is not the newest.
-  public void check() {
+  public void reportHeldBack() {
     List<List<CondaPackage>> libraries =
         upgrade.bundledBy(entry).orElse(Set.of()).stream()
             .sorted()
@@ -60,7 +61,7 @@ public record PinUpgrader(
             .toList();
     if (!libraries.isEmpty()) {
       List<CondaRequest> requests = requests();
-      report(channel.upgrade(root(), requests, flatten(libraries), false), libraries, requests);
+      report(channel.heldBack(root(), requests, flatten(libraries)), root(), libraries, requests);
     }
   }
 
@@ -79,20 +80,35 @@ public record PinUpgrader(
         .toList();
   }
 
-  /// Prints one line for each library. Its packages hold each other back, so the cause lies outside
-  /// them.
+  /// Prints one line for each library. It prefers a cause outside the library, as the packages of
+  /// one library always require each other.
   private void report(
-      Solution solution, List<List<CondaPackage>> libraries, List<CondaRequest> requests) {
+      List<Solution.HeldBack> heldBack,
+      PinnedToolchain pinned,
+      List<List<CondaPackage>> libraries,
+      List<CondaRequest> requests) {
     for (List<CondaPackage> library : libraries) {
       List<String> names = library.stream().map(CondaPackage::name).toList();
-      solution.heldBack().stream()
+      heldBack.stream()
           .filter(held -> names.contains(held.name()))
           .min(Comparator.comparing((Solution.HeldBack held) -> names.contains(held.holder())))
           .ifPresent(held ->
               listener.note(
-                  "%s: %s cannot move to %s, as %s"
+                  "%s: %s cannot move to %s, as %s; it is pinned at %s"
                       .formatted(
-                          source.subject(), held.name(), held.newest(), held.cause(requests))));
+                          source.subject(),
+                          held.name(),
+                          held.newest(),
+                          held.cause(requests),
+                          version(held.name(), pinned))));
     }
+  }
+
+  private static String version(String name, PinnedToolchain pinned) {
+    return pinned.on(pinned.spec().platform()).stream()
+        .filter(pin -> pin.name().equals(name))
+        .flatMap(pin -> pin.version().stream())
+        .findFirst()
+        .orElse("");
   }
 }

@@ -175,6 +175,12 @@ public final class Wheelhouse {
       if (answer instanceof Found) {
         break;
       }
+      if (answer.equals(Miss.ABSENT) && address.getRawQuery() != null) {
+        answer =
+            new Miss(
+                Reason.NO_ANSWER,
+                "it lists the wheel, but its link gives status 404; only files below this address get its token");
+      }
     }
     return answer;
   }

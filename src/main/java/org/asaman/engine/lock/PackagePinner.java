@@ -24,8 +24,8 @@ import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.frontend.Frontend;
 import org.asaman.engine.frontend.PackageCrates;
 import org.asaman.engine.frontend.RequirementSource;
-import org.asaman.engine.hermetic.PinUpgrade;
 import org.asaman.engine.hermetic.PinUpgrader;
+import org.asaman.engine.hermetic.UpgradeScope;
 import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.lockfile.LockedRequirement;
 import org.asaman.engine.output.WheelOutput;
@@ -50,7 +50,7 @@ public final class PackagePinner {
   private final Preparation preparation;
   private final LockEntries entries;
   private final PinFile file;
-  private final Optional<PinUpgrade> upgrade;
+  private final Optional<UpgradeScope> upgrade;
   private final Listener listener;
 
   public PackagePinner(
@@ -200,7 +200,7 @@ public final class PackagePinner {
     private void keep(int task, SourcePackage source, Frontend.Attempt attempt) {
       LockedPackage entry = entry(plans.get(task).wanted(), source, attempt);
       found.put(task, entry);
-      upgrader(entry, source).ifPresent(PinUpgrader::check);
+      upgrader(entry, source).ifPresent(PinUpgrader::reportHeldBack);
     }
 
     @Override

@@ -61,7 +61,7 @@ public final class BundledLibraries {
 
   /// Whether this name means a library, as opposed to a tool such as `rust`.
   public boolean isLibrary(ProjectName name) {
-    return UpstreamProject.named(name.value()).isPresent()
+    return UpstreamProject.meantBy(name).isPresent()
         || byWheel.get().values().stream()
             .flatMap(Set::stream)
             .anyMatch(library -> UpstreamProject.isMeant(name, library));

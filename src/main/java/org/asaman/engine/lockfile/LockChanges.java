@@ -18,6 +18,7 @@ import org.asaman.engine.toolchain.CondaPackage;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.sbom.UpstreamProject;
 
 /// What a new lock changes, for all its Pythons together.
 ///
@@ -33,8 +34,10 @@ public record LockChanges(Set<Release> removed, Set<Release> added, Map<Pin, Use
     LIBRARY,
     /// A setting, or the lock's Pythons or platforms.
     SETTING,
-    /// Anything else in the build environment.
-    TOOL
+    /// A Python package in the build environment.
+    TOOL,
+    /// Any other package of conda-forge in the build environment.
+    CONDA_TOOL
   }
 
   /// The packages that a change is in.
@@ -89,21 +92,22 @@ public record LockChanges(Set<Release> removed, Set<Release> added, Map<Pin, Use
       if (before == null || (shared.isEmpty() && before.equals(entry))) {
         continue;
       }
-      Set<String> inWheel = bundled.of(entry.release().name(), now.interpreter()).orElse(Set.of());
+      Optional<Set<String>> inWheel = bundled.of(entry.release().name(), now.interpreter());
       List<Pin> changed = new ArrayList<>();
       for (Pin pin :
           libraries(
               old.toolchain().map(all -> all.with(before.pins())),
               now.toolchain().map(all -> all.with(entry.pins())))) {
-        // A name such as `openssl:linux-aarch64` belongs to the wheel only on that platform.
-        String name =
-            now.target().platform() == Platform.BUILDER
-                ? pin.name()
-                : pin.name().replaceFirst("^[^:]*$|:.*", "");
-        changed.add(
-            inWheel.contains(name)
-                ? new Pin(Kind.LIBRARY, pin.name(), pin.before(), pin.after())
-                : pin);
+        String name = nameOnWheelPlatform(pin.name(), now.target().platform());
+        // Without the wheel, any known library that this build pins for itself may be bundled.
+        boolean isBundled =
+            inWheel
+                .map(names -> names.contains(name))
+                .orElseGet(() ->
+                    entry.requested()
+                        && !shared.contains(pin)
+                        && UpstreamProject.named(name).isPresent());
+        changed.add(isBundled ? new Pin(Kind.LIBRARY, pin.name(), pin.before(), pin.after()) : pin);
       }
       changed.addAll(differences(Kind.TOOL, tools(before), tools(entry)));
       changed.addAll(differences(Kind.SETTING, settings(before), settings(entry)));
@@ -115,6 +119,14 @@ public record LockChanges(Set<Release> removed, Set<Release> added, Map<Pin, Use
         }
       }
     }
+  }
+
+  /// Returns `openssl` for `openssl:linux-aarch64` in a cross-build, and an empty name for a
+  /// package that only the builder runs.
+  private static String nameOnWheelPlatform(String fullName, Platform platform) {
+    return platform == Platform.BUILDER
+        ? fullName
+        : fullName.substring(0, Math.max(0, fullName.indexOf(':')));
   }
 
   private static Map<String, String> tools(LockedPackage entry) {
@@ -130,7 +142,7 @@ public record LockChanges(Set<Release> removed, Set<Release> added, Map<Pin, Use
 
   /// A new build of the same version is shown with its build string.
   private static List<Pin> libraries(Optional<PinnedToolchain> old, Optional<PinnedToolchain> now) {
-    return differences(Kind.TOOL, builds(old), builds(now)).stream()
+    return differences(Kind.CONDA_TOOL, builds(old), builds(now)).stream()
         .map(pin -> {
           Pin plain =
               new Pin(

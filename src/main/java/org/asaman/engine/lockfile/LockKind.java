@@ -4,6 +4,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.platform.Platform;
 import org.asaman.engine.platform.PythonTarget;
@@ -126,5 +128,12 @@ public record LockKind(
         + Platform.on(platforms)
         + (hermetic ? ", hermetic with build rules " + rules : ", not hermetic")
         + (fromSource ? ", with build tools from source" : "");
+  }
+
+  /// Returns `3.13` for a name such as `python3.13` or `3.13.1`; empty for a path.
+  public static Optional<String> minorIn(String python) {
+    return Optional.of(Pattern.compile("(?:python)?(3\\.\\d{1,2})(?:\\.\\d+)?").matcher(python))
+        .filter(Matcher::matches)
+        .map(name -> name.group(1));
   }
 }

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.fetch.SdistRequest;
-import org.asaman.engine.hermetic.PinUpgrade;
+import org.asaman.engine.hermetic.UpgradeScope;
 import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockTargets;
@@ -44,7 +44,7 @@ public record LockPlan(
     SortedMap<Release, LockedPackage> kept,
     SortedMap<Release, LockedRequirement> old,
     boolean refresh,
-    Optional<PinUpgrade> upgrade) {
+    Optional<UpgradeScope> upgrade) {
   /// The wheels of the `wanted` lines that can be built while the lock is made.
   ///
   /// A package waits for the new lock if it gets a newer library, or has a build tool that is built
@@ -166,6 +166,6 @@ public record LockPlan(
         plan.system()
             .toolchain()
             .filter(shared -> shared.spec().isHermetic() && choice.isUpgrade())
-            .map(shared -> new PinUpgrade(choice.upgrades(), choice.bundled(), shared)));
+            .map(shared -> new UpgradeScope(choice.upgrades(), choice.bundled(), shared)));
   }
 }

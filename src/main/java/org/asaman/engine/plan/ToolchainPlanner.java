@@ -6,8 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.lockfile.BuildLock;
@@ -36,8 +34,6 @@ import org.asaman.formats.requirements.Version;
 record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, OtherPythons host) {
   /// The tools that repair wheels need it.
   private static final Version OLDEST_PYTHON = Version.parse("3.10");
-
-  private static final Pattern MINOR = Pattern.compile("(?:python)?(3\\.\\d{1,2})(?:\\.\\d+)?");
 
   /// A toolchain, with its packages if they are already chosen.
   record Wanted(ToolchainSpec spec, Optional<PinnedToolchain> pinned) {
@@ -226,11 +222,7 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
   /// The minor versions that the request names. They need not be installed.
   private List<String> pythons() {
     return request.pythonsOrDefault().stream()
-        .map(python ->
-            Optional.of(MINOR.matcher(python))
-                .filter(Matcher::matches)
-                .map(name -> name.group(1))
-                .orElseGet(() -> minor(python)))
+        .map(python -> LockKind.minorIn(python).orElseGet(() -> minor(python)))
         .distinct()
         .toList();
   }

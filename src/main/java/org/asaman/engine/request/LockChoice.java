@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.hermetic.PinUpgrade;
+import org.asaman.engine.hermetic.UpgradeScope;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.BundledLibraries;
 import org.asaman.engine.lockfile.LockTargets;
@@ -77,7 +77,7 @@ public record LockChoice(
             .map(shared ->
                 shared.spec().sharesProgram(name)
                     || lock.packages().values().stream()
-                        .anyMatch(new PinUpgrade(Set.of(name), bundled, shared)::mayChange))
+                        .anyMatch(new UpgradeScope(Set.of(name), bundled, shared)::mayChange))
             .orElseGet(() -> lock.hasCondaPackage(name));
   }
 }

@@ -8,8 +8,8 @@ import org.asaman.engine.exec.SandboxChoice;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.hermetic.PinCheck;
 import org.asaman.engine.hermetic.PinChooser;
-import org.asaman.engine.hermetic.PinUpgrade;
 import org.asaman.engine.hermetic.PinUpgrader;
+import org.asaman.engine.hermetic.UpgradeScope;
 import org.asaman.engine.index.Once;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.lockfile.LockedPackage;
@@ -83,7 +83,7 @@ final class Hermetic implements TargetSystem {
 
   @Override
   public Optional<PinUpgrader> upgrader(
-      PinUpgrade upgrade, LockedPackage entry, SourcePackage source, Listener listener) {
+      UpgradeScope upgrade, LockedPackage entry, SourcePackage source, Listener listener) {
     return Optional.of(
         new PinUpgrader(store, channel, python.markers(), upgrade, entry, source, listener));
   }

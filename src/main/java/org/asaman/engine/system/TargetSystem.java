@@ -17,8 +17,8 @@ import org.asaman.engine.exec.SystemLibraries;
 import org.asaman.engine.exec.Toolchains;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.hermetic.PinCheck;
-import org.asaman.engine.hermetic.PinUpgrade;
 import org.asaman.engine.hermetic.PinUpgrader;
+import org.asaman.engine.hermetic.UpgradeScope;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.lockfile.LockedPackage;
@@ -96,7 +96,7 @@ public sealed interface TargetSystem permits Host, Image, PinnedCompilers, Herme
   /// Returns what upgrades the compilers and libraries of one build; empty if builds have none of
   /// their own.
   default Optional<PinUpgrader> upgrader(
-      PinUpgrade upgrade, LockedPackage entry, SourcePackage source, Listener listener) {
+      UpgradeScope upgrade, LockedPackage entry, SourcePackage source, Listener listener) {
     return Optional.empty();
   }
 

@@ -169,30 +169,34 @@ public final class CondaForge {
   /// Finds the newest versions of some packages of a build that fit its Python, its compilers and
   /// its `requests`.
   ///
-  /// @param move false to keep all pins, and only find out which of these packages are behind
   /// @return the packages that change, and those that stay behind
   public Solution upgrade(
+      PinnedToolchain root, Collection<CondaRequest> requests, List<CondaPackage> wanted) {
+    return askUpgrade(root, requests, wanted, "move ");
+  }
+
+  /// Returns those of some packages of a build that are not the newest, and keeps all pins.
+  public List<Solution.HeldBack> heldBack(
+      PinnedToolchain root, Collection<CondaRequest> requests, List<CondaPackage> wanted) {
+    return askUpgrade(root, requests, wanted, "check ").heldBack();
+  }
+
+  private Solution askUpgrade(
       PinnedToolchain root,
       Collection<CondaRequest> requests,
       List<CondaPackage> wanted,
-      boolean move) {
+      String action) {
     List<String> found = new ArrayList<>();
     for (Platform side : root.spec().method().platforms()) {
       List<String> names =
-          root.on(side).stream()
-              .filter(wanted::contains)
-              .map(pin -> (move ? "move " : "check ") + pin.name())
-              .toList();
+          root.on(side).stream().filter(wanted::contains).map(pin -> action + pin.name()).toList();
       List<String> items =
           Stream.of(
                   names.stream(),
-                  root.on(side).stream().map(pin -> "pin " + pin.requirement()),
+                  pins(root, side),
                   Stream.concat(shared(root.spec(), side), compilers(root.spec(), side))
                       .map("bound "::concat),
-                  requests.stream()
-                      .filter(request -> request.kind() != CondaRequest.Kind.GUESSED)
-                      .flatMap(request -> request.on(side, root.spec().method()))
-                      .map(request -> "bound " + request.requirement()))
+                  bounds(requests, side, root.spec().method()))
               .flatMap(lines -> lines)
               .toList();
       if (!names.isEmpty()) {
@@ -294,6 +298,32 @@ public final class CondaForge {
       left.removeIf(one -> one.runsOn(side) && needed.contains(one.name()));
     }
     return left;
+  }
+
+  /// Returns the requirements that no package of a toolchain meets.
+  public List<String> unmet(PinnedToolchain toolchain, Collection<CondaRequest> requests) {
+    BuildMethod method = toolchain.spec().method();
+    List<String> unmet = new ArrayList<>();
+    for (Platform side : method.platforms()) {
+      List<String> bounds = bounds(requests, side, method).toList();
+      if (!bounds.isEmpty()) {
+        List<String> items = Stream.concat(bounds.stream(), pins(toolchain, side)).toList();
+        unmet.addAll(ask(Rattler.Task.UNMET, items, "", false, lines -> lines));
+      }
+    }
+    return unmet;
+  }
+
+  private static Stream<String> pins(PinnedToolchain toolchain, Platform side) {
+    return toolchain.on(side).stream().map(pin -> "pin " + pin.requirement());
+  }
+
+  private static Stream<String> bounds(
+      Collection<CondaRequest> requests, Platform side, BuildMethod method) {
+    return requests.stream()
+        .filter(request -> request.kind() != CondaRequest.Kind.GUESSED)
+        .flatMap(request -> request.on(side, method))
+        .map(request -> "bound " + request.requirement());
   }
 
   /// The names of the packages that these libraries lead to, and that a wheel may therefore bundle.

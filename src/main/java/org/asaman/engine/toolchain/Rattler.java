@@ -82,6 +82,7 @@ public final class Rattler {
     UPGRADE,
     LIBRARIES,
     DEPENDENCIES,
+    UNMET,
     ADDRESS,
     UNPACK
   }

@@ -53,14 +53,18 @@ public record UpstreamProject(
         .findFirst();
   }
 
+  /// Finds the project that a user means by its name, a package or a library file.
+  public static Optional<UpstreamProject> meantBy(ProjectName name) {
+    return named(name.value()).or(() -> ofFile(name.value()));
+  }
+
   /// Whether a user who writes `wanted` means this package of a library. `libxml2` means
-  /// `libxml2-16` too, `openssl` means `openssl-libs`, and `postgresql` means `libpq`.
+  /// `libxml2-16` too, `openssl` means `openssl-libs`, `postgresql` means `libpq`, and `libssl`
+  /// means `openssl`.
   public static boolean isMeant(ProjectName wanted, String packageName) {
     return ProjectName.normalise(packageName)
             .matches("(lib)?" + Pattern.quote(wanted.value()) + "\\d*(-(libs|devel|\\d+))?")
-        || named(wanted.value())
-            .filter(project -> project.packages.contains(packageName))
-            .isPresent();
+        || meantBy(wanted).filter(project -> project.packages.contains(packageName)).isPresent();
   }
 
   /// Returns its CPE 2.3 names for a version, the current one first.

@@ -19,16 +19,18 @@ public record BuildTag(BigInteger number, String suffix) implements Comparable<B
   /// How many digits of a wheel's SHA-256 an automatic tag has.
   private static final int HASH_DIGITS = 12;
 
-  private static final Pattern AUTOMATIC = Pattern.compile(".*x[0-9a-f]{" + HASH_DIGITS + "}");
+  /// The tag of one package cannot have a capital letter, so it is never taken for an automatic
+  /// one.
+  private static final Pattern AUTOMATIC = Pattern.compile(".*X[0-9a-f]{" + HASH_DIGITS + "}");
 
-  /// Returns the tag that `build-tag = "auto"` gives a wheel, such as `0x3f9a1c2b7d4e`. It starts
+  /// Returns the tag that `build-tag = "auto"` gives a wheel, such as `0X3f9a1c2b7d4e`. It starts
   /// with the tag that the wheel already has, if any.
   ///
   /// @param content the digest of the wheel before it gets this tag
   public static BuildTag automatic(WheelName name, Digest content) {
     return parse(
         name.build().map(BuildTag::toString).orElse("0")
-            + "x"
+            + "X"
             + content.hash().substring(0, HASH_DIGITS));
   }
 

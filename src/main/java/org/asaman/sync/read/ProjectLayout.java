@@ -82,6 +82,15 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
     return source != ChoiceSource.NONE;
   }
 
+  /// Whether no sync has written files for the project yet. Its settings may have tables that were
+  /// written by hand.
+  boolean isNewProject() {
+    return Stream.concat(Stream.of(input), rootSettings.sync().stream().map(SyncTable::input))
+        .allMatch(file ->
+            sourceWithoutTable(file) == ChoiceSource.NONE
+                && Files.notExists(OutputFormat.REQUIREMENTS.beside(file)));
+  }
+
   /// The folder that holds the project's `.venv`.
   public Path root() {
     Path beside = ProjectFiles.folderOf(input);

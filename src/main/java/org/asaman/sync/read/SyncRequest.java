@@ -94,11 +94,9 @@ public record SyncRequest(
   boolean addsAutoBuildTag() {
     return sources.hasWheelhouse()
         && !locked()
-        && !layout.isSynced()
-        && layout.rootSettings().sync().isEmpty()
+        && layout.isNewProject()
         && !layout.rootSettings().hasAutoBuildTag()
-        && InlineScript.ofLock(input()).isEmpty()
-        && Files.notExists(verifiedFile());
+        && InlineScript.ofLock(input()).isEmpty();
   }
 
   /// Whether the settings have a `[tool.asaman.sync]` table, or will get one in this sync.

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.builder.BuiltWheel;
 import org.asaman.engine.exec.SandboxChoice;
 import org.asaman.engine.index.Lazy;
@@ -46,6 +47,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.wheel.Tag;
+import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.input.SyncedWheels;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Dependency;
@@ -312,6 +314,17 @@ final class WheelVerifier {
         project.request().build(), project.targets().getFirst().input(), own, published);
   }
 
+  /// Whether somebody turned automatic build tags on or off, and did not sync afterwards.
+  private boolean missesTagSetting(PlannedWheel planned, RecordedWheel wheel) {
+    Stream<WheelName> names =
+        isListed(wheel)
+            ? Stream.of(wheel.name())
+            : project.listed().notesOf(planned.lockedRelease()).stream()
+                .flatMap(note -> WheelName.tryParse(note.fileName()).stream());
+    return names.anyMatch(
+        name -> name.hasAutoBuildTag() != planned.target().input().config().hasAutoBuildTag());
+  }
+
   private Optional<SyncedWheels.Own> own(PlannedWheel planned) {
     SyncRequest request = project.request();
     Optional<Rebuild> rebuild = Optional.ofNullable(rebuilds.get(Key.of(planned)));
@@ -319,6 +332,10 @@ final class WheelVerifier {
     if (wheel.isEmpty()) {
       addMissing(planned);
       return Optional.empty();
+    }
+    if (missesTagSetting(planned, wheel.get())) {
+      throw AsamanException.badFile(
+          request.verifiedFile(), "does not follow the setting build-tag", "run asaman sync");
     }
     if (rebuild.isPresent() && rebuild.get().verdict().isEmpty()) {
       // A package that is missing from the verified file is reported elsewhere, so skip it here.

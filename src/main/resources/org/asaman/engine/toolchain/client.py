@@ -234,18 +234,30 @@ async def upgrade(channel: Channel, requests: list[str]) -> set[str]:
         raise Withdrawn(", ".join(lost))
     # The build may have dropped a bound or a dependency when it was first pinned.
     specs = [spec for spec in bounds if spec.startswith("__") or (name_in(spec) in old and not excludes(spec, old[name_in(spec)]))]
-    dropped = {name_in(spec) for record in old.values() for spec in record.depends} - set(map(name_in, pins))
+    left_out = {name_in(spec) for record in old.values() for spec in record.depends} - set(map(name_in, pins))
     chosen = old
     for index, name in enumerate(moving):
         chosen = await move(channel, name, moving[index:], specs, chosen)
-    changed = {line(record) for name, record in chosen.items() if name not in dropped} - set(map(line, old.values()))
+    changed = {line(record) for name, record in chosen.items() if name not in left_out} - set(map(line, old.values()))
     answer = {f"package {text}" for text in changed}
+    fixed = {name: record for name, record in chosen.items() if NEVER_MOVED.fullmatch(name)}
     for name in moving + checked:
-        newest = max(await builds(Channel(channel.platform, None, []), name), key=lambda record: record.version)
-        if newest.version > chosen[name].version:
-            answer.add("behind " + ";".join((name, str(newest.version), *holder(newest, specs, chosen))))
-            answer |= set() if channel.allows(newest) else {f"too-new {name}"}
+        newer = [record for record in await builds(Channel(channel.platform, None, []), name) if record.version > chosen[name].version]
+        # A fix that only the cutoff excludes matters more than a later version that does not fit.
+        too_new = [record for record in newer if not channel.allows(record) and not any(holder(record, specs, fixed))]
+        if newer:
+            newest = max(too_new or newer, key=lambda record: record.version)
+            answer.add("behind " + ";".join((name, str(newest.version), *holder(newest, specs, fixed if too_new else chosen))))
+            answer |= {f"too-new {name}"} if too_new else set()
     return answer
+
+
+async def unmet(_: Channel, requests: list[str]) -> set[str]:
+    """The bounds that no pin meets. This needs no index, as a pin states its version and build."""
+    pins, bounds = by_prefix(requests, "pin ", "bound ")
+    records = [rattler.PackageRecord(name, version.removeprefix("=="), rattler.BuildString(build), 0, "noarch")
+               for name, version, build in map(str.split, pins)]
+    return {spec for spec in bounds if not any(map(rattler.MatchSpec(spec, strict=False).matches, records))}
 
 
 async def answer(task: str, items: list[str]) -> set[str]:
@@ -260,7 +272,7 @@ async def answer(task: str, items: list[str]) -> set[str]:
         if not channel.allows(one):
             one.timestamp = one.indexed_timestamp = None  # the solver applies the cutoff to locked packages too
             channel.pinned.append(one)
-    tasks = {"solve": solve, "choose": choose, "upgrade": upgrade, "versions": versions, "libraries": libraries, "dependencies": dependencies}
+    tasks = {function.__name__: function for function in (solve, choose, upgrade, unmet, versions, libraries, dependencies)}
     return await tasks[task](channel, [text for text in items if not text.startswith("@")])
 
 

@@ -102,6 +102,23 @@ final class PrivateWheelhouseTest {
   }
 
   @Test
+  void aListedWheelThatLacksTheTokenIsNotCalledAbsent() {
+    server.page("/store/demo/", "text/html", link("../../files/" + DEMO));
+
+    ends(
+        1,
+        sync("--no-build", "--wheels-from", address),
+        "demo==1.0: no answer from",
+        "only files below this address get its token");
+  }
+
+  @Test
+  void anAddressWithoutItsSchemeDoesNotShowABareToken() {
+    assertThat(ends(2, sync("--wheels-from", "127.0.0.1/files/?" + SECRET), "is no web address"))
+        .doesNotContain(SECRET);
+  }
+
+  @Test
   void theSettingTakesATokenAndNoReportShowsIt() throws Exception {
     upload(server, DEMO, OTHER, CLOSED);
     world.write("asaman.toml", "wheels-from = '" + address + "'\n" + world.read("asaman.toml"));

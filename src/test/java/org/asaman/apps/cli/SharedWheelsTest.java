@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.asaman.testing.Commands;
+import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -129,12 +130,12 @@ final class SharedWheelsTest {
   void automaticTagsNeedNoBuildAndAreThoseOfABuild() throws Exception {
     String settings = world.read("asaman.toml");
     world.write("asaman.toml", "build-tag = 'auto'\n" + settings);
-    ends(1, prove("--since", "HEAD"));
+    ends(1, prove("--since", "HEAD"), "does not follow the setting build-tag; run asaman sync");
     ends(1, fetch("--locked"), VERIFIED);
 
     ends(0, fetch("--no-build"), "1 fetched, 2 tagged");
     String verified = world.read(VERIFIED);
-    assertThat(verified).containsPattern("demo-1.0-0x[0-9a-f]{12}-py3");
+    assertThat(verified).containsPattern("demo-1.0-0X[0-9a-f]{12}-py3");
     ends(0, prove(), "2 of 2");
     world.commit();
 
@@ -146,7 +147,7 @@ final class SharedWheelsTest {
     ends(1, prove("--since", "HEAD"));
     ends(0, world.sync());
     ends(0, prove(), "2 of 2");
-    world.shell("test -f " + DEMO + "; ! ls wheels/*0x*");
+    world.shell("test -f " + DEMO + "; ! ls wheels/*0X*");
   }
 
   @Test
@@ -161,6 +162,54 @@ final class SharedWheelsTest {
     assertThat(ends(0, fetch("--source-date-epoch", "1700000000"), "2 built"))
         .doesNotContain("old one");
     world.shell("cp wheels/*.whl ../place; test $(ls ../place/demo-* | wc -l) = 3");
+  }
+
+  @Test
+  void onlyAFirstSyncTurnsOnAutomaticTagsAlsoWithATableThatWasWrittenByHand() throws Exception {
+    world.shell("rm " + VERIFIED);
+    ends(0, world.sync("--wheels-from", place));
+    assertThat(world.read("asaman.toml")).doesNotContain("build-tag");
+
+    world.shell("rm wheels/*.whl* " + VERIFIED + " " + LOCK);
+    ends(0, world.sync("--wheels-from", place), "build-tag = \"auto\"");
+    world.shell("ls wheels/demo-1.0-0X*");
+  }
+
+  @Test
+  void theTagOfOnePackageIsNeverTakenForAnAutomaticOne() throws Exception {
+    world.write(
+        "asaman.toml",
+        world.read("asaman.toml") + "[packages.other]\nbuild-tag = '1_fix202601011200'\n");
+    ends(0, world.sync());
+    ends(0, world.verify("--since", "HEAD"));
+
+    world.write("asaman.toml", "build-tag = 'auto'\n" + world.read("asaman.toml"));
+    ends(1, world.verify("--since", "HEAD"), "does not follow the setting build-tag");
+    ends(0, world.sync(), "2 tagged");
+    world.shell("ls wheels/other-1.0-1_fix202601011200X*");
+  }
+
+  @Test
+  void theProjectsOwnWheelGetsNoAutomaticTag() throws Exception {
+    Path project = new SdistBuilder("own", "1.0").writeProject(folder.resolve("own"));
+    world.files.file("own/asaman.toml", "build-tag = 'auto'\n");
+
+    ends(0, world.files.run("build", project.toString(), "-o", folder.resolve("dist").toString()));
+
+    assertThat(folder.resolve("dist/own-1.0-py3-none-any.whl")).exists();
+  }
+
+  @Test
+  void aCrateThatOnlyTheLockHasFailsTheProof() throws Exception {
+    world.write(
+        LOCK,
+        world
+            .read(LOCK)
+            .replace(
+                "name = \"other\"\n",
+                "name = \"other\"\ncrates = ['rustls 0.23.99 sha256:" + "a".repeat(64) + "']\n"));
+
+    ends(1, prove(), "different crates");
   }
 
   @Test

@@ -32,6 +32,10 @@ final class SyncWorld implements AutoCloseable {
   /// `demo` also has a published wheel, which differs from its source. `closed` has no source. The
   /// build of `demo` copies the module of `tool`, whose wheel differs from its sdist too.
   SyncWorld(Path folder) throws Exception {
+    this(folder, false);
+  }
+
+  SyncWorld(Path folder, boolean autoBuildTag) throws Exception {
     files = new LockWorld(folder);
     app = folder.resolve("app");
     files.wheel("tool", "1.0");
@@ -59,7 +63,10 @@ final class SyncWorld implements AutoCloseable {
             + pin("other", files.sdist("other", "1.0"))
             + pin("closed", files.wheel("closed", "1.0")));
     write("wheels/.gitkeep", "");
-    write("asaman.toml", "[sync.\"requirements.txt\"]\nhermetic = false\n");
+    write(
+        "asaman.toml",
+        (autoBuildTag ? "build-tag = 'auto'\n" : "")
+            + "[sync.\"requirements.txt\"]\nhermetic = false\n");
     ends(0, sync("--only-binary", "closed"));
     shell("git init -q -b main; git config user.name t; git config user.email t@example.org");
     commit();
@@ -171,13 +178,25 @@ final class SyncWorld implements AutoCloseable {
 
   /// Puts the marked wheel in the honest one's place, with its hash in the honest record and the
   /// verified file.
-  String forgery() {
-    return "cp ../marked/%s wheels; sed -i s/%s/%s/ wheels/*.json %s"
+  String forgery() throws IOException {
+    String honest = demoWheel(".");
+    String marked = "../marked/" + demoWheel("../marked");
+    return "cp %s %s; sed -i s/%s/%s/ wheels/*.json %s"
         .formatted(
-            DEMO,
-            LockWorld.sha256(app.resolve(DEMO)),
-            LockWorld.sha256(app.resolve("../marked/" + DEMO)),
+            marked,
+            honest,
+            LockWorld.sha256(app.resolve(honest)),
+            LockWorld.sha256(app.resolve(marked)),
             VERIFIED);
+  }
+
+  /// Returns the path of `demo`'s wheel in the project or a copy of it. An automatic tag changes
+  /// it.
+  String demoWheel(String project) throws IOException {
+    try (var wheels =
+        Files.newDirectoryStream(app.resolve(project).resolve("wheels"), "demo-*.whl")) {
+      return "wheels/" + wheels.iterator().next().getFileName();
+    }
   }
 
   @Override

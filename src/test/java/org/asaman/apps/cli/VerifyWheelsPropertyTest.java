@@ -1,11 +1,11 @@
 package org.asaman.apps.cli;
 
-import static org.asaman.apps.cli.SyncWorld.DEMO;
 import static org.asaman.apps.cli.SyncWorld.LOCK;
 import static org.asaman.apps.cli.SyncWorld.VERIFIED;
 import static org.asaman.apps.cli.SyncWorld.ends;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -15,12 +15,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// After any change of generated files, `asaman verify wheels` fails, or every installer gets the
 /// honest files. `-Dseed=N` and `-Dcases=N` choose the random cases.
 ///
-/// Two targets need conda-forge's Pythons, so `test_released_platforms.py` has that part.
+/// Two targets and partly upgraded locks need conda-forge, so `test_released_platforms.py` and
+/// `test_hermetic_upgrade.py` have those parts.
 final class VerifyWheelsPropertyTest {
   /// Commits a change on a branch that `main` then merges without taking it. That commit becomes
   /// the merge base, though the tip of `main` never had its files.
@@ -46,15 +47,17 @@ final class VerifyWheelsPropertyTest {
   private final Random random = new Random(seed);
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void verifyFailsOrInstallersGetTheHonestFiles(boolean inGit) throws Exception {
-    try (SyncWorld world = new SyncWorld(folder)) {
+  @CsvSource({"true, false", "false, false", "false, true"})
+  void verifyFailsOrInstallersGetTheHonestFiles(boolean inGit, boolean autoBuildTag)
+      throws Exception {
+    try (SyncWorld world = new SyncWorld(folder, autoBuildTag)) {
+      String wheel = world.demoWheel(".");
       List<String> changes = prepare(world, inGit);
       Set<Boolean> verdicts = new HashSet<>();
-      for (int i = 0; i < Integer.getInteger("cases", 20); i++) {
+      for (int i = 0; i < Integer.getInteger("cases", 12); i++) {
         // The first case changes nothing, and must pass.
         String script =
-            Stream.generate(() -> withRandomFiles(any(changes)))
+            Stream.generate(() -> withRandomFiles(any(changes), wheel))
                     .limit(i == 0 ? 0 : 1 + random.nextInt(3))
                     .collect(Collectors.joining())
                 + any(HISTORIES);
@@ -105,11 +108,13 @@ final class VerifyWheelsPropertyTest {
     return changes;
   }
 
-  private static List<String> changes(SyncWorld world) {
-    String honest = LockWorld.sha256(world.app.resolve(DEMO));
-    String marked = LockWorld.sha256(world.app.resolve("../marked/" + DEMO));
+  private static List<String> changes(SyncWorld world) throws IOException {
+    String honest = LockWorld.sha256(world.app.resolve(world.demoWheel(".")));
+    String markedWheel = "../marked/" + world.demoWheel("../marked");
+    String marked = LockWorld.sha256(world.app.resolve(markedWheel));
     String permit = "; sed -i 's/" + honest + "/& --hash=sha256:" + marked + "/' " + VERIFIED;
-    String replaceHash = "sed -i s/" + honest + "/$(sha256sum ../$FROM/" + DEMO + " | cut -c-64)/ ";
+    String replaceHash =
+        "sed -i s/" + honest + "/$(sha256sum ../$FROM/wheels/demo*.whl | cut -c-64)/ ";
     return List.of(
         world.forgery() + " " + PYLOCK,
         "cp -r ../$FROM/{wheels," + LOCK + "," + VERIFIED + "} .; rm " + PYLOCK,
@@ -118,24 +123,21 @@ final class VerifyWheelsPropertyTest {
         replaceHash + VERIFIED + " " + PYLOCK,
         replaceHash + PYLOCK,
         "cp ../published/" + PYLOCK + " pylock.verified-more.toml",
-        "cp ../marked/" + DEMO + " wheels/$NAME" + permit,
-        "mkdir -p more; cp ../marked/"
-            + DEMO
+        "cp " + markedWheel + " wheels/$NAME" + permit,
+        "mkdir -p more; cp "
+            + markedWheel
             + " more/$NAME; echo \"<a href='../more/$NAME'>x</a>\" > wheels/links.htm"
             + permit,
-        "ln -s ../../marked/" + DEMO + " wheels/$NAME" + permit,
+        "ln -s ../" + markedWheel + " wheels/$NAME" + permit,
         "cp ../marked/*.tar.gz wheels; sed -i s/"
             + honest
             + "/$(sha256sum ../marked/*.tar.gz | cut -c-64)/ "
             + VERIFIED,
-        "mv "
-            + DEMO
-            + " wheels/$NAME; sed s/demo-1.0-py3-none-any.whl/$NAME/ "
-            + DEMO
-            + ".build.json > wheels/$NAME.build.json",
+        "mv wheels/$DEMO wheels/$NAME; sed s/$DEMO/$NAME/ wheels/$DEMO.build.json > wheels/$NAME.build.json",
+        "sed -i s/$DEMO/$NAME/ " + VERIFIED,
         "rm -f wheels/other*; sed -i '/^other/,$d' " + VERIFIED,
         "rm $FILE",
-        "sed -i \"1i build-tag = 'auto'\" asaman.toml",
+        "grep -q build-tag asaman.toml && sed -i /build-tag/d asaman.toml || sed -i \"1i build-tag = 'auto'\" asaman.toml",
         "mv $FILE moved; ln -s $PWD/moved $FILE",
         "sed -i ${LINE}d $FILE",
         "sed -i \"${LINE}i # a comment\" " + VERIFIED,
@@ -145,15 +147,16 @@ final class VerifyWheelsPropertyTest {
         "touch wheels/README.md");
   }
 
-  private String withRandomFiles(String change) {
-    return "(FROM=%s FILE=%s NAME=%s LINE=%d; %s) || true\n"
+  private String withRandomFiles(String change, String wheel) {
+    return "(DEMO=%s FROM=%s FILE=%s NAME=%s LINE=%d; %s) || true\n"
         .formatted(
+            Path.of(wheel).getFileName(),
             any(List.of("marked", "published", "tool")),
-            any(List.of(LOCK, VERIFIED, PYLOCK, DEMO, DEMO + ".build.json")),
+            any(List.of(LOCK, VERIFIED, PYLOCK, wheel, wheel + ".build.json")),
             any(
                 List.of(
                     "demo-1.0-1-py3-none-any.whl",
-                    "demo-1.0-0x0123456789ab-py3-none-any.whl",
+                    "demo-1.0-0X0123456789ab-py3-none-any.whl",
                     "Demo-1.0.0-py2.py3-none-any.whl",
                     "demo-1.0+x-py3-none-any.whl")),
             1 + random.nextInt(15),

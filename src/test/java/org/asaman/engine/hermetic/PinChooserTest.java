@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.compressors.bzip2.BZip2CompressorOutputStream;
@@ -31,9 +32,11 @@ import org.asaman.engine.store.Store;
 import org.asaman.engine.system.BuildHost;
 import org.asaman.engine.toolchain.CondaForge;
 import org.asaman.engine.toolchain.CondaPackage;
+import org.asaman.engine.toolchain.CondaRequest;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.engine.toolchain.Rattler;
+import org.asaman.engine.toolchain.Solution;
 import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.otherlocks.Selection;
@@ -69,6 +72,7 @@ final class PinChooserTest {
       bound|1.0|python;libone|
       dated|1.0|python;libone <1;libxml <2|
       libxml|1.0||lib/libxml.so=1
+      libxml|1.1||lib/libxml.so=1
       libxml|2.0||lib/libxml.so=2
       libxml-devel|2.0|libxml 2.0|
       libdraw|1.0||lib/pkgconfig/draw.pc=Requires.private: font >= 1
@@ -143,21 +147,7 @@ final class PinChooserTest {
     Files.writeString(
         folder.resolve("pyproject.toml"), "[tool.asaman.packages." + name + "]\n" + settings);
     try (Store store = Store.open(scratch.resolve("store"))) {
-      CondaForge channel =
-          new CondaForge(
-              store,
-              new Rattler(
-                  store,
-                  index(store, ""),
-                  PYTHON,
-                  TreeMap::new,
-                  Optional.of(scratch.resolve("channel").toString()),
-                  address ->
-                      new CondaChannel(
-                          address, true, IndexConfiguration.of(), Map.of(), store, _ -> {})),
-              Optional.empty(),
-              () -> cutoff,
-              _ -> {});
+      CondaForge channel = channel(store);
       PackageIndex index = index(store, "--no-index --find-links " + folder);
       SourcePackage source =
           new Sources(store, index, _ -> false, Version.parse("3.11"))
@@ -180,6 +170,63 @@ final class PinChooserTest {
               shared.with(pins),
               _ -> {});
       return pins.packages().stream().map(CondaPackage::name).toList();
+    }
+  }
+
+  private CondaForge channel(Store store) throws IOException {
+    return new CondaForge(
+        store,
+        new Rattler(
+            store,
+            index(store, ""),
+            PYTHON,
+            TreeMap::new,
+            Optional.of(scratch.resolve("channel").toString()),
+            address ->
+                new CondaChannel(address, true, IndexConfiguration.of(), Map.of(), store, _ -> {})),
+        Optional.empty(),
+        () -> cutoff,
+        _ -> {});
+  }
+
+  private static PinnedToolchain withOldLibxml(CondaForge channel) {
+    PinnedToolchain shared = channel.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
+    return new PinnedToolchain(
+        shared.spec(),
+        channel
+            .resolve(shared, List.of(CondaRequest.Kind.NAMED.of("libxml=1.0")), false)
+            .packages());
+  }
+
+  @Test
+  void findsTheSettingsThatNoPinMeets() throws IOException {
+    try (Store store = Store.open(scratch.resolve("store"))) {
+      CondaForge channel = channel(store);
+      List<CondaRequest> settings =
+          Stream.of("libxml", "libxml=1", "libxml <2", "libxml=2.0", "libtwo")
+              .map(CondaRequest.Kind.NAMED::of)
+              .toList();
+
+      assertThat(channel.unmet(withOldLibxml(channel), settings))
+          .containsExactly("libtwo", "libxml=2.0");
+    }
+  }
+
+  @Test
+  void anUpgradeNamesTheVersionThatOnlyTheCooldownExcludes() throws IOException {
+    try (Store store = Store.open(scratch.resolve("store"))) {
+      CondaForge channel = channel(store);
+      PinnedToolchain root = withOldLibxml(channel);
+      List<CondaPackage> library =
+          root.packages().stream().filter(pin -> pin.name().equals("libxml")).toList();
+      List<CondaRequest> bound = List.of(CondaRequest.Kind.NAMED.of("libxml <2"));
+
+      assertThat(channel.upgrade(root, bound, library).packages())
+          .map(CondaPackage::subject)
+          .containsExactly("libxml 1.1");
+      cutoff = Optional.of(Instant.ofEpochSecond(1_650_000_000));
+      assertThat(channel.upgrade(root, bound, library).heldBack())
+          .containsExactly(new Solution.HeldBack("libxml", "1.1", "", "", true));
     }
   }
 
@@ -237,7 +284,7 @@ final class PinChooserTest {
             text ->
                 assertThat(text)
                     .contains(
-                        "libxml 1.0 is held behind 2.0, as its source, or conda-forge's build of it, requires libxml <2"),
+                        "libxml 1.1 is held behind 2.0, as its source, or conda-forge's build of it, requires libxml <2"),
             text -> assertThat(text).contains("\"!bash\" has no effect"));
   }
 

@@ -93,9 +93,7 @@ public final class SbomCommand extends ProgramCommand {
   public Integer call() throws InterruptedException {
 
     List<String> pythons =
-        common.pythons.stream()
-            .map(name -> name.replaceFirst("^(?:python)?(3\\.\\d+)(\\.\\d+)?$", "$1"))
-            .toList();
+        common.pythons.stream().map(name -> LockKind.minorIn(name).orElse(name)).toList();
     BillOfMaterials bill =
         engine(
             common,

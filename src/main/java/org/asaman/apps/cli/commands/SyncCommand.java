@@ -3,6 +3,7 @@ package org.asaman.apps.cli.commands;
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -240,8 +241,13 @@ public final class SyncCommand extends ProgramCommand {
             "name an index, a folder or an address");
     // Messages show the whole path of a folder, so it must not be a mistyped address with a secret.
     refuseIf(
-        IndexOptions.path(address).isPresent() && !Secrets.hide(text).equals(text),
-        "--wheels-from: '" + text + "' has a login or a query, but is no web address",
+        IndexOptions.path(address)
+            .filter(path ->
+                !Secrets.hide(text).equals(text) || (text.contains("?") && Files.notExists(path)))
+            .isPresent(),
+        "--wheels-from: '"
+            + Secrets.hide(text).replaceFirst("\\?.*", "?TOKEN")
+            + "' has a login or a query, but is no web address",
         "start it with https://");
     return address;
   }

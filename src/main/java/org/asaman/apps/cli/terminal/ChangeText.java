@@ -154,7 +154,7 @@ public final class ChangeText {
     boolean shared = false;
     for (var change : changes.pins().entrySet()) {
       LockChanges.Pin pin = change.getKey();
-      if (pin.kind() != LockChanges.Kind.TOOL) {
+      if (pin.kind() == LockChanges.Kind.LIBRARY || pin.kind() == LockChanges.Kind.SETTING) {
         lines.add(pin(pin) + users(change.getValue()));
       } else {
         tools.add(pin.name().equals("python") ? 0 : tools.size(), pin(pin).strip());

@@ -16,7 +16,8 @@ import org.asaman.formats.sbom.UpstreamProject;
 ///
 /// @param shared the packages that all builds get. They stay, and a build pins a newer one over
 ///   them
-public record PinUpgrade(Set<ProjectName> names, BundledLibraries wheels, PinnedToolchain shared) {
+public record UpgradeScope(
+    Set<ProjectName> names, BundledLibraries wheels, PinnedToolchain shared) {
   /// Whether it may change the pins of this package. Without its wheel, only its source can tell.
   public boolean mayChange(LockedPackage entry) {
     return names.stream().anyMatch(name -> !toMove(name, entry, Optional.empty()).isEmpty());

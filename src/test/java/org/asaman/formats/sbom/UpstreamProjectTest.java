@@ -1,0 +1,22 @@
+package org.asaman.formats.sbom;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.asaman.formats.requirements.ProjectName;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class UpstreamProjectTest {
+  @ParameterizedTest
+  @CsvSource({
+    "OpenSSL, openssl, true",
+    "libssl, openssl, true",
+    "libcrypto, openssl, true",
+    "postgresql, libpq, true",
+    "libxml2, libxml2-16, true",
+    "libssl, libssh2, false"
+  })
+  void aUserMayNameTheProjectItsPackageOrItsFile(String wanted, String name, boolean isMeant) {
+    assertThat(UpstreamProject.isMeant(ProjectName.of(wanted), name)).isEqualTo(isMeant);
+  }
+}
