@@ -1,4 +1,6 @@
 package org.asaman.proof.evidence;
+import java.util.HashMap;
+import java.util.stream.Stream;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -46,7 +48,11 @@ final class EmbeddedComponents {
   private final WheelSbom sbom;
   private final List<Component> components = new ArrayList<>();
   private final List<Occurrence> occurrences = new ArrayList<>();
-  private boolean hasMachineCode;
+  
+/// For each bundled file, the stems of the libraries that it loads.
+private final Map<String, List<String>> loaded = new HashMap<>();
+
+private boolean hasMachineCode;
 
   /// A file of the wheel that holds a library.
   ///
@@ -94,7 +100,8 @@ final class EmbeddedComponents {
     return occurrences;
   }
 
-  /// The crates and libraries that each one uses, as far as the wheel's own SBOM says.
+  /// The crates and libraries that each one uses, by the wheel's own SBOM and by what its bundled
+/// files load.
   Map<Component, List<Component>> dependencies() {
     Map<Component, List<Component>> edges = new LinkedHashMap<>();
     sbom.dependencies()
@@ -108,7 +115,14 @@ final class EmbeddedComponents {
                     .toList());
           }
         });
-    return edges;
+for (Occurrence user : occurrences) {
+List<String> stems = loaded.getOrDefault(user.path(), List.of());
+List<Component> used = occurrences.stream().filter(file -> loaded.containsKey(file.path()) && stems.contains(BundledLibrary.stemOf(file.path()))).map(Occurrence::library).toList();
+if (!used.isEmpty()) {
+edges.merge(user.library(), used, (first, second) -> Stream.concat(first.stream(), second.stream()).toList());
+}
+}
+return edges;
   }
 
   /// Whether a build may have linked code into it that nothing names.
@@ -179,7 +193,7 @@ final class EmbeddedComponents {
           addBundled(archive, member, graft, declared);
         } else if (isElf(archive, member)) {
           hasMachineCode = true;
-          for (Component library : linkedInto(archive, member)) {
+          for (Component library : linkedInto(searchable(archive, member))) {
             add(new Occurrence(library, member.name(), Optional.empty()), declared, true);
           }
         }
@@ -214,19 +228,21 @@ final class EmbeddedComponents {
     }
   }
 
-  private List<Component> linkedInto(ZipArchive archive, ZipMember member) throws IOException {
-    if (member.size() > LARGEST_SEARCHED) {
-      return List.of();
-    }
-    try (InputStream in = archive.read(member)) {
-      return MachineCode.librariesIn(in.readAllBytes()).stream()
-          .map(text -> {
-            Matcher parts = NAME_AND_VERSION.matcher(text);
-            return parts.matches() ? library(parts.group(1), parts.group(2)) : library(text, "");
-          })
-          .toList();
-    }
-  }
+/// Returns no bytes for a file that is too large to search.
+private static byte[] searchable(ZipArchive archive, ZipMember member) throws IOException {
+try (InputStream in = archive.read(member)) {
+return member.size() > LARGEST_SEARCHED ? new byte[0] : in.readAllBytes();
+}
+}
+
+private List<Component> linkedInto(byte[] file) {
+return MachineCode.librariesIn(file).stream()
+.map(text -> {
+Matcher parts = NAME_AND_VERSION.matcher(text);
+return parts.matches() ? library(parts.group(1), parts.group(2)) : library(text, "");
+})
+.toList();
+}
 
   /// Adds a bundled file. Its version comes from the package that supplied it, or else from its own
   /// strings.
@@ -236,9 +252,11 @@ final class EmbeddedComponents {
       Optional<BuildRecord.Graft> graft,
       List<Component> declared)
       throws IOException {
-    // The SBOM of a hermetic build names all bundled libraries.
+    byte[] content = searchable(archive, member);
+loaded.put(member.name(), MachineCode.neededBy(content).stream().map(BundledLibrary::stemOf).toList());
+// The SBOM of a hermetic build names all bundled libraries.
     boolean mayBeNew = declared.stream().noneMatch(component -> component.is("conda"));
-    List<Component> strings = mayBeNew ? linkedInto(archive, member) : List.of();
+    List<Component> strings = mayBeNew ? linkedInto(content) : List.of();
     String stem = BundledLibrary.stemOf(member.name());
     String name =
         UpstreamProject.ofFile(stem).map(UpstreamProject::name).orElse(Printable.of(stem));
