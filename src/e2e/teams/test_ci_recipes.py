@@ -173,7 +173,9 @@ def test_a_patched_wheel_is_uploaded_beside_the_old_one(shared, project, index, 
 
 @pytest.mark.heavy
 def test_the_workflow_serves_a_hermetic_project_with_forks_and_nights(shared, project, index):
-    project.env["XDG_CACHE_HOME"] = shared.conda_cache
+    # Each job has an empty cache, so it needs conda's client from the test's index.
+    client = shared.once("rattler", "python3 -m pip download -q --no-deps py-rattler==0.30.0").glob("*.whl")
+    index.publish({file.name: file.read_bytes() for file in client})
     with private_pypiserver(shared, project, index) as private:
         team = Team(shared, project, index, private, hermetic=True)
         team.push()

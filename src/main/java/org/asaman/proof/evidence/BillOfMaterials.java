@@ -1,4 +1,5 @@
 package org.asaman.proof.evidence;
+import org.asaman.formats.problem.Attempt;
 
 import java.nio.file.Path;
 import java.time.Instant;
@@ -229,7 +230,7 @@ public final class BillOfMaterials {
       for (var entry : declared.entrySet()) {
         ProjectName name = ProjectName.of(entry.getKey().name());
         for (Requirement requirement : entry.getValue()) {
-          if (requirement.appliesTo(Marker.ANY_PLATFORM, extrasOf.apply(name))) {
+          if (mayApply(requirement, extrasOf.apply(name))) {
             changed |= extrasOf.apply(requirement.name()).addAll(requirement.extras());
             if (!requirement.name().equals(name)) {
               required
@@ -243,7 +244,12 @@ public final class BillOfMaterials {
     return required;
   }
 
-  private void writeWheel(ObjectNode node, ShippedWheel wheel) {
+  /// A marker that cannot be evaluated may hold.
+private static boolean mayApply(Requirement requirement, Set<String> extras) {
+return Attempt.parse(() -> requirement.appliesTo(Marker.ANY_PLATFORM, extras)).orElse(true);
+}
+
+private void writeWheel(ObjectNode node, ShippedWheel wheel) {
     write(node, "library", Objects.requireNonNull(packages.get(wheel.wheel())))
         .put("bom-ref", wheel.wheel().id());
     wheel

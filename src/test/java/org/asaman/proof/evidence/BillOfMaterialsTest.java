@@ -162,7 +162,11 @@ assertThat(usedBy(bill, "pkg:conda/libpq@18.1#")).containsExactly("pkg:conda/ope
   @Test
   void dependenciesFollowTheExtrasThatAreAskedFor() throws Exception {
     String metadata =
-        "Requires-Dist: driver; extra == 'db'\nRequires-Dist: linter; extra == 'dev'\n";
+        """
+Requires-Dist: driver; sys_platform != 'win32' and extra == 'db'
+Requires-Dist: linter; python_version >= '3' and extra == 'dev'
+Requires-Dist: absent; extra ~= 'odd'
+""";
     JsonNode bill =
         bill(
             ShippedWheel.withoutBuild(wheel("web", metadata, "", Map.of()), false),
