@@ -24,7 +24,9 @@ STEPS = {
     # On that day the channel had OpenSSL 3.6.4, but the index lacked some build tools of the other packages.
     "first sync": f"""grep ^cryptography= ../all.txt > requirements.txt; {SYNC} --exclude-newer 2026-10-03
         cp ../all.txt requirements.txt; {SYNC}""",
-    "first upload": f"git init -q; echo wheels > .gitignore; {COMMIT} first; {UPLOAD}",
+    # Without its own pin, psycopg-c gets the old OpenSSL that all builds share.
+    "set-up": f"""sed -i '/^name = "psycopg-c"/,/^$/{{/openssl-/d}}' requirements.build.toml; {SYNC}
+        git init -q; echo wheels > .gitignore; {COMMIT} first; {UPLOAD}""",
     "SBOM": "asaman sbom -o ../sbom.json; grep :openssl: ../sbom.json; asaman affected openssl",
     "preview": "asaman sync --no-install --upgrade openssl --dry-run",
     "upgrade": f"asaman sync --no-install --upgrade openssl; {COMMIT} upgrade",
