@@ -27,6 +27,24 @@ def test_one_set_of_files_serves_a_laptop_production_and_a_layer(app, asaman):
     assert installed(app) == ours("web-2")
 
 
+def test_the_variables_and_the_redirect_file_of_uv_count(app, asaman):
+    declare(app, "uv", ["web==2"], ["lint==1"])
+    app.run("uv venv --python python3 ../elsewhere; echo ../elsewhere > .venv; UV_NO_DEV=1 asaman sync --group dev")
+    app.run("../elsewhere/bin/python -c 'import web'; ! ../elsewhere/bin/python -c 'import lint'")
+    app.run("UV_PYTHON=3.9 asaman sync --locked", "UV_PYTHON asks for Python 3.9, so uv run would replace", code=2)
+
+
+def test_a_lock_without_metadata_is_compared_too(app, asaman):
+    declare(app, "uv", ["web==2"], ["lint==1"])
+    assert "metadata" not in app.run("rm uv.lock; uv --preview lock -q; cat uv.lock")
+    assert "warning" not in asaman("sync --no-install")
+    changes = {"s/web==2/web==1/": "requires of web", "s/'web==2'/&, 'large'/": "requires of large", "s/'web==2'//": "has web"}
+    for change, text in changes.items():
+        app.run(f'cp pyproject.toml ..; sed -i "{change}" pyproject.toml')
+        asaman("sync --locked --no-install", text, code=1)
+        app.run("cp ../pyproject.toml .")
+
+
 def test_conflicting_members_share_the_files(app, asaman):
     members = '[tool.uv.workspace]\nmembers = ["old", "new"]\n[tool.uv]\nconflicts = [[{ package = "old" }, { package = "new" }]]\n'
     app.write({"pyproject.toml": members})

@@ -6,11 +6,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.asaman.engine.index.ToolSettings;
 import org.asaman.engine.index.UvFiles;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.project.InlineScript;
 import org.asaman.formats.project.LocalProjects;
+import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.GlobalOptions;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementsFile;
@@ -25,6 +28,9 @@ public enum Installer {
   /// pip, or `uv pip`.
   PIP;
 
+  private static final Pattern CREATED_BY =
+      Pattern.compile("(?m)^created-by *= *[\"'](pdm|pipenv)[\"']");
+
   public static Installer of(Path input) {
     return switch (String.valueOf(InputReader.withUsualName(input).getFileName())) {
       case "uv.lock" -> UV;
@@ -33,6 +39,14 @@ public enum Installer {
       case "Pipfile.lock" -> PIPENV;
       default -> InlineScript.ofLock(input).isPresent() ? UV : PIP;
     };
+  }
+
+  /// The program that owns the environment of this file. PDM and Pipenv also write `pylock.toml`.
+  public static Installer ownerOf(Path input) {
+    Matcher author =
+        CREATED_BY.matcher(
+            input.toString().endsWith(".toml") ? ProjectFiles.start(input, 64 << 10) : "");
+    return author.find() ? valueOf(author.group(1).toUpperCase(Locale.ROOT)) : of(input);
   }
 
   /// The name of its command.

@@ -32,6 +32,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
@@ -225,7 +226,16 @@ public final class InputFiles {
       problems.add(
           new Problem.BadFile(
               path.toString(),
-              bare + (bare == 1 ? " line has" : " lines have") + " no hash",
+              bare
+                  + (bare == 1 ? " line has" : " lines have")
+                  + " no hash ("
+                  + Wording.some(
+                      lines.stream()
+                          .filter(RequirementLine::lacksHash)
+                          .map(line -> line.target().toString())
+                          .toList(),
+                      3)
+                  + ")",
               (lock
                       ? "lock from an index that states hashes"
                       : "run uv pip compile --universal --generate-hashes %s -o %s.txt"

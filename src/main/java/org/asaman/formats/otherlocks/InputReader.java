@@ -64,6 +64,11 @@ public record InputReader(
       return lock.orElse(null) instanceof UvLock uv && uv.hasConflictingMembers();
     }
 
+    /// Whether the lock may have versions that its packages' own requirements exclude.
+    public boolean hasOverrides() {
+      return lock().orElse(null) instanceof UvLock uv && uv.hasOverrides();
+    }
+
     public Optional<SpecifierSet> requiresPython() {
       return lock.flatMap(LockContents::requiresPython);
     }

@@ -2,18 +2,22 @@ package org.asaman.formats.otherlocks;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.Version;
 import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.toml.Table;
 
@@ -85,11 +89,12 @@ public final class LockDrift {
   private void compare(UvLock lock) {
     for (Table member : lock.projects()) {
       DeclaredProject.beside(lock.folder(member).resolve("uv.lock"))
-          .filter(project ->
-              project.root().has("project")
-                  && !project.isDynamic()
-                  && (member.has("metadata") || !member.has("dependencies")))
+          .filter(project -> project.root().has("project") && !project.isDynamic())
           .ifPresent(project -> {
+            if (!member.has("metadata")) {
+              compareDependencies(member, project, lock);
+              return;
+            }
             Set<UvNeed> then = UvNeed.locked(member, markers);
             Set<UvNeed> now = UvNeed.declared(project.root(), markers);
             // A group with its own requires-python gets markers that only the lock has.
@@ -105,6 +110,34 @@ public final class LockDrift {
                 .forEach(need -> unneeded.add(need.name()));
           });
     }
+  }
+
+  /// With `--preview`, uv leaves that out. Then only the locked dependencies can be compared.
+  private void compareDependencies(Table member, DeclaredProject project, UvLock lock) {
+    List<Table> listed = new ArrayList<>(member.tables("dependencies"));
+    for (Table lists :
+        List.of(member.tableOrEmpty("optional-dependencies"), UvLock.groupDependencies(member))) {
+      lists.keys().forEach(name -> listed.addAll(lists.tables(name)));
+    }
+
+    Set<String> declared = new HashSet<>();
+    for (UvNeed need : UvNeed.declared(project.root(), markers)) {
+      ProjectName name = need.project();
+      declared.add(name.value());
+      if (listed.stream().anyMatch(entry -> entry.text("name").equals(name.value()))) {
+        if (!lock.hasOverrides()) {
+          requireVersion(name, need.specifier()::contains);
+        }
+      } else if (!project.name().equals(Optional.of(name))
+          && !lock.root().tableOrEmpty("manifest").has("excludes")) {
+        unmet.add(name.value());
+      }
+    }
+    listed.stream()
+        .filter(entry -> !entry.has("marker"))
+        .map(entry -> entry.text("name"))
+        .filter(name -> !declared.contains(name))
+        .forEach(unneeded::add);
   }
 
   /// A table of a Pipfile may hold conditions, so only plain versions count.
@@ -123,19 +156,19 @@ public final class LockDrift {
   }
 
   private void require(DependencyEdge edge) {
-    if (edge.applies().test(markers)
-        && locked.stream()
-            .map(RequirementLine::target)
-            .noneMatch(target ->
-                target.name().equals(Optional.of(edge.name()))
-                    && (!(target instanceof Target.Named named)
-                        || named
-                            .requirement()
-                            .specifier()
-                            .pin()
-                            .map(edge.allows()::test)
-                            .orElse(true)))) {
-      unmet.add(edge.name().value());
+    if (edge.applies().test(markers)) {
+      requireVersion(edge.name(), edge.allows());
+    }
+  }
+
+  private void requireVersion(ProjectName name, Predicate<Version> allows) {
+    if (locked.stream()
+        .map(RequirementLine::target)
+        .noneMatch(target ->
+            target.name().equals(Optional.of(name))
+                && (!(target instanceof Target.Named named)
+                    || named.requirement().specifier().pin().map(allows::test).orElse(true)))) {
+      unmet.add(name.value());
     }
   }
 

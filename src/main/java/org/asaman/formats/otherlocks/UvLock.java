@@ -110,6 +110,10 @@ record UvLock(
     return source.parsed(source.keys().getFirst(), Path.of(root.file())::resolveSibling);
   }
 
+  boolean hasOverrides() {
+    return root.tableOrEmpty("manifest").has("overrides");
+  }
+
   boolean hasConflictingMembers() {
     return root.tableLists("conflicts").stream()
         .anyMatch(items ->

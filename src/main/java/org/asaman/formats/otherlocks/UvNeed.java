@@ -33,6 +33,14 @@ record UvNeed(String list, String name, Optional<Set<String>> versions) {
         && (versions.isEmpty() || versions.equals(declared.versions));
   }
 
+  ProjectName project() {
+    return ProjectName.of(name.replaceFirst("\\[.*", ""));
+  }
+
+  SpecifierSet specifier() {
+    return SpecifierSet.parse(String.join(",", versions.orElse(Set.of())));
+  }
+
   boolean isOfGroup() {
     return list.startsWith("group ");
   }

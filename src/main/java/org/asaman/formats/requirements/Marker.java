@@ -69,7 +69,9 @@ public sealed interface Marker {
       if (members != null) {
         return variable.equals("extra") ? isChosen(members) : isAmong(members);
       }
-      if (environment.keySet().containsAll(ANY_PLATFORM.keySet()) && !left.isNames() && !right.isNames()) {
+      if (environment.keySet().containsAll(ANY_PLATFORM.keySet())
+          && !left.isNames()
+          && !right.isNames()) {
         return true;
       }
       String value = value(variable, environment);

@@ -18,7 +18,7 @@ public record WheelContents(SortedMap<String, String> files) {
 
   private static final Pattern DATA = Pattern.compile("^[^/]+\\.data/((purelib|platlib)/)?");
   private static final Pattern EXTENSION =
-      Pattern.compile("(\\.(abi3t?|cp[\\w-]+|pypy[\\w-]+))?\\.(so|pyd)$");
+      Pattern.compile("(\\.(abi3t?(-[\\w-]+)?|cp[\\w-]+|pypy[\\w-]+))?\\.(so|pyd)$");
 
   public static WheelContents of(List<String> paths) {
     SortedMap<String, String> files = new TreeMap<>();
@@ -28,6 +28,11 @@ public record WheelContents(SortedMap<String, String> files) {
             files.put(
                 EXTENSION.matcher(DATA.matcher(path).replaceFirst("")).replaceFirst(".so"), path));
     return new WheelContents(files);
+  }
+
+  /// Whether only Python 3.15 and later find this module, though its wheel has the stable ABI.
+  public static boolean namesPlatformAfterAbi3(String path) {
+    return path.matches(".*\\.abi3-[\\w-]+\\.so");
   }
 
   public static boolean isExtension(String path) {

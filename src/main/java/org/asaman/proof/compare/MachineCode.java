@@ -240,11 +240,15 @@ public final class MachineCode {
   }
 
   /// The libraries that a file loads, without the C and C++ libraries.
-public static Set<String> neededBy(byte[] file) {
-try { return new MachineCode(file).needed(); } catch (IOException | RuntimeException _) { return Set.of(); }
-}
+  public static Set<String> neededBy(byte[] file) {
+    try {
+      return new MachineCode(file).needed();
+    } catch (IOException | RuntimeException _) {
+      return Set.of();
+    }
+  }
 
-private List<String> beyond(MachineCode other) {
+  private List<String> beyond(MachineCode other) {
     List<String> more = new ArrayList<>();
     add(more, "contains ", libraries(), other.libraries());
     add(more, "needs the library ", needed(), other.needed());

@@ -1,5 +1,4 @@
 package org.asaman.proof.evidence;
-import org.asaman.formats.problem.Attempt;
 
 import java.nio.file.Path;
 import java.time.Instant;
@@ -22,6 +21,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.index.Hashes;
 import org.asaman.engine.process.Parallel;
 import org.asaman.engine.toolchain.CondaPackage;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.project.LocalProjects;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.MetadataHeaders;
@@ -245,11 +245,11 @@ public final class BillOfMaterials {
   }
 
   /// A marker that cannot be evaluated may hold.
-private static boolean mayApply(Requirement requirement, Set<String> extras) {
-return Attempt.parse(() -> requirement.appliesTo(Marker.ANY_PLATFORM, extras)).orElse(true);
-}
+  private static boolean mayApply(Requirement requirement, Set<String> extras) {
+    return Attempt.parse(() -> requirement.appliesTo(Marker.ANY_PLATFORM, extras)).orElse(true);
+  }
 
-private void writeWheel(ObjectNode node, ShippedWheel wheel) {
+  private void writeWheel(ObjectNode node, ShippedWheel wheel) {
     write(node, "library", Objects.requireNonNull(packages.get(wheel.wheel())))
         .put("bom-ref", wheel.wheel().id());
     wheel

@@ -1,6 +1,4 @@
 package org.asaman.proof.evidence;
-import java.util.HashMap;
-import java.util.stream.Stream;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,6 +6,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -17,6 +16,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.toolchain.WrapFile;
 import org.asaman.formats.archive.Limits;
 import org.asaman.formats.archive.ZipArchive;
@@ -48,11 +48,11 @@ final class EmbeddedComponents {
   private final WheelSbom sbom;
   private final List<Component> components = new ArrayList<>();
   private final List<Occurrence> occurrences = new ArrayList<>();
-  
-/// For each bundled file, the stems of the libraries that it loads.
-private final Map<String, List<String>> loaded = new HashMap<>();
 
-private boolean hasMachineCode;
+  /// For each bundled file, the stems of the libraries that it loads.
+  private final Map<String, List<String>> loaded = new HashMap<>();
+
+  private boolean hasMachineCode;
 
   /// A file of the wheel that holds a library.
   ///
@@ -101,7 +101,7 @@ private boolean hasMachineCode;
   }
 
   /// The crates and libraries that each one uses, by the wheel's own SBOM and by what its bundled
-/// files load.
+  /// files load.
   Map<Component, List<Component>> dependencies() {
     Map<Component, List<Component>> edges = new LinkedHashMap<>();
     sbom.dependencies()
@@ -115,14 +115,23 @@ private boolean hasMachineCode;
                     .toList());
           }
         });
-for (Occurrence user : occurrences) {
-List<String> stems = loaded.getOrDefault(user.path(), List.of());
-List<Component> used = occurrences.stream().filter(file -> loaded.containsKey(file.path()) && stems.contains(BundledLibrary.stemOf(file.path()))).map(Occurrence::library).toList();
-if (!used.isEmpty()) {
-edges.merge(user.library(), used, (first, second) -> Stream.concat(first.stream(), second.stream()).toList());
-}
-}
-return edges;
+    for (Occurrence user : occurrences) {
+      List<String> stems = loaded.getOrDefault(user.path(), List.of());
+      List<Component> used =
+          occurrences.stream()
+              .filter(file ->
+                  loaded.containsKey(file.path())
+                      && stems.contains(BundledLibrary.stemOf(file.path())))
+              .map(Occurrence::library)
+              .toList();
+      if (!used.isEmpty()) {
+        edges.merge(
+            user.library(),
+            used,
+            (first, second) -> Stream.concat(first.stream(), second.stream()).toList());
+      }
+    }
+    return edges;
   }
 
   /// Whether a build may have linked code into it that nothing names.
@@ -228,21 +237,21 @@ return edges;
     }
   }
 
-/// Returns no bytes for a file that is too large to search.
-private static byte[] searchable(ZipArchive archive, ZipMember member) throws IOException {
-try (InputStream in = archive.read(member)) {
-return member.size() > LARGEST_SEARCHED ? new byte[0] : in.readAllBytes();
-}
-}
+  /// Returns no bytes for a file that is too large to search.
+  private static byte[] searchable(ZipArchive archive, ZipMember member) throws IOException {
+    try (InputStream in = archive.read(member)) {
+      return member.size() > LARGEST_SEARCHED ? new byte[0] : in.readAllBytes();
+    }
+  }
 
-private List<Component> linkedInto(byte[] file) {
-return MachineCode.librariesIn(file).stream()
-.map(text -> {
-Matcher parts = NAME_AND_VERSION.matcher(text);
-return parts.matches() ? library(parts.group(1), parts.group(2)) : library(text, "");
-})
-.toList();
-}
+  private List<Component> linkedInto(byte[] file) {
+    return MachineCode.librariesIn(file).stream()
+        .map(text -> {
+          Matcher parts = NAME_AND_VERSION.matcher(text);
+          return parts.matches() ? library(parts.group(1), parts.group(2)) : library(text, "");
+        })
+        .toList();
+  }
 
   /// Adds a bundled file. Its version comes from the package that supplied it, or else from its own
   /// strings.
@@ -253,8 +262,9 @@ return parts.matches() ? library(parts.group(1), parts.group(2)) : library(text,
       List<Component> declared)
       throws IOException {
     byte[] content = searchable(archive, member);
-loaded.put(member.name(), MachineCode.neededBy(content).stream().map(BundledLibrary::stemOf).toList());
-// The SBOM of a hermetic build names all bundled libraries.
+    loaded.put(
+        member.name(), MachineCode.neededBy(content).stream().map(BundledLibrary::stemOf).toList());
+    // The SBOM of a hermetic build names all bundled libraries.
     boolean mayBeNew = declared.stream().noneMatch(component -> component.is("conda"));
     List<Component> strings = mayBeNew ? linkedInto(content) : List.of();
     String stem = BundledLibrary.stemOf(member.name());

@@ -8,6 +8,7 @@ import org.asaman.engine.run.Outcome;
 import org.asaman.engine.service.BuildService;
 import org.asaman.formats.config.Config;
 import org.asaman.sync.log.SyncLog;
+import org.asaman.sync.plan.PlanRestrictions;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
@@ -55,6 +56,7 @@ public record BuildStep(BuildService engine, SyncLog log, List<String> command) 
       announcer.rememberFinished(results.outcomes());
       throw new FailureSummary(request, command, published, results.failedOn()).of(failures);
     }
+    PlanRestrictions.requireLoadable(results.plan());
     new WheelSdistComparison(engine, log).run(results.plan());
     return new BuildTagStep(engine.store()).run(results.plan());
   }

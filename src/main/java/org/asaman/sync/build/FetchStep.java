@@ -59,7 +59,12 @@ public final class FetchStep {
   /// Returns the plan with the downloaded wheels. With `--no-build`, it throws if one is missing.
   public SyncPlan run() throws InterruptedException {
     SyncRequest request = plan.request();
-    if (wheelhouses.isEmpty() && request.sources().mayBuild()) {
+    // With --locked, published wheels are fetched here too, as that needs no toolchain.
+    boolean onlyDownloads =
+        request.locked()
+            && !plan.hasAllWheels()
+            && plan.wheels(PlannedWheel.Action.BUILD).isEmpty();
+    if (wheelhouses.isEmpty() && request.sources().mayBuild() && !onlyDownloads) {
       return plan;
     }
     Map<Wheelhouse.Wanted, PlannedWheel> wanted = new LinkedHashMap<>();

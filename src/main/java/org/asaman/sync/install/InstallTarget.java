@@ -53,11 +53,25 @@ public record InstallTarget(
             .install()
             .orElseThrow()
             .in(input, cwd.startsWith(RealPath.of(request.root())) ? cwd : request.root());
+    PythonFinder finder = new PythonFinder(request, planner);
     Interpreter python =
         python(
-            new PythonFinder(request, planner),
+            finder,
             environment,
             plan.project().targets().stream().map(SyncTarget::python).toList());
+    finder
+        .ofUvVariable()
+        .filter(wanted -> !wanted.accepts(python))
+        .ifPresent(wanted -> {
+          throw AsamanException.usage(
+              "UV_PYTHON asks for "
+                  + wanted.name()
+                  + ", so uv run would replace this environment of Python "
+                  + python.minorVersion(),
+              request.kind().minors().contains(wanted.minor()) && environment.exists()
+                  ? "delete " + environment.folder() + " and run this again, or unset UV_PYTHON"
+                  : "unset UV_PYTHON, or add that Python with asaman sync --python");
+        });
     List<Platform> platforms = request.kind().platforms();
     refuseIf(
         Platform.BUILDER.isThisMachine() && !platforms.contains(Platform.BUILDER),
@@ -101,6 +115,13 @@ public record InstallTarget(
     }
     Interpreter python = probe.apply(RealPath.of(environment.python()));
     List<String> minors = pythons.stream().map(LockedInterpreter::minor).distinct().toList();
+    if (request.kind().hermetic() && "1".equals(python.variables().get("Py_GIL_DISABLED"))) {
+      throw AsamanException.badFile(
+          environment.folder(),
+          "has a free-threaded Python, and the wheels are for standard Python "
+              + String.join(" and ", minors),
+          (environment.isProjectLocal() ? "delete" : "deactivate") + " it and run this again");
+    }
     if (!minors.contains(python.minorVersion())) {
       boolean isRequested =
           request.build().pythons().isEmpty()

@@ -1,5 +1,6 @@
 package org.asaman.sync.install;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,7 +32,8 @@ public record PackageManager(Installer kind, Path program, Path project, BuildHo
           "PATH|HOME|VIRTUAL_ENV|WORKON_HOME|CONDA_(PREFIX|DEFAULT_ENV)|XDG_\\w+_HOME|(UV|POETRY|PDM|PIPENV|PYENV|ASDF|MISE)_.*");
 
   /// Returns empty if the package manager is not installed, or if asaman can find the environment
-  /// without running it. That is the case for pip, and for uv without preview features.
+  /// without running it. That is the case for pip, and for uv without preview features or a file
+  /// named `.venv`.
   static Optional<PackageManager> of(SyncRequest request, BuildHost host) {
     Installer kind = request.installer();
     Optional<Path> executable = SearchPath.of(host.environment()).find(kind.program());
@@ -39,6 +41,7 @@ public record PackageManager(Installer kind, Path program, Path project, BuildHo
           case POETRY, PDM, PIPENV -> executable;
           case UV ->
               UvSettings.of(request, host.environment()).hasPreview()
+                      || Files.isRegularFile(request.root().resolve(".venv"))
                   ? Optional.of(executable.orElse(host.uv()))
                   : Optional.<Path>empty();
           case PIP -> Optional.<Path>empty();

@@ -1,9 +1,12 @@
 package org.asaman.sync.plan;
 
 import java.util.List;
+import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.project.LfsPointer;
+import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.WheelContents;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.WheelFile;
@@ -62,6 +65,26 @@ public final class PlanRestrictions {
           request.sources().hasWheelhouse()
               ? "run asaman sync without --no-build, commit what it changes, and upload the wheels"
               : "name your wheelhouse with --wheels-from");
+    }
+  }
+
+  /// Throws if a Python would share a wheel whose module it cannot find.
+  public static void requireLoadable(SyncPlan plan) {
+    for (PlannedWheel planned : plan.wheels(PlannedWheel.Action.SHARE)) {
+      String python = planned.target().key().python();
+      WheelFile wheel = planned.chosenWheel();
+      if (wheel.isOwn()
+          && !wheel.name().isForAnyPlatform()
+          && Version.parse(python).compareTo(Version.parse("3.15")) < 0
+          && ZipArchive.names(wheel.file()).orElse(List.of()).stream()
+              .anyMatch(WheelContents::namesPlatformAfterAbi3)) {
+        throw AsamanException.badFile(
+            wheel.fileName(),
+            "was built with a newer Python, and Python " + python + " cannot import it",
+            "put the oldest version first in the list 'python' of "
+                + plan.request().layout().rootSettings().orNewFile().file()
+                + ", and run asaman sync");
+      }
     }
   }
 }

@@ -29,6 +29,12 @@ record OutdatedInputCheck(SyncProject project, Listener listener) {
       throw AsamanException.badFile(
           request.verifiedFile(), "was not written by asaman", "move or delete it");
     }
+    if (project.committedLock().isEmpty() && project.input().hasOverrides()) {
+      listener.note(
+          request.input()
+              + " overrides requirements, so pip needs --no-deps to install "
+              + request.verifiedFile());
+    }
     if (project.needsNewLock()) {
       checkSelection(request, project.targets().getFirst().input().omissions());
     }

@@ -1,9 +1,11 @@
 package org.asaman.sync.read;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.index.Lazy;
+import org.asaman.engine.installer.Installer;
 import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.lockfile.LockedInterpreter;
 import org.asaman.engine.plan.Planner;
@@ -34,11 +36,21 @@ public record PythonFinder(SyncRequest request, Planner planner) {
     return selector().withFullVersions(request, pythons);
   }
 
-  /// The versions that files such as `.python-version` ask for.
+  /// The versions that `UV_PYTHON` and files such as `.python-version` ask for.
   public Stream<PythonRequest> requested() {
-    return new ProjectPython(List.of(), planner.host().environment())
-        .requests(request.input(), planner.listener()).stream()
-            .filter(python -> python.minor().contains("."));
+    return Stream.concat(
+            ofUvVariable().stream(),
+            new ProjectPython(List.of(), planner.host().environment())
+                .requests(request.input(), planner.listener()).stream())
+        .filter(python -> python.minor().contains("."));
+  }
+
+  /// The Python that `UV_PYTHON` names for a uv project. Of a path, only the file name counts.
+  public Optional<PythonRequest> ofUvVariable() {
+    return Optional.ofNullable(planner.host().environment().get("UV_PYTHON"))
+        .filter(_ -> request.installer() == Installer.UV && request.build().pythons().isEmpty())
+        .flatMap(
+            name -> PythonRequest.parse(Path.of("UV_PYTHON"), name.replaceFirst(".*[/\\\\]", "")));
   }
 
   Interpreter defaultPython() {

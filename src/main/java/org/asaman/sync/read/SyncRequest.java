@@ -140,7 +140,7 @@ public record SyncRequest(
   }
 
   public Installer installer() {
-    return Installer.of(input());
+    return Installer.ownerOf(input());
   }
 
   /// Creates the error that `--locked` reports for a file that is out of date.

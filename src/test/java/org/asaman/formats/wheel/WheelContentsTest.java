@@ -13,4 +13,13 @@ final class WheelContentsTest {
     assertThat(WheelContents.of(List.of("demo/a.json")).lacks(published))
         .containsExactly("demo/b.json.gz");
   }
+
+  @Test
+  void aStableModuleMayHaveThePlatformInItsName() {
+    WheelContents ours = WheelContents.of(List.of("stable.abi3-x86_64-linux-gnu.so"));
+
+    assertThat(ours.lacks(WheelContents.of(List.of("stable.abi3.so")))).isEmpty();
+    assertThat(WheelContents.namesPlatformAfterAbi3("stable.abi3-x86_64-linux-gnu.so")).isTrue();
+    assertThat(WheelContents.namesPlatformAfterAbi3("stable.abi3.so")).isFalse();
+  }
 }

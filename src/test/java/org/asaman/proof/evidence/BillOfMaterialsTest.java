@@ -126,22 +126,26 @@ final class BillOfMaterialsTest {
   }
 
   @Test
-void aBundledLibraryDependsOnThoseThatItLoads() throws Exception {
-Path base = wheels.resolve("base");
-byte[] ssl = Tools.library(base, "ssl", "-Wl,-soname,libssl-0123abcd.so.3");
-byte[] client = Tools.library(wheels, "client", "-Wl,--no-as-needed", base.resolve("x.so").toString());
-String sbom = """
-    {"components": [{"name": "libpq", "version": "18.1", "purl": "pkg:conda/libpq@18.1"},
-      {"name": "openssl", "version": "3.6.2", "purl": "pkg:conda/openssl@3.6.2"}]}\
-    """;
-Map<String, byte[]> files = Map.of("a.libs/libpq-4567abcd.so.5", client, "a.libs/libssl-0123abcd.so.3", ssl);
+  void aBundledLibraryDependsOnThoseThatItLoads() throws Exception {
+    Path base = wheels.resolve("base");
+    byte[] ssl = Tools.library(base, "ssl", "-Wl,-soname,libssl-0123abcd.so.3");
+    byte[] client =
+        Tools.library(wheels, "client", "-Wl,--no-as-needed", base.resolve("x.so").toString());
+    String sbom =
+        """
+        {"components": [{"name": "libpq", "version": "18.1", "purl": "pkg:conda/libpq@18.1"},
+          {"name": "openssl", "version": "3.6.2", "purl": "pkg:conda/openssl@3.6.2"}]}\
+        """;
+    Map<String, byte[]> files =
+        Map.of("a.libs/libpq-4567abcd.so.5", client, "a.libs/libssl-0123abcd.so.3", ssl);
 
-JsonNode bill = bill(built(wheel("a", "", sbom, files), List.of(), List.of()));
+    JsonNode bill = bill(built(wheel("a", "", sbom, files), List.of(), List.of()));
 
-assertThat(usedBy(bill, "pkg:conda/libpq@18.1#")).containsExactly("pkg:conda/openssl@3.6.2");
-}
+    assertThat(usedBy(bill, "pkg:conda/libpq@18.1#")).containsExactly("pkg:conda/openssl@3.6.2");
+  }
 
-@Test void aCrateOfTwoWheelsIsListedOnceWithAllThatIsKnownOfIt() throws Exception {
+  @Test
+  void aCrateOfTwoWheelsIsListedOnceWithAllThatIsKnownOfIt() throws Exception {
     String sbom =
         """
         {"components": [{"bom-ref": "1", "name": "serde", "version": "1.0.0", "purl": "pkg:cargo/serde@1.0.0", "licenses": [{"expression": "MIT"}]},
@@ -162,7 +166,7 @@ assertThat(usedBy(bill, "pkg:conda/libpq@18.1#")).containsExactly("pkg:conda/ope
   @Test
   void dependenciesFollowTheExtrasThatAreAskedFor() throws Exception {
     String metadata =
-        """
+"""
 Requires-Dist: driver; sys_platform != 'win32' and extra == 'db'
 Requires-Dist: linter; python_version >= '3' and extra == 'dev'
 Requires-Dist: absent; extra ~= 'odd'

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.ChangeText;
@@ -18,6 +19,8 @@ import org.asaman.apps.cli.terminal.Progress;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.Lazy;
+import org.asaman.engine.index.UvFiles;
+import org.asaman.engine.installer.Installer;
 import org.asaman.engine.lockfile.LockKind;
 import org.asaman.engine.request.BuildDeps;
 import org.asaman.engine.request.OutputLayout;
@@ -196,6 +199,18 @@ public final class SyncCommand extends ProgramCommand {
     return new InstallPart(noDev, noProject, Set.copyOf(CommonOptions.projects(members)));
   }
 
+  /// In a uv project, uv's variables count like the options of the same name.
+  private InstallPart withUvVariables(InstallPart part, ProjectLayout layout) {
+    Predicate<String> isOn =
+        name ->
+            Installer.of(layout.input()) == Installer.UV
+                && UvFiles.isOn(console.environment().getOrDefault(name, ""));
+    return new InstallPart(
+        part.noDev() || isOn.test("UV_NO_DEV"),
+        part.noProject() || isOn.test("UV_NO_INSTALL_PROJECT"),
+        part.members());
+  }
+
   private ProjectLayout find() {
     upgrade.moveFilesTo(named);
     return named.layout();
@@ -219,7 +234,7 @@ public final class SyncCommand extends ProgramCommand {
         upgrade.choice(buildDeps, List.of(), List.of()),
         LockKind.PLAIN,
         locked ? SyncRequest.Mode.LOCKED : fix ? SyncRequest.Mode.FIX : SyncRequest.Mode.DEFAULT,
-        noInstall ? Optional.empty() : Optional.of(part()),
+        noInstall ? Optional.empty() : Optional.of(withUvVariables(part(), layout)),
         new WheelSources(wheelhouses.stream().map(SyncCommand::wheelhouse).toList(), !noBuild));
   }
 
