@@ -138,7 +138,7 @@ final class ToolInstaller {
 
   /// The program that stands for the interpreter in a virtual environment on Windows.
   private Path launcher() {
-    boolean freeThreaded = "1".equals(interpreter.variables().get("Py_GIL_DISABLED"));
+    boolean freeThreaded = interpreter.isFreeThreaded();
     return Stream.of(freeThreaded ? "venvlaunchert.exe" : "venvlauncher.exe", "python.exe")
         .map(interpreter.basePrefix().resolve("Lib/venv/scripts/nt")::resolve)
         .filter(Files::isRegularFile)

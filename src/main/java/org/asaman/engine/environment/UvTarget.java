@@ -44,7 +44,7 @@ final class UvTarget {
 
   private static boolean isStandard(Interpreter interpreter) {
     return interpreter.implementation().equals("cpython")
-        && !interpreter.variables().getOrDefault("Py_GIL_DISABLED", "0").equals("1");
+        && !interpreter.isFreeThreaded();
   }
 
   private static String machine(Interpreter interpreter) {

@@ -231,7 +231,7 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
     Interpreter found = host.named(python);
     refuseIf(
         !found.implementation().equals("cpython")
-            || "1".equals(found.variables().get("Py_GIL_DISABLED")),
+            || found.isFreeThreaded(),
         python + " is not standard CPython, and hermetic builds support nothing else",
         "name a version, such as --python 3.13");
     return found.minorVersion();

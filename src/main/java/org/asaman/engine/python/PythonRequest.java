@@ -55,7 +55,7 @@ public record PythonRequest(
   public boolean accepts(Interpreter python) {
     return python.implementation().equals(implementation)
         && (python.minorVersion() + ".").startsWith(minor() + ".")
-        && freeThreaded == "1".equals(python.variables().get("Py_GIL_DISABLED"));
+        && freeThreaded == python.isFreeThreaded();
   }
 
   /// Such as `Python 3.13t`.

@@ -115,13 +115,6 @@ public record InstallTarget(
     }
     Interpreter python = probe.apply(RealPath.of(environment.python()));
     List<String> minors = pythons.stream().map(LockedInterpreter::minor).distinct().toList();
-    if (request.kind().hermetic() && "1".equals(python.variables().get("Py_GIL_DISABLED"))) {
-      throw AsamanException.badFile(
-          environment.folder(),
-          "has a free-threaded Python, and the wheels are for standard Python "
-              + String.join(" and ", minors),
-          (environment.isProjectLocal() ? "delete" : "deactivate") + " it and run this again");
-    }
     if (!minors.contains(python.minorVersion())) {
       boolean isRequested =
           request.build().pythons().isEmpty()
