@@ -64,6 +64,7 @@ def test_a_build_writes_its_lock_for_a_date(project, asaman):
 
 
 @pytest.mark.root
+@pytest.mark.heavy
 def test_one_lock_serves_two_pythons_from_the_release_to_a_colleague(project, asaman):
     pyproject = '[build-system]\nrequires = ["setuptools==80.9.0"]\n[project]\nname = "two"\nversion = "1"\n'
     maintainer = project.at("../two").write({"pyproject.toml": pyproject, "setup.py": TAGGING, "two.py": ""})

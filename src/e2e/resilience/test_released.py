@@ -135,7 +135,9 @@ def test_the_database_and_the_routes_are_served(project):
         assert ask("/api/wheels/SHA/again", "POST")["answer"].startswith("204")
 
 
-@each_release
+@pytest.mark.parametrize("release", [
+    pytest.param(release, marks=[] if release in (FIRST, "088a57c9") else [pytest.mark.heavy]) for release in each_release.args[1]
+])
 def test_reports_keep_their_fields(project, release):
     first = release == FIRST
     old, new = json.loads(project.read("reports.json")), comparisons(project, first) | reports(project, first)

@@ -64,6 +64,7 @@ def test_uv_keeps_our_wheels(app, asaman):
     app.run("asaman-generate --check; rm -r wheels; asaman-generate --check", "hashes not checked")
 
 
+@pytest.mark.heavy
 def test_poetry_keeps_our_wheels(app):
     declare(app, ["web", "closed"], POETRY)
     app.run("touch app.py; python3 -m venv .venv; poetry install")
@@ -116,6 +117,7 @@ def test_groups_are_built_on_request(app, asaman):
     asaman("stress uv.lock --extra more --vary nothing", "web", "in groups (dev)")
 
 
+@pytest.mark.heavy
 def test_git_gives_its_locked_commit(app, asaman, repository):
     repository("data").write({"table": ""}).commit()
     library = repository("library")

@@ -53,6 +53,7 @@ def test_sync_follows_the_lock(app, asaman):
     app.run("mkdir -p system/lib; UV_PROJECT_ENVIRONMENT=system asaman sync", "is no virtual environment", code=2)
 
 
+@pytest.mark.heavy
 def test_sync_keeps_only_the_wheels_that_are_listed(app, asaman):
     declare(app, ["web"])
     app.run("uv lock; asaman lock; asaman sync & asaman sync; wait $!")
@@ -100,6 +101,7 @@ def test_sync_resolves_a_merge(app, asaman):
     asaman("sync --no-install", "lists another for the same inputs", code=1)
 
 
+@pytest.mark.heavy
 def test_sync_serves_a_project_that_moves_from_tool_to_tool(app, index):
     """The project itself is installed, and a later install by the tool keeps our wheels."""
     app.write({"app.py": "", "backend.py": BACKEND})

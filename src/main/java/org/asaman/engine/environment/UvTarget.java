@@ -43,8 +43,7 @@ final class UvTarget {
   }
 
   private static boolean isStandard(Interpreter interpreter) {
-    return interpreter.implementation().equals("cpython")
-        && !interpreter.isFreeThreaded();
+    return interpreter.implementation().equals("cpython") && !interpreter.isFreeThreaded();
   }
 
   private static String machine(Interpreter interpreter) {

@@ -230,8 +230,7 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
   private String minor(String python) {
     Interpreter found = host.named(python);
     refuseIf(
-        !found.implementation().equals("cpython")
-            || found.isFreeThreaded(),
+        !found.implementation().equals("cpython") || found.isFreeThreaded(),
         python + " is not standard CPython, and hermetic builds support nothing else",
         "name a version, such as --python 3.13");
     return found.minorVersion();

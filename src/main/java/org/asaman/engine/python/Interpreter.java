@@ -111,9 +111,12 @@ public record Interpreter(
 
   /// Whether it is a final release, and not free-threaded.
   public boolean isStable() {
-    return version().matches("[0-9.]+") && !isFreeThreaded(); }
+    return version().matches("[0-9.]+") && !isFreeThreaded();
+  }
 
-public boolean isFreeThreaded() { return "1".equals(variables.get("Py_GIL_DISABLED")); }
+  public boolean isFreeThreaded() {
+    return "1".equals(variables.get("Py_GIL_DISABLED"));
+  }
 
   /// The language's version, such as `3.11`.
   public String minorVersion() {
