@@ -53,7 +53,10 @@ public final class LockRun {
       packages.put(entry.release(), entry.withRequested(true));
     }
     List<PackagePlan> wanted = new ArrayList<>(plan.unlocked().packages());
-    plan.requested().stream().filter(builds::wants).forEach(wanted::add);
+    // An upgrade may still change the pins of a kept package, so its wheel must wait for the lock.
+    if (plan.upgrade().isEmpty()) {
+      plan.requested().stream().filter(builds::wants).forEach(wanted::add);
+    }
     List<PublishedPlan> taken = plan.unlocked().published();
     List<ValueOrProblem<DistributionFile>> published = new ArrayList<>();
     List<PackagePinner.Pinned> pinned = new ArrayList<>();
