@@ -2,6 +2,7 @@
 """Measures `--hermetic`. It needs root, and prints tables for docs/survey.md.
 
     hermetic.py systems FOLDER    builds hermetic.txt from one lock, here and on a bare Debian 13, and uses each wheel
+    hermetic.py python FOLDER     syncs hermetic.txt for --python, and uses each wheel in that Python of conda-forge
     hermetic.py survey FOLDER     builds each entry of hermetic-fresh.toml with no setting, and runs its job in a bare Debian 12
     hermetic.py known FOLDER      the same for hermetic-known.toml; this takes more than an hour
     hermetic.py cost FOLDER       times a first build and an update of four small releases, beside uv
@@ -57,9 +58,9 @@ def lacking(wheel: Path, folder: Path) -> str:
     return ", ".join(sorted(modules(published[0]) - modules(wheel))) or "none" if published else "no published wheel for Linux"
 
 
-def use(wheels: Path, folder: Path) -> None:
-    """Installs the wheels in Debian's Python, beside a PostgreSQL with TLS."""
-    run("/usr/bin/python3", "-m", "venv", "--clear", folder / "env")
+def use(wheels: Path, folder: Path, python: str | Path = "/usr/bin/python3") -> None:
+    """Installs the wheels in a new environment, beside a PostgreSQL with TLS."""
+    run(python, "-m", "venv", "--clear", folder / "env")
     run(folder / "env/bin/pip", "install", "--no-index", *wheels.glob("*.whl"))
     programs = max(Path("/usr/lib/postgresql").glob("*/bin"))
     nobody = ("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups")
@@ -71,7 +72,7 @@ def use(wheels: Path, folder: Path) -> None:
         run(*nobody, *"openssl req -x509 -nodes -newkey rsa:2048 -subj /CN=localhost -keyout server.key -out server.crt".split(), cwd=data)
         run(*nobody, programs / "pg_ctl", "-D", data, "-l", "log", "-w", "-o", f"-l -h 127.0.0.1 -p {port} -k {data}", "start", cwd=data)
         try:
-            run(folder / "env/bin/python", HERE / "hermetic_uses.py", port, data / "server.crt")
+            print(run(folder / "env/bin/python", HERE / "hermetic_uses.py", port, data / "server.crt"), end="")
         finally:
             run(*nobody, programs / "pg_ctl", "-D", data, "stop", cwd=data)
 
@@ -86,6 +87,16 @@ def systems(asaman: Path, folder: Path) -> None:
     for wheel in sorted(here.glob("wheels/*.whl")):
         hashes = {hashlib.sha256((side / "wheels" / wheel.name).read_bytes()).hexdigest()[:12] for side in (here, there)}
         print(f"| {wheel.name} | {' and '.join(hashes)} | {lacking(wheel, folder / 'published')} |")
+
+
+def other_python(asaman: Path, folder: Path, version: str) -> None:
+    own, prefix = project(folder / version, (HERE / "hermetic.txt").read_text()), folder / f"python{version}"
+    if not prefix.exists():
+        name = "python-freethreading" if version.endswith("t") else "python"
+        run("micromamba", "create", "-y", "-p", prefix, "-c", "conda-forge", f"{name}={version.rstrip('t')}")
+    print(run(asaman, "sync", "--no-install", "--python", version, "--no-hash", cwd=own), end="")
+    use(own / "wheels", own, prefix / "bin/python")
+    print("Every package does its work.")
 
 
 def bare_debian(folder: Path, packages: list[str]) -> Path:
@@ -151,13 +162,16 @@ def cost(asaman: Path, folder: Path) -> None:
 
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
-    parser.add_argument("part", choices=("systems", "survey", "known", "cost"))
+    parser.add_argument("part", choices=("systems", "python", "survey", "known", "cost"))
     parser.add_argument("folder", type=Path)
     parser.add_argument("--asaman", type=Path, default=HERE.parent / "asaman")
+    parser.add_argument("--python", default="3.14")
     parser.add_argument("--only", default="", help="a pattern for the entries of a survey")
     options = parser.parse_args()
     places = options.asaman.resolve(), options.folder.resolve()
     if options.part in ("survey", "known"):
         survey(*places, options.part.replace("survey", "fresh"), options.only)
+    elif options.part == "python":
+        other_python(*places, options.python)
     else:
         (systems if options.part == "systems" else cost)(*places)

@@ -11,6 +11,7 @@ import warnings
 from typing import Any
 
 warnings.simplefilter("error")
+warnings.filterwarnings("always", "The global interpreter lock")
 
 
 def load(name: str) -> Any:

@@ -1,4 +1,5 @@
 package org.asaman.engine.cross;
+import org.asaman.formats.config.PythonName;
 
 import java.util.List;
 import java.util.SortedMap;
@@ -35,6 +36,11 @@ record CrossPrefix(Folders folders, Platform target) {
     return Resource.text(CrossPrefix.class, name);
   }
 
+  /// A free-threaded Python has a `t` in the names of its folder and its configuration.
+  private static String text(String name, PythonName python) {
+    return python.freeThreaded() ? text(name).replace("_sysconfigdata__", "_sysconfigdata_t_").replace("python3.??", "python3.??t") : text(name);
+  }
+
   Digest of(List<BuildMethod.Unpacked> packages, String python) {
     Digest builder = merged(packages, Platform.BUILDER.condaFolder());
     Digest ofTarget = merged(packages, target.condaFolder());
@@ -46,7 +52,7 @@ record CrossPrefix(Folders folders, Platform target) {
     added.file(PYTHON, program(ofTarget, "python" + python), true);
     Digest _ = program(builder, "qemu-execve-" + target.machine());
     for (String name : FILES) {
-      added.file(OWN + name, folders.store().putText(text(name)), true);
+      added.file(OWN + name, folders.store().putText(text(name, PythonName.of(python))), true);
     }
     return List.of(
             glibc(neutral),

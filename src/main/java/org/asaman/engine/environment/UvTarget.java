@@ -25,8 +25,7 @@ final class UvTarget {
     if (interpreter.site().isHost()) {
       return List.of("--python", interpreter.binary().toString());
     }
-    if (!isStandard(interpreter)) {
-      throw bad(interpreter, "is not standard CPython, and --root supports nothing else");
+    if (!isCpython(interpreter)) { throw bad(interpreter, "is not CPython, and --root supports nothing else");
     }
     return List.of(
         "--python-version", interpreter.version(), "--python-platform", platform(interpreter));
@@ -36,14 +35,14 @@ final class UvTarget {
   static boolean isExact(Interpreter interpreter) {
     Matcher glibc = GLIBC.matcher(interpreter.libc());
     return interpreter.site().isHost()
-        || (isStandard(interpreter)
+        || (isCpython(interpreter)
             && machine(interpreter).matches(MACHINES)
             && glibc.matches()
             && GLIBC_MINORS.contains(Integer.parseInt(glibc.group(1))));
   }
 
-  private static boolean isStandard(Interpreter interpreter) {
-    return interpreter.implementation().equals("cpython") && !interpreter.isFreeThreaded();
+  private static boolean isCpython(Interpreter interpreter) {
+    return interpreter.implementation().equals("cpython") ;
   }
 
   private static String machine(Interpreter interpreter) {

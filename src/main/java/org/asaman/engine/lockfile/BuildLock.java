@@ -181,8 +181,24 @@ public record BuildLock(
   }
 
   public boolean isFor(Interpreter other) {
-    return interpreter.fits(LockedInterpreter.of(other));
+    return isFor(LockedInterpreter.of(other));
   }
+
+  public boolean isFor(LockedInterpreter other) {
+    return interpreters().anyMatch(other::fits);
+  }
+
+  /// Whether a wheel of this name can come from this lock.
+  public boolean mayBuild(WheelName wheel) {
+    return interpreters().anyMatch(python -> python.mayInstall(wheel));
+  }
+
+  /// Older locks that are not hermetic do not say that their Python was free-threaded. They list the build tools for both kinds.
+  private Stream<LockedInterpreter> interpreters() {
+    return Stream.of(interpreter, new LockedInterpreter(interpreter.implementation(), interpreter.version(), interpreter.platform(), true))
+        .limit(hermetic().isPresent() ? 1 : 2);
+  }
+
 
   /// Whether it pins a Python package or a build tool of this name.
   public boolean hasProject(ProjectName name) {

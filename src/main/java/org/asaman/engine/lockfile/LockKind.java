@@ -1,4 +1,5 @@
 package org.asaman.engine.lockfile;
+import org.asaman.formats.config.PythonName;
 
 import java.util.Comparator;
 import java.util.List;
@@ -84,14 +85,13 @@ public record LockKind(
   public static List<String> usualPython(Config config) {
     return config
         .option("--python")
-        .map(name -> name.replaceFirst("^python", ""))
-        .filter(name -> name.matches("3\\.[1-9]\\d?"))
+        .flatMap(program -> PythonName.minorIn(program).filter(program::endsWith))
         .stream()
         .toList();
   }
 
   public List<String> minors() {
-    return pythons.stream().map(LockedInterpreter::minor).toList();
+    return pythons.stream().map(name -> PythonName.of(name).minor()).toList();
   }
 
   public LockKind withPythons(List<String> versions) {
@@ -114,11 +114,16 @@ public record LockKind(
   public LockKind forMinors(List<String> wanted) {
     return withPythons(
         Stream.concat(
-                pythons.stream().filter(one -> wanted.contains(LockedInterpreter.minor(one))),
+                pythons.stream().filter(one -> wanted.contains(PythonName.of(one).minor())),
                 wanted.stream()
                     .filter(one -> !minors().contains(one))
-                    .sorted(Comparator.comparing(Version::parse)))
+                    .sorted(PythonName.OLDEST_FIRST))
             .toList());
+  }
+
+  /// The same with the oldest Python first, so that it builds the wheels that others share.
+  public LockKind oldestFirst() {
+    return withPythons(pythons.stream().sorted(PythonName.OLDEST_FIRST).toList());
   }
 
   @Override
@@ -130,10 +135,5 @@ public record LockKind(
         + (fromSource ? ", with build tools from source" : "");
   }
 
-  /// Returns `3.13` for a name such as `python3.13` or `3.13.1`; empty for a path.
-  public static Optional<String> minorIn(String python) {
-    return Optional.of(Pattern.compile("(?:python)?(3\\.\\d{1,2})(?:\\.\\d+)?").matcher(python))
-        .filter(Matcher::matches)
-        .map(name -> name.group(1));
-  }
+
 }

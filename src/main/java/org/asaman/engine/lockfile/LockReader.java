@@ -126,7 +126,7 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
   /// The part for one Python. In the first format that is the whole file.
   private BuildLock target(Table root, boolean fromSource, BuildRules rules) {
     Table interpreter = root.table("interpreter");
-    interpreter.allowOnly("implementation version platform", HINT);
+    interpreter.allowOnly("implementation version platform free-threaded", HINT);
     Optional<PinnedToolchain> toolchain =
         (!rules.hasLockTargets()
                 ? root.tableIfAny("toolchain")
@@ -172,7 +172,7 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
             new LockedInterpreter(
                 interpreter.text("implementation"),
                 interpreter.text("version"),
-                interpreter.text("platform")),
+                interpreter.text("platform"), interpreter.isTrue("free-threaded")),
             fromSource,
             packages,
             requirements,

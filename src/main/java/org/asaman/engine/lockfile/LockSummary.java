@@ -1,4 +1,5 @@
 package org.asaman.engine.lockfile;
+import org.asaman.formats.config.PythonName;
 
 import java.util.List;
 import java.util.Map;
@@ -65,12 +66,10 @@ public record LockSummary(
               .filter(ToolchainSpec::isHermetic)
               .map(spec -> spec.with(rules))
               .toList();
-      List<String> pythons =
+      Table interpreter = root.tableOrEmpty("interpreter");
+List<String> pythons =
           hermetic.isEmpty()
-              ? root
-                  .tableOrEmpty("interpreter")
-                  .textIfAny("version")
-                  .map(LockedInterpreter::minor)
+              ? interpreter.textIfAny("version").map(version -> new PythonName(version, interpreter.isTrue("free-threaded")).minor())
                   .stream()
                   .toList()
               : hermetic.stream().map(ToolchainSpec::python).distinct().toList();

@@ -1,4 +1,7 @@
 package org.asaman.engine.lockfile;
+import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.config.PythonName;
+import org.asaman.engine.toolchain.ToolchainSpec;
 
 import java.util.Collections;
 import java.util.Comparator;
@@ -54,11 +57,18 @@ public record LockTargets(List<BuildLock> all) {
     BuildLock byName = nearest(wheel);
     return record
         .flatMap(claim ->
-            find(
-                new PythonTarget(
-                    LockedInterpreter.minor(claim.inputs().python().version()),
-                    byName.target().platform())))
+            find(new PythonTarget(python(claim.inputs()), byName.target().platform())))
         .filter(one -> one.interpreter().mayInstall(wheel))
         .orElse(byName);
   }
+
+  /// Only the toolchain of a record says whether its Python was free-threaded.
+  private static String python(BuildRecord.Inputs inputs) {
+    return inputs.pinnedToolchain()
+        .flatMap(pinned -> Attempt.parse(() -> ToolchainSpec.parse(pinned.spec())))
+        .filter(ToolchainSpec::isHermetic)
+        .map(ToolchainSpec::python)
+        .orElseGet(() -> PythonName.of(inputs.python().version()).minor());
+  }
+
 }

@@ -95,6 +95,9 @@ public final class LockWriter {
     string("implementation", lock.interpreter().implementation());
     string("version", lock.interpreter().version());
     string("platform", lock.interpreter().platform());
+    if (lock.interpreter().freeThreaded()) {
+      line("free-threaded", "true");
+    }
     lock.toolchain()
         .ifPresent(toolchain -> {
           header("[%s]", "toolchain");
@@ -183,11 +186,12 @@ public final class LockWriter {
         this::file);
   }
 
-  /// A target lists only the wheels that its builder can install.
+  /// A target lists only the wheels for its builder's processor and version of Python.
   private boolean isListed(DistributionFile wheel) {
     return !hasTargets
-        || WheelName.tryParse(wheel.filename()).filter(lock.toolPython()::mayInstall).isPresent();
+        || WheelName.tryParse(wheel.filename()).stream().flatMap(name -> name.tags().stream()).anyMatch(lock.toolPython()::hasVersionOf);
   }
+
 
   private void header(String brackets, String table) {
     text.append("\n" + brackets.formatted((hasTargets ? "targets." : "") + table) + "\n");

@@ -1,4 +1,6 @@
 package org.asaman.engine.lockfile;
+import org.asaman.formats.config.PythonName;
+import org.asaman.formats.wheel.Tag;
 
 import java.util.Map;
 import java.util.Optional;
@@ -14,11 +16,11 @@ import org.asaman.formats.wheel.WheelName;
 ///
 /// @param version the full version, such as `3.11.7`
 /// @param platform `sysconfig.get_platform()`, such as `linux-x86_64`
-public record LockedInterpreter(String implementation, String version, String platform) {
+public record LockedInterpreter(String implementation, String version, String platform, boolean freeThreaded) {
 
   public static LockedInterpreter of(Interpreter interpreter) {
     return new LockedInterpreter(
-        interpreter.implementation(), interpreter.version(), interpreter.platform());
+        interpreter.implementation(), interpreter.version(), interpreter.platform(), interpreter.isFreeThreaded());
   }
 
   /// Whether what was resolved for this interpreter holds for the other: releases of one minor
@@ -26,12 +28,13 @@ public record LockedInterpreter(String implementation, String version, String pl
   public boolean fits(LockedInterpreter other) {
     return implementation.equals(other.implementation)
         && platform.equals(other.platform)
-        && minor(version).equals(minor(other.version));
+        && minor().equals(other.minor());
   }
 
   /// Stands for the newest release of a hermetic Python that is not locked yet.
   public static LockedInterpreter hermetic(PythonTarget target) {
-    return new LockedInterpreter("cpython", target.python() + ".99", target.platform().toString());
+    PythonName python = PythonName.of(target.python());
+    return new LockedInterpreter("cpython", python.version() + ".99", target.platform().toString(), python.freeThreaded());
   }
 
   public PythonTarget target() {
@@ -71,50 +74,59 @@ public record LockedInterpreter(String implementation, String version, String pl
 
   private Map<String, String> withVersion(Map<String, String> markers) {
     return PackageConfig.merged(
-        markers, Map.of("python_version", minor(), "python_full_version", version));
+        markers, Map.of("python_version", name().languageVersion(), "python_full_version", version));
   }
 
-  public String minor() {
-    return minor(version);
+  public PythonName name() {
+    return new PythonName(version, freeThreaded);
   }
+
+  /// Such as `3.14` or `3.14t`.
+  public String minor() {
+    return name().minor();
+  }
+
 
   /// Like [#mayInstall], where the wheel's Python tag must fit too, as in `cp312-abi3`.
   public boolean installs(WheelName wheel) {
-    return mayInstall(wheel)
-        && wheel.tags().stream()
-            .anyMatch(tag -> {
+    return mayInstall(wheel) && wheel.tags().stream().filter(this::hasThreadingOf).anyMatch(tag -> {
               Optional<Version> named =
                   Version.tryParse(tag.interpreter().replaceFirst("^[cp][py]3(?=\\d)", "3."));
               int order =
                   named
-                      .flatMap(oldest -> Version.tryParse(minor(version)).map(oldest::compareTo))
+                      .flatMap(oldest -> Version.tryParse(name().languageVersion()).map(oldest::compareTo))
                       .orElse(0);
               return order == 0
                   || (order < 0
-                      && (tag.abi().equals("abi3") || tag.interpreter().startsWith("py")));
+                      && (tag.abi().startsWith("abi3") || tag.interpreter().startsWith("py")));
             });
   }
 
-  /// Whether this interpreter could install a wheel, as far as its version and its processor tell.
+  /// Whether this interpreter could install a wheel, as far as its ABI and its processor tell.
   public boolean mayInstall(WheelName wheel) {
-    // uv ignores a sign and zeros before a number.
-    String abi = "cp3\\+?0*" + Pattern.quote(minor(version).replaceFirst("^3\\.", "")) + "\\D*";
-    String system = platform.replaceFirst("-.*", "");
-    return wheel.tags().stream()
-        .anyMatch(tag ->
-            (!tag.abi().startsWith("cp3") || tag.abi().matches(abi))
-                && (tag.isAnyPlatform()
-                    || (tag.platform().contains(system)
-                        && (!system.equals("linux")
-                            || tag.platform().endsWith(platform.replaceFirst(".*-", ""))))));
+    return wheel.tags().stream().anyMatch(tag -> hasVersionOf(tag) && hasThreadingOf(tag));
   }
 
-  public static String minor(String version) {
-    return version.replaceFirst("^([^.]*\\.[^.]*)\\..*", "$1");
+  /// Whether a tag fits the standard or the free-threaded build of this Python.
+  boolean hasVersionOf(Tag tag) {
+    // uv ignores a sign and zeros before a number.
+    String abi = "cp3\\+?0*" + Pattern.quote(name().languageVersion().replaceFirst("^3\\.", "")) + "\\D*";
+    String system = platform.replaceFirst("-.*", "");
+    return (!tag.abi().startsWith("cp3") || tag.abi().matches(abi))
+        && (tag.isAnyPlatform()
+            || (tag.platform().contains(system)
+                && (!system.equals("linux") || tag.platform().endsWith(platform.replaceFirst(".*-", "")))));
   }
+
+  private boolean hasThreadingOf(Tag tag) {
+    return !tag.abi().matches("(cp|abi)3.*") || tag.isFreeThreaded() == freeThreaded;
+  }
+
+
+
 
   @Override
   public String toString() {
-    return implementation + " " + version + " on " + platform;
+    return implementation + " " + name() + " on " + platform;
   }
 }

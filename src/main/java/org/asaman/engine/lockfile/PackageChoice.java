@@ -1,4 +1,5 @@
 package org.asaman.engine.lockfile;
+import org.asaman.engine.platform.PythonTarget;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -81,12 +82,12 @@ public record PackageChoice(
         .toList();
   }
 
-  /// Whether the published wheel of a line is taken on a platform.
-  public boolean isBinary(RequirementLine line, Config config, Platform platform) {
+  /// Whether the published wheel of a line is taken for a target.
+  public boolean isBinary(RequirementLine line, Config config, PythonTarget target) {
     return line.project()
         .filter(name ->
             config.onlyBinary().contains(name)
-                || onlyBinary.stream().anyMatch(one -> one.covers(name, platform.toString())))
+                || onlyBinary.stream().anyMatch(one -> one.name().equals(name) && target.isCoveredBy(one)))
         .isPresent();
   }
 
@@ -95,7 +96,7 @@ public record PackageChoice(
     Set<OnlyBinary> names = new TreeSet<>(onlyBinary);
     for (RequirementLine line : lines) {
       List<BuildLock> taking =
-          targets.stream().filter(lock -> lock.published(line).isPresent()).toList();
+          targets.stream().filter(lock -> lock.published(line).isPresent() && !isBinary(line, Config.NONE, lock.target())).toList();
       boolean builtElsewhere =
           targets.stream()
               .filter(lock -> lock.requested().stream().anyMatch(entry -> entry.isAbout(line)))

@@ -1,4 +1,7 @@
 package org.asaman.engine.output;
+import org.asaman.engine.store.HostFiles;
+import org.asaman.formats.project.RealPath;
+import org.asaman.formats.requirements.Release;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -76,6 +79,17 @@ public record WheelOutput(
     List<Pending> all = new ArrayList<>(built);
     place(wanted).forEach(taken -> all.add(() -> tried(taken)));
     return Parallel.build(jobs, all, Pending::finish);
+  }
+
+  /// Tries wheels that another Python built, and returns a failure for each that does not load.
+  public List<Outcome> tryShared(List<Path> files) throws InterruptedException {
+    List<Outcome> failures = new ArrayList<>();
+    for (Path file : files) {
+      Release release = WheelName.of(file).release();
+      loadTest.runShared(release, HostFiles.put(RealPath.of(file), store), wheels)
+          .ifPresent(problem -> failures.add(new Outcome.Failed(release.subject(), Optional.of(release.name()), problem, Duration.ZERO)));
+    }
+    return failures;
   }
 
   private Outcome tried(Outcome taken) throws InterruptedException {

@@ -138,7 +138,7 @@ public record LockPlan(
       Optional<LockedPackage> before =
           usable.map(one -> one.entries().get(line)).map(entry -> kept.get(entry.release()));
       if (input.takesPublished(
-          line, plan.request().packages(), plan.python().target().platform())) {
+          line, plan.request().packages(), plan.python().target())) {
         boolean renewed = choice.upgrades().contains(line.project().orElseThrow());
         published.add(
             new PublishedPlan(

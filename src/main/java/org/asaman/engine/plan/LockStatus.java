@@ -1,4 +1,5 @@
 package org.asaman.engine.plan;
+import org.asaman.engine.platform.PythonTarget;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -101,7 +102,7 @@ public record LockStatus(
                     && (!kind.hermetic() || kind.targets().equals(all.targets()))))
         .ifPresent(
             wanted -> status.add(Reason.CHOICES, "it is for " + kind + "; you chose " + wanted));
-    status.compareLines(input, request.packages(), python.target().platform());
+    status.compareLines(input, request.packages(), python.target());
     status.entries.forEach(
         (line, entry) -> status.compare(entry, Optional.of(line), input, request.settings()));
     status.lock.packages().values().stream()
@@ -150,7 +151,7 @@ public record LockStatus(
   private static LockStatus start(BuildLock lock, LockedInterpreter python, Settings settings) {
     LockStatus status =
         new LockStatus(lock, new LinkedHashMap<>(), new LinkedHashMap<>(), new ArrayList<>());
-    if (!lock.interpreter().fits(python)) {
+    if (!lock.isFor(python)) {
       status.add(Reason.PYTHON, "it is for " + lock.interpreter() + ", and this is " + python);
     }
     if (!settings.toolchain().allows(lock.toolchain())) {
@@ -159,11 +160,11 @@ public record LockStatus(
     return status;
   }
 
-  private void compareLines(RequirementsInput input, PackageChoice choice, Platform platform) {
+  private void compareLines(RequirementsInput input, PackageChoice choice, PythonTarget target) {
     List<LockedPackage> requested = lock.requested();
     Set<LockedPackage> ofBuilt = Collections.newSetFromMap(new IdentityHashMap<>());
     for (RequirementLine line : input.lines()) {
-      if (input.takesPublished(line, choice, platform)) {
+      if (input.takesPublished(line, choice, target)) {
         lock.published(line)
             .filter(wheel -> wheel.mayHave(line.wheelHashes()))
             .ifPresentOrElse(

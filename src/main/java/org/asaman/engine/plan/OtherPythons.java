@@ -58,13 +58,13 @@ record OtherPythons(Map<String, String> environment, HostFiles files, Optional<R
 
   static Optional<Interpreter> newestStable(List<Interpreter> pythons) {
     return pythons.stream()
-        .filter(Interpreter::isStable)
+        .filter(python -> python.isStable() && !python.isFreeThreaded())
         .max(Comparator.comparing(found -> Version.parse(found.minorVersion())));
   }
 
   static List<Interpreter> onePerMinor(List<Interpreter> all) {
     Set<String> seen = new HashSet<>();
-    return all.stream().filter(one -> seen.add(one.minorVersion())).toList();
+    return all.stream().filter(one -> seen.add(one.name().minor())).toList();
   }
 
   List<Interpreter> all() {
@@ -121,7 +121,7 @@ record OtherPythons(Map<String, String> environment, HostFiles files, Optional<R
     return Stream.of(
             SearchPath.of(environment).folders().stream()
                 .filter(folder -> !folder.endsWith("shims"))
-                .flatMap(folder -> in(folder, "python3.{[0-9],[0-9][0-9]}", "")),
+                .flatMap(folder -> in(folder, "python3.{[0-9],[0-9][0-9],[0-9][0-9]t}", "")),
             in(pyenv.resolve("versions"), "3.*", "bin/python3"),
             in(
                 folder("UV_PYTHON_INSTALL_DIR").orElse(data.resolve("uv/python")),

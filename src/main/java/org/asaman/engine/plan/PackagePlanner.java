@@ -58,7 +58,7 @@ record PackagePlanner(
     List<RequirementLine> lines = new ArrayList<>();
     for (RequirementLine line : input.lines()) {
       Optional<DistributionFile> wheel = lock.flatMap(one -> one.published(line));
-      if (input.takesPublished(line, choice, interpreter.target().platform())) {
+      if (input.takesPublished(line, choice, interpreter.target())) {
         taken.add(new PublishedPlan(line, wheel, Optional.of(pinFile())));
       } else {
         lines.add(line);

@@ -72,7 +72,7 @@ public record ProjectPython(List<Path> inputs, Map<String, String> environment) 
             .forEach(other ->
                 listener.warn(
                     "%s asks for %s, and this run is for Python %s; choose with --python"
-                        .formatted(other.file(), other.name(), python.minorVersion()))));
+                        .formatted(other.file(), other.name(), python.name().minor()))));
     return chosen;
   }
 

@@ -1,4 +1,5 @@
 package org.asaman.engine.plan;
+import org.asaman.engine.platform.PythonTarget;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -33,8 +34,8 @@ public record RequirementsInput(
   }
 
   /// Whether the published wheel of a line is taken. No patch can apply to that.
-  public boolean takesPublished(RequirementLine line, PackageChoice choice, Platform platform) {
-    if (!choice.isBinary(line, config, platform)) {
+  public boolean takesPublished(RequirementLine line, PackageChoice choice, PythonTarget target) {
+    if (!choice.isBinary(line, config, target)) {
       return false;
     }
     if (isPatched(line)) {

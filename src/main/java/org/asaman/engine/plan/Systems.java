@@ -101,7 +101,7 @@ public final class Systems {
     ProjectPython project = new ProjectPython(List.of(), host.environment());
     OtherPythons pythons =
         new OtherPythons(project.trustedEnvironment(), host.files(), Optional.empty());
-    Predicate<Interpreter> fits = wanted.and(python -> python.minorVersion().equals(minor));
+    Predicate<Interpreter> fits = wanted.and(python -> python.name().minor().equals(minor));
     for (String program : List.of(project.defaultProgram(), minor)) {
       Optional<Interpreter> onPath = Attempt.get(() -> pythons.named(program)).filter(fits);
       if (onPath.isPresent()) {

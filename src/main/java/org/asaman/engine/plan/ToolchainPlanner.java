@@ -1,4 +1,5 @@
 package org.asaman.engine.plan;
+import org.asaman.formats.config.PythonName;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
@@ -33,7 +34,9 @@ import org.asaman.formats.requirements.Version;
 /// @param host the interpreters of this machine
 record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, OtherPythons host) {
   /// The tools that repair wheels need it.
-  private static final Version OLDEST_PYTHON = Version.parse("3.10");
+  private static final String OLDEST_PYTHON = "3.10";
+
+  private static final String OLDEST_FREE_THREADED = "3.13t";
 
   /// A toolchain, with its packages if they are already chosen.
   record Wanted(ToolchainSpec spec, Optional<PinnedToolchain> pinned) {
@@ -209,7 +212,7 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
     List<Platform> named = request.settings().toolchain().platforms();
     LockKind kind =
         new LockKind(
-            had.pythons().stream().filter(SyncTable::isPython).toList(),
+            had.pythons().stream().filter(PythonName::isValid).toList(),
             named.isEmpty() ? had.platforms() : named,
             hermetic,
             hermetic && (!had.hermetic() || choice.upgradeAll()) ? BuildRules.NEWEST : had.rules(),
@@ -222,7 +225,7 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
   /// The minor versions that the request names. They need not be installed.
   private List<String> pythons() {
     return request.pythonsOrDefault().stream()
-        .map(python -> LockKind.minorIn(python).orElseGet(() -> minor(python)))
+        .map(python -> PythonName.minorIn(python).orElseGet(() -> minor(python)))
         .distinct()
         .toList();
   }
@@ -230,18 +233,17 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
   private String minor(String python) {
     Interpreter found = host.named(python);
     refuseIf(
-        !found.implementation().equals("cpython") || found.isFreeThreaded(),
-        python + " is not standard CPython, and hermetic builds support nothing else",
+        !found.implementation().equals("cpython") ,
+        python + " is not CPython, and hermetic builds support nothing else",
         "name a version, such as --python 3.13");
-    return found.minorVersion();
+    return found.name().minor();
   }
 
   private static ToolchainSpec spec(Optional<ToolchainSpec> asked, PythonTarget target) {
     String python = target.python();
     ToolchainSpec compilers = asked.orElse(ToolchainSpec.DEFAULT);
-    refuseIf(
-        Version.parse(python).compareTo(OLDEST_PYTHON) < 0,
-        "hermetic builds need Python " + OLDEST_PYTHON + " or newer, not " + python,
+    String oldest = PythonName.of(python).freeThreaded() ? OLDEST_FREE_THREADED : OLDEST_PYTHON;
+    refuseIf(PythonName.OLDEST_FIRST.compare(python, oldest) < 0, "hermetic builds need Python " + oldest + " or newer, not " + python,
         "name one with --python");
     refuseIf(
         compilers.versions().containsKey(Component.CLANG),

@@ -1,4 +1,5 @@
 package org.asaman.engine.python;
+import org.asaman.formats.config.PythonName;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -80,7 +81,7 @@ public record Interpreter(
   }
 
   public PythonTarget target() {
-    return PythonTarget.of(minorVersion(), platform);
+    return PythonTarget.of(name().minor(), platform);
   }
 
   /// The Python that started asaman, if one did.
@@ -109,9 +110,13 @@ public record Interpreter(
     return markers.getOrDefault("python_full_version", "");
   }
 
-  /// Whether it is a final release, and not free-threaded.
+  public PythonName name() {
+    return new PythonName(version(), isFreeThreaded());
+  }
+
+  /// Whether it is a final release.
   public boolean isStable() {
-    return version().matches("[0-9.]+") && !isFreeThreaded();
+    return version().matches("[0-9.]+");
   }
 
   public boolean isFreeThreaded() {

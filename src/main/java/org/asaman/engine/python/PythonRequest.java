@@ -1,4 +1,5 @@
 package org.asaman.engine.python;
+import org.asaman.formats.config.PythonName;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +55,7 @@ public record PythonRequest(
   /// Whether the interpreter takes the same wheels. Its patch version may differ.
   public boolean accepts(Interpreter python) {
     return python.implementation().equals(implementation)
-        && (python.minorVersion() + ".").startsWith(minor() + ".")
+        && (python.minorVersion() + ".").startsWith(pythonName().languageVersion() + ".")
         && freeThreaded == python.isFreeThreaded();
   }
 
@@ -62,13 +63,18 @@ public record PythonRequest(
   public String name() {
     return (implementation.equals(CPYTHON) ? "Python" : implementation)
         + " "
-        + minor()
-        + (freeThreaded ? "t" : "");
+        + minor();
   }
 
-  public String minor() {
-    return version.replaceFirst("^(\\d+\\.\\d+)\\..*", "$1");
+  public PythonName pythonName() {
+    return new PythonName(version, freeThreaded);
   }
+
+  /// Such as `3.14` or `3.14t`.
+  public String minor() {
+    return pythonName().minor();
+  }
+
 
   /// Empty if the text from this file is no version.
   public static Optional<PythonRequest> parse(Path file, String text) {

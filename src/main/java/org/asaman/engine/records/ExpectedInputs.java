@@ -45,7 +45,7 @@ public record ExpectedInputs(
       Optional<BuildLock> lock,
       InstallerConfig installer) {
     List<LockedPackage> entries =
-        lock.filter(one -> one.interpreter().mayInstall(wheel)).stream()
+        lock.filter(one -> one.mayBuild(wheel)).stream()
             .flatMap(one -> one.requested().stream())
             .filter(one -> one.release().name().equals(wheel.name()))
             .toList();
@@ -90,7 +90,7 @@ public record ExpectedInputs(
             .filter(wheel.name()::equals)
             .flatMap(_ -> LockFile.readProject(folder))
             .map(lock -> lock.nearest(wheel, record))
-            .filter(lock -> lock.interpreter().mayInstall(wheel))
+            .filter(lock -> lock.mayBuild(wheel))
             .map(lock -> new Pins.Locked(pins, lock, lock.project())),
         installer);
   }

@@ -1,4 +1,5 @@
 package org.asaman.engine.records;
+import org.asaman.formats.config.PythonName;
 
 import java.nio.file.Path;
 import java.util.Collections;
@@ -33,21 +34,19 @@ public record RecordedBuild(
       List<Interpreter> pythons,
       List<RequirementsInput> files) {
     BuildRecord.Inputs inputs = wheel.record().inputs();
-    String version =
-        expected
-            .locked()
-            .map(one -> one.lock().interpreter().version())
-            .orElse(inputs.python().version());
-    Interpreter python = nearest(pythons, version, inputs.python().version());
+    String version = expected.locked().map(one -> one.lock().interpreter().version()).orElse(inputs.python().version());
+    PythonName locked = new PythonName(version, wheel.name().isFreeThreaded());
+    Interpreter python = nearest(pythons, locked, inputs.python().version());
     return new RecordedBuild(wheel, expected, request.withPython(python.executable()), files);
   }
 
   /// The Python with the minor version of the `locked` one, and if possible the `used` version.
-  public static Interpreter nearest(List<Interpreter> pythons, String locked, String used) {
+  public static Interpreter nearest(List<Interpreter> pythons, PythonName locked, String used) {
     return Collections.min(
         pythons,
         Comparator.comparing(
-                (Interpreter one) -> !one.minorVersion().equals(LockedInterpreter.minor(locked)))
+                (Interpreter one) -> !one.minorVersion().equals(locked.languageVersion()))
+.thenComparing(one -> one.isFreeThreaded() != locked.freeThreaded())
             .thenComparing(one -> !one.version().equals(used)));
   }
 

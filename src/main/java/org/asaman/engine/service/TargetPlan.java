@@ -35,6 +35,9 @@ public record TargetPlan(BuildPlan wheels, Optional<LockPlan> lock, Destination 
   /// @param existing the target's other wheels, which the load tests may import
   public record ToCache(Map<Release, Path> existing) implements Destination {}
 
+  /// Nothing is built. The `shared` wheels, which another Python built, get the load test.
+  public record ToLoadTest(Map<Release, Path> existing, List<Path> shared) implements Destination {}
+
   /// A verification takes the wheels, and may build them again. No build server is used.
   public record ToVerifier(Function<Rebuilds, WheelHandler<Outcome>> handler)
       implements Destination {}

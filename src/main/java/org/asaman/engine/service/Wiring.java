@@ -1,4 +1,6 @@
 package org.asaman.engine.service;
+import java.util.Map;
+import org.asaman.formats.requirements.Release;
 
 import java.nio.file.Path;
 import java.time.Clock;
@@ -258,18 +260,21 @@ final class Wiring {
         projects = folder.projects();
         output = output(folder.earlier());
       }
-      case TargetPlan.ToCache cache -> {
-        output = output(store.temporaryFolder("wheels"), new EarlierWheels(), true);
-        cache
-            .existing()
-            .forEach((release, wheel) ->
-                output.wheels().add(release, HostFiles.put(RealPath.of(wheel), store)));
+      case TargetPlan.ToCache cache -> output = toCache(cache.existing());
+      case TargetPlan.ToLoadTest test -> {
+        return new TargetResult(Optional.empty(), toCache(test.existing()).tryShared(test.shared()));
       }
     }
     return target.lock().isPresent()
         ? lock(target.lock().get(), new PackagePinner.Builds(target.wheels(), output), jobs)
         : new TargetResult(
             Optional.empty(), output.finish(run(projects, jobs, output), plan.published(), jobs));
+  }
+
+  private WheelOutput toCache(Map<Release, Path> existing) {
+    WheelOutput output = output(store.temporaryFolder("wheels"), new EarlierWheels(), true);
+    existing.forEach((release, wheel) -> output.wheels().add(release, HostFiles.put(RealPath.of(wheel), store)));
+    return output;
   }
 
   WheelOutput output(EarlierWheels earlier) {

@@ -39,7 +39,7 @@ public record PinnedToolchain(ToolchainSpec spec, List<CondaPackage> packages) {
       }
     }
     for (ToolchainSpec.Component wanted : spec.shared()) {
-      String version = spec.versions().getOrDefault(wanted, "");
+      String version = spec.packageVersion(wanted);
       for (Platform side : spec.method().platforms()) {
         String name =
             wanted.packageName.replace(Platform.BUILDER.condaFolder(), side.condaFolder());

@@ -1,4 +1,5 @@
 package org.asaman.engine.toolchain;
+import org.asaman.formats.config.PythonName;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -73,7 +74,7 @@ public record ToolchainSpec(
       throw new IllegalArgumentException("only hermetic builds have build rules or a platform");
     }
     versions.forEach((component, version) -> {
-      if (!isVersion(version)) {
+      if (!isVersion(component == Component.PYTHON ? PythonName.of(version).version() : version)) {
         throw new IllegalArgumentException(
             "'"
                 + version
@@ -81,7 +82,7 @@ public record ToolchainSpec(
                 + component
                 + "; write numbers, as in gcc=14.2");
       }
-      if (component == Component.PYTHON && !version.matches("3\\.\\d+")) {
+      if (component == Component.PYTHON && !version.matches("3\\.\\d+t?")) {
         throw new IllegalArgumentException(
             "'" + version + "' is not a minor version of Python; write it as in python=3.13");
       }
@@ -158,7 +159,7 @@ public record ToolchainSpec(
     return versions.containsKey(Component.PYTHON);
   }
 
-  /// The minor version of a hermetic toolchain's Python.
+  /// The minor version of a hermetic toolchain's Python, such as `3.14` or `3.14t`.
   public String python() {
     return versions.getOrDefault(Component.PYTHON, "");
   }
@@ -181,7 +182,7 @@ public record ToolchainSpec(
   List<String> requirements() {
     List<String> all = new ArrayList<>(shared().stream().map(this::requirement).toList());
     if (isHermetic()) {
-      all.add("python_abi * *_cp" + python().replace(".", "")); // neither PyPy nor free-threaded
+      all.add("python_abi * *_" + PythonName.of(python()).abi());
       all.addAll(SHELL);
     }
     if (rules.requiresLoading()) {
@@ -197,10 +198,15 @@ public record ToolchainSpec(
         .anyMatch(name.value()::equals);
   }
 
-  public String requirement(Component component) {
-    return component.packageName
-        + (versions.containsKey(component) ? " " + versions.get(component) + ".*" : "");
+  /// The start of the version of a component's package, or an empty text for any version.
+  String packageVersion(Component component) {
+    return component == Component.PYTHON ? PythonName.of(python()).version() : versions.getOrDefault(component, "");
   }
+
+  public String requirement(Component component) {
+    return component.packageName + (versions.containsKey(component) ? " " + packageVersion(component) + ".*" : "");
+  }
+
 
   @Override
   public String toString() {

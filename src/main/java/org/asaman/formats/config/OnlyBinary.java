@@ -5,8 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.requirements.ProjectName;
 
-/// A package whose published wheel is taken: `NAME`, or `NAME:PLATFORM` for one platform alone.
-public record OnlyBinary(ProjectName name, Optional<String> platform)
+/// A package whose published wheel is taken: `NAME`, `NAME:PLATFORM` or `NAME:PYTHON`.
+///
+/// @param scope the one platform or Python that it holds for
+public record OnlyBinary(ProjectName name, Optional<String> scope)
     implements Comparable<OnlyBinary> {
   private static final int LONGEST_OPTION = 72;
 
@@ -18,7 +20,7 @@ public record OnlyBinary(ProjectName name, Optional<String> platform)
   ///
   /// @throws IllegalArgumentException if it starts with no name of a project
   public static OnlyBinary parse(String text) {
-    String[] parts = text.split("(?<=.):(?=[\\w-]+$)", 2);
+    String[] parts = text.split("(?<=.):(?=[\\w.-]+$)", 2);
     return new OnlyBinary(
         ProjectName.of(parts[0]), parts.length == 2 ? Optional.of(parts[1]) : Optional.empty());
   }
@@ -37,9 +39,14 @@ public record OnlyBinary(ProjectName name, Optional<String> platform)
     return options;
   }
 
-  public boolean covers(ProjectName project, String onPlatform) {
-    return name.equals(project) && platform.map(onPlatform::equals).orElse(true);
+  public Optional<String> python() {
+    return scope.filter(text -> text.matches("3\\.\\d+t?"));
   }
+
+  public Optional<String> platform() {
+    return scope.filter(_ -> python().isEmpty());
+  }
+
 
   @Override
   public int compareTo(OnlyBinary other) {
@@ -48,6 +55,6 @@ public record OnlyBinary(ProjectName name, Optional<String> platform)
 
   @Override
   public String toString() {
-    return name + platform.map(":"::concat).orElse("");
+    return name + scope.map(":"::concat).orElse("");
   }
 }

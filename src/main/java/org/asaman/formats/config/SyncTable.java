@@ -68,7 +68,7 @@ public record SyncTable(
   }
 
   private static String python(String text) {
-    if (!isPython(text)) {
+    if (!PythonName.isValid(text)) {
       throw new IllegalArgumentException("'" + text + "' is no version such as \"3.12\"");
     }
     return text;
@@ -81,7 +81,5 @@ public record SyncTable(
     return keys.contains(key) && (hermetic || !key.equals("python"));
   }
 
-  public static boolean isPython(String text) {
-    return text.matches("3\\.[1-9]\\d?(\\.\\d{1,2}((a|b|rc)\\d)?)?");
-  }
+
 }

@@ -69,4 +69,10 @@ public record Tag(String interpreter, String abi, String platform) implements Co
   public String toString() {
     return interpreter + "-" + abi + "-" + platform;
   }
+
+  /// Whether it is for a Python without the GIL, as `cp314t` and `abi3t` are.
+  public boolean isFreeThreaded() {
+    return abi.matches("abi3t|cp3.*t.*");
+  }
+
 }

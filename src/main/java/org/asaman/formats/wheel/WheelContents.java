@@ -31,7 +31,7 @@ public record WheelContents(SortedMap<String, String> files) {
   }
 
   /// Whether only Python 3.15 and later find this module, though its wheel has the stable ABI.
-  public static boolean namesPlatformAfterAbi3(String path) {
+  public static boolean needsPython315(String path) {
     return path.matches(".*\\.abi3-[\\w-]+\\.so");
   }
 

@@ -80,6 +80,10 @@ public record WheelName(
     return new Release(name, version);
   }
 
+  public boolean isFreeThreaded() {
+    return tags.stream().allMatch(Tag::isFreeThreaded);
+  }
+
   public boolean isForAnyPlatform() {
     return tags().stream().allMatch(Tag::isAnyPlatform);
   }

@@ -1,4 +1,5 @@
 package org.asaman.proof.input;
+import org.asaman.formats.config.PythonName;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
@@ -312,8 +313,7 @@ public final class VerifyTargets {
     if (recorded.stream()
         .anyMatch(other ->
             other.release().equals(wheel.release())
-                && LockedInterpreter.minor(other.record().inputs().python().version())
-                    .equals(LockedInterpreter.minor(wheel.record().inputs().python().version())))) {
+                && python(other).equals(python(wheel)))) {
       throw AsamanException.badFile(path, "is of the same version as another", "verify it alone");
     }
     recorded.add(wheel);
@@ -483,4 +483,9 @@ public final class VerifyTargets {
                 .map(own -> own.build().wheel()))
         .toList();
   }
+
+  private static String python(RecordedWheel wheel) {
+    return new PythonName(wheel.record().inputs().python().version(), wheel.name().isFreeThreaded()).minor();
+  }
+
 }

@@ -222,7 +222,7 @@ final class PublishedRun {
         "the virtual environments are of different Pythons",
         "verify them one by one");
     return all.stream()
-        .filter(interpreter -> interpreter.minorVersion().equals(first.python()))
+        .filter(interpreter -> interpreter.name().minor().equals(first.python()))
         .findFirst()
         .orElseThrow(() ->
             new AsamanException(

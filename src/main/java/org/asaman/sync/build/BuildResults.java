@@ -18,10 +18,10 @@ import org.asaman.sync.read.WheelFile;
 
 /// The progress of a sync's builds: the plan with the wheels built so far, and each build's result.
 ///
-/// @param failedOn each failed package, with the platform on which it first failed. It is not built
+/// @param failedOn each failed package, with the target for which it first failed. It is not built
 ///   again for other Pythons or platforms
 public record BuildResults(
-    SyncPlan plan, List<Outcome> outcomes, Map<ProjectName, Platform> failedOn) {
+    SyncPlan plan, List<Outcome> outcomes, Map<ProjectName, PythonTarget> failedOn) {
   public static BuildResults start(SyncPlan plan) {
     return new BuildResults(plan, List.of(), Map.of());
   }
@@ -36,12 +36,12 @@ public record BuildResults(
 
   /// Returns a copy that includes the finished and failed builds of one Python and platform.
   BuildResults with(PythonTarget target, List<Outcome> added, Store store) {
-    Map<ProjectName, Platform> failed = new HashMap<>(failedOn);
+    Map<ProjectName, PythonTarget> failed = new HashMap<>(failedOn);
     List<WheelFile> wheels = new ArrayList<>();
     for (Outcome outcome : added) {
       switch (outcome) {
         case Outcome.Failed failure ->
-            failure.project().ifPresent(name -> failed.putIfAbsent(name, target.platform()));
+            failure.project().ifPresent(name -> failed.putIfAbsent(name, target));
         case Outcome.Published wheel ->
             wheels.add(
                 new WheelFile(

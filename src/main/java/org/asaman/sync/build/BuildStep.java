@@ -19,7 +19,7 @@ import org.asaman.sync.write.WriteStep;
 ///
 /// @param command the command line, for hints that add an option to it
 public record BuildStep(BuildService engine, SyncLog log, List<String> command) {
-  /// Reads and plans the project again, after `--fix` has changed its settings.
+  /// Reads and plans the project again, after its settings have changed.
   public interface Replanner {
     SyncPlan plan(Config settings) throws InterruptedException;
   }
@@ -47,16 +47,22 @@ public record BuildStep(BuildService engine, SyncLog log, List<String> command) 
                   log)
               .run(results);
     }
-    WriteStep.writeLock(results.plan(), log);
+    SyncProject project = results.plan().project();
+    List<Outcome.Failed> unloadable = project.needsNewLock() ? List.of() : new SharedWheelCheck(engine, engine.planner(project.files(), log)).run(results);
+    if (unloadable.isEmpty()) {
+      WriteStep.writeLock(results.plan(), log);
+    } else if (!request.locked() && !request.kind().equals(request.kind().oldestFirst())) {
+      log.note(unloadable.getFirst().subject() + " does not load in every Python, so the oldest one builds first from now on");
+      return build(replanner.plan(SettingsWriter.saveAndRead(project, project.request().oldestFirst(), log)), replanner);
+    }
     List<Outcome.Failed> failures =
-        Stream.concat(
-                results.failures().stream(), ReproducibilityCheck.failures(results.plan()).stream())
+        Stream.of(results.failures(), unloadable, ReproducibilityCheck.failures(results.plan())).flatMap(List::stream)
             .toList();
     if (!failures.isEmpty()) {
       announcer.rememberFinished(results.outcomes());
       throw new FailureSummary(request, command, published, results.failedOn()).of(failures);
     }
-    PlanRestrictions.requireLoadable(results.plan());
+    
     new WheelSdistComparison(engine, log).run(results.plan());
     return new BuildTagStep(engine.store()).run(results.plan());
   }

@@ -1,4 +1,5 @@
 package org.asaman.sync.build;
+import org.asaman.engine.platform.PythonTarget;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,11 +38,11 @@ final class FailedBuildFixer {
   private final SyncLog log;
   private final Map<ProjectName, List<BuildAdvice>> tried = new TreeMap<>();
   private final Map<ProjectName, Outcome.Failed> givenUp = new TreeMap<>();
-  private final Map<ProjectName, Platform> failedOn = new TreeMap<>();
+  private final Map<ProjectName, PythonTarget> failedOn = new TreeMap<>();
 
   /// Builds the project again with changed settings, and skips the packages that failed for good.
   interface Attempts {
-    BuildResults run(Config settings, Map<ProjectName, Platform> failedOn)
+    BuildResults run(Config settings, Map<ProjectName, PythonTarget> failedOn)
         throws InterruptedException;
   }
 
@@ -65,10 +66,8 @@ final class FailedBuildFixer {
     // Repeat until the last build has used exactly the settings that will be saved.
     for (follow(failures(last)); !used.equals(advice()); follow(failures(last))) {
       used = advice();
-      Map<ProjectName, Platform> skipped = new HashMap<>();
-      givenUp
-          .keySet()
-          .forEach(name -> skipped.put(name, failedOn.getOrDefault(name, Platform.BUILDER)));
+      Map<ProjectName, PythonTarget> skipped = new HashMap<>(failedOn);
+skipped.keySet().retainAll(givenUp.keySet());
       last = attempts.run(ConfigReader.parse(file, SettingsUpdate.edited(file, edits())), skipped);
     }
     if (!givenUp.isEmpty() || !last.failures().isEmpty()) {

@@ -1,4 +1,5 @@
 package org.asaman.sync.build;
+import org.asaman.engine.platform.PythonTarget;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -21,12 +22,12 @@ import org.asaman.sync.read.SyncRequest;
 
 /// The error of a failed sync: one line for each failure, and a suggested command.
 ///
-/// @param failedOn the first platform on which each package failed
+/// @param failedOn the first target for which each package failed
 record FailureSummary(
     SyncRequest request,
     List<String> commandLine,
     PublishedWheelFinder publishedWheels,
-    Map<ProjectName, Platform> failedOn) {
+    Map<ProjectName, PythonTarget> failedOn) {
   private static final int LONGEST_CAUSE = 100;
   private static final String FIX = "--fix";
 
@@ -45,9 +46,7 @@ record FailureSummary(
           failed
               .project()
               .filter(_ -> advice.isEmpty() && isBuildProblem(failed.problem()))
-              .map(name ->
-                  BuildMethod.of(failedOn.getOrDefault(name, Platform.BUILDER)).onlyBinary(name))
-              .map(publishedWheels::widened)
+              .map(name -> publishedWheels.toAvoid(name, failedOn.getOrDefault(name, request.kind().targets().getFirst())))
               .filter(publishedWheels::isBuilt);
       Optional<OnlyBinary> taken = unbuildable.filter(publishedWheels::fits);
       taken.ifPresent(published::add);

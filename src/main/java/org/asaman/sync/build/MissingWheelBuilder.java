@@ -1,4 +1,5 @@
 package org.asaman.sync.build;
+import org.asaman.formats.config.PythonName;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -37,14 +38,7 @@ public record MissingWheelBuilder(BuildService engine, Planner planner) {
     return run(
         before,
         (plan, target) ->
-            new TargetPlan.ToCache(
-                plan.wheels(target).stream()
-                    .filter(planned -> !planned.isMissing())
-                    .collect(
-                        Collectors.toMap(
-                            PlannedWheel::lockedRelease,
-                            planned -> planned.chosenWheel().file(),
-                            (first, _) -> first))));
+            new TargetPlan.ToCache(plan.finished(target)));
   }
 
   /// Builds the missing wheels. `destinations` says whether they are cached or verified.
@@ -96,13 +90,13 @@ public record MissingWheelBuilder(BuildService engine, Planner planner) {
     if (!request.verifies() || request.kind().hermetic()) {
       return new PythonFinder(request, planner).buildRequest(List.of(target.python()));
     }
-    String locked = target.lock().interpreter().version();
+    PythonName locked = target.lock().interpreter().name();
     String recorded =
         plan.files().stream()
             .flatMap(wheel -> wheel.record().stream())
             .map(record -> record.inputs().python().version())
             .findFirst()
-            .orElse(locked);
+            .orElse(locked.version());
     return request
         .build()
         .withPython(

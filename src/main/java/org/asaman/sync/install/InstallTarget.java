@@ -67,7 +67,7 @@ public record InstallTarget(
               "UV_PYTHON asks for "
                   + wanted.name()
                   + ", so uv run would replace this environment of Python "
-                  + python.minorVersion(),
+                  + python.name().minor(),
               request.kind().minors().contains(wanted.minor()) && environment.exists()
                   ? "delete " + environment.folder() + " and run this again, or unset UV_PYTHON"
                   : "unset UV_PYTHON, or add that Python with asaman sync --python");
@@ -115,18 +115,18 @@ public record InstallTarget(
     }
     Interpreter python = probe.apply(RealPath.of(environment.python()));
     List<String> minors = pythons.stream().map(LockedInterpreter::minor).distinct().toList();
-    if (!minors.contains(python.minorVersion())) {
+    if (!minors.contains(python.name().minor())) {
       boolean isRequested =
           request.build().pythons().isEmpty()
               && finder
                   .requested()
                   .anyMatch(version ->
                       !version.file().endsWith(VirtualEnvironment.CONFIG)
-                          && version.minor().equals(python.minorVersion()));
+                          && version.minor().equals(python.name().minor()));
       throw AsamanException.badFile(
           environment.folder(),
           "has Python "
-              + python.minorVersion()
+              + python.name().minor()
               + ", and the wheels are for "
               + String.join(" and ", minors),
           (isRequested
@@ -136,7 +136,7 @@ public record InstallTarget(
               + "run asaman sync --python "
               + String.join(" --python ", minors)
               + " --python "
-              + python.minorVersion());
+              + python.name().minor());
     }
     return python;
   }

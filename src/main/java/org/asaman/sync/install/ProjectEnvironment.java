@@ -98,7 +98,7 @@ public record ProjectEnvironment(
         .flatMap(PythonRequest::ofEnvironment)
         .filter(python ->
             OperatingSystem.isWindows()
-                || python.freeThreaded()
+                
                 || Files.isDirectory(
                     folder().resolve("lib/python" + python.minor() + "/site-packages")))
         .isPresent();

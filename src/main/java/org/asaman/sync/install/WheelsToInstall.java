@@ -99,9 +99,7 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
   /// ship a prebuilt program that needs a newer glibc.
   private static String samePlatformHint(
       List<RequirementLine> missing, BuildLock lock, Interpreter python) {
-    if (python.isFreeThreaded() && lock.hermetic().isPresent()) {
-      return "its Python is free-threaded, so make it with the standard one";
-    }
+    
     return lock.interpreter().fits(LockedInterpreter.of(python))
             && python.tags().stream().anyMatch(tag -> tag.toString().contains("-manylinux_2_28_"))
         ? "they need a newer system, so take the published wheels with "

@@ -68,23 +68,5 @@ public final class PlanRestrictions {
     }
   }
 
-  /// Throws if a Python would share a wheel whose module it cannot find.
-  public static void requireLoadable(SyncPlan plan) {
-    for (PlannedWheel planned : plan.wheels(PlannedWheel.Action.SHARE)) {
-      String python = planned.target().key().python();
-      WheelFile wheel = planned.chosenWheel();
-      if (wheel.isOwn()
-          && !wheel.name().isForAnyPlatform()
-          && Version.parse(python).compareTo(Version.parse("3.15")) < 0
-          && ZipArchive.names(wheel.file()).orElse(List.of()).stream()
-              .anyMatch(WheelContents::namesPlatformAfterAbi3)) {
-        throw AsamanException.badFile(
-            wheel.fileName(),
-            "was built with a newer Python, and Python " + python + " cannot import it",
-            "put the oldest version first in the list 'python' of "
-                + plan.request().layout().rootSettings().orNewFile().file()
-                + ", and run asaman sync");
-      }
-    }
-  }
+
 }

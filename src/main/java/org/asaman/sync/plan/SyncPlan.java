@@ -73,7 +73,7 @@ public final class SyncPlan {
                     .orElseGet(() -> existing(missing, reuse)));
       }
     }
-    wheels.forEach(this::requireOnlyForItsPlatform);
+    wheels.forEach(this::requireOnlyForItsTarget);
   }
 
   public static SyncPlan of(SyncProject project) {
@@ -135,17 +135,17 @@ public final class SyncPlan {
         : missing.with(missing.action(), match.or(() -> candidates.stream().findFirst()));
   }
 
-  /// Fails if an installer could pick this published wheel on a platform that builds the package.
-  private void requireOnlyForItsPlatform(PlannedWheel planned) {
+  /// Fails if an installer could pick this published wheel for a Python or platform that builds the package.
+  private void requireOnlyForItsTarget(PlannedWheel planned) {
     Optional<WheelName> name = planned.published().map(file -> WheelName.parse(file.filename()));
     for (SyncTarget other : project.targets()) {
       if (name.filter(other.python()::mayInstall).isPresent()
           && !other.takesPublished(planned.line(), request())) {
         throw AsamanException.usage(
-            "the published " + name.get().fileName() + " also fits " + other.key().platform(),
+            "the published " + name.get().fileName() + " also fits Python " + other.key(),
             "write "
                 + name.get().name()
-                + " without a platform in only-binary, or take it out there");
+                + " without a platform or Python in only-binary, or take it out there");
       }
     }
   }
@@ -168,6 +168,13 @@ public final class SyncPlan {
 
   public List<PlannedWheel> wheels(PlannedWheel.Action action) {
     return wheels.stream().filter(planned -> planned.action() == action).toList();
+  }
+
+  /// The wheels that a target already has.
+  public Map<Release, Path> finished(SyncTarget target) {
+    return wheels(target).stream()
+        .filter(planned -> !planned.isMissing())
+        .collect(Collectors.toMap(PlannedWheel::lockedRelease, planned -> planned.chosenWheel().file(), (first, _) -> first));
   }
 
   /// The sorted names of the packages with this action, such as `six==1.16.0`.

@@ -1,4 +1,5 @@
 package org.asaman.sync.read;
+import java.nio.file.Files;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
@@ -44,7 +45,7 @@ record BuildMatrixResolver(
     if (!kind.hermetic()) {
       kind =
           named || kind.pythons().isEmpty()
-              ? kind.forMinors(List.of(pythons.defaultPython().minorVersion()))
+              ? kind.forMinors(List.of(pythons.defaultPython().name().minor()))
               : kind;
     } else {
       if (!named && stored.pythons().isEmpty()) {
@@ -57,6 +58,10 @@ record BuildMatrixResolver(
         kind = kind.withPlatforms(stored.platforms());
       }
       requireSupported(kind.minors());
+      // The order of the Pythons may change only if no existing wheel depends on it.
+      if (!request.locked() && (request.upgrade().upgradeAll() || Files.notExists(request.lockFile()))) {
+        kind = kind.oldestFirst();
+      }
     }
     // Leave an older project's settings alone, unless an option changes or --fix is given.
     ProjectLayout layout = request.layout();
@@ -103,7 +108,7 @@ record BuildMatrixResolver(
     Set<OnlyBinary> names = new TreeSet<>(request.build().packages().onlyBinary());
     names.removeIf(name -> settings.onlyBinary().contains(name.name()) && !inTable.contains(name));
     Set<OnlyBinary> all = Set.copyOf(names);
-    names.removeIf(name -> name.platform().isPresent() && all.contains(OnlyBinary.of(name.name())));
+    names.removeIf(name -> name.scope().isPresent() && all.contains(OnlyBinary.of(name.name())));
     for (OnlyBinary name : names) {
       if (!known.contains(name.name())) {
         warn(
@@ -165,11 +170,11 @@ record BuildMatrixResolver(
     if (requested.isPresent()) {
       PythonRequest python = requested.get();
       refuseIf(
-          python.freeThreaded() || !python.implementation().equals("cpython"),
+           !python.implementation().equals("cpython"),
           python.file()
               + " asks for "
               + python.name()
-              + ", and hermetic builds support only standard CPython",
+              + ", and hermetic builds support only CPython",
           "first run asaman lock --python PATH, which uses the compilers of this machine");
       return python.minor();
     }

@@ -1,4 +1,5 @@
 package org.asaman.sync.read;
+import org.asaman.formats.config.PythonName;
 
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -100,7 +101,7 @@ public final class ProjectReader {
             .orElse(LockKind.PLAIN);
     if (layout.source() == ProjectLayout.ChoiceSource.DELETED_TABLE
         || kind.pythons().isEmpty()
-        || !kind.pythons().stream().allMatch(SyncTable::isPython)) {
+        || !kind.pythons().stream().allMatch(PythonName::isValid)) {
       return Optional.empty();
     }
     VerifiedFileIndex listed =

@@ -1,4 +1,5 @@
 package org.asaman.sync.read;
+import org.asaman.formats.config.PythonName;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -82,7 +83,7 @@ public record PythonFinder(SyncRequest request, Planner planner) {
         Stream.concat(
                 requested()
                     .filter(python -> minors.contains(python.minor()))
-                    .flatMap(python -> Stream.of(python.version(), python.minor())),
+                    .flatMap(python -> Stream.of(python.pythonName().toString(), python.minor())),
                 minors.stream())
             .distinct()
             .toList();
@@ -91,9 +92,9 @@ public record PythonFinder(SyncRequest request, Planner planner) {
             planner
                 .systems()
                 .installed(
-                    LockedInterpreter.minor(version),
+                    PythonName.of(version).minor(),
                     python ->
-                        (python.version() + ".").startsWith(version + ".")
+                        (python.version() + ".").startsWith(PythonName.of(version).version() + ".")
                             && python.implementation().equals(pythons.getFirst().implementation())
                             && (python.isStable() || !request.kind().hermetic())
                             && Version.tryParse(python.version())

@@ -1,4 +1,5 @@
 package org.asaman.sync.read;
+import org.asaman.formats.config.PythonName;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -58,8 +59,7 @@ record RequirementSelector(
                     .map(version ->
                         actual.stream()
                             .filter(python ->
-                                python.minor().equals(LockedInterpreter.minor(version))
-                                    && SyncTable.isPython(python.version()))
+                                python.minor().equals(PythonName.of(version).minor()) && PythonName.isValid(python.version()))
                             .filter(python ->
                                 !requirements(request, python)
                                     .lines()
@@ -69,7 +69,7 @@ record RequirementSelector(
                                                 interpreter(
                                                     request, version, python.target().platform()))
                                             .lines()))
-                            .map(LockedInterpreter::version)
+                            .map(python -> python.name().toString())
                             .findFirst()
                             .orElse(version))
                     .toList()));
@@ -86,16 +86,14 @@ record RequirementSelector(
             ? LockedInterpreter.hermetic(new PythonTarget(version, platform))
             : machine.get();
     SpecifierSet required = files.parsed(request.input()).requiresPython().orElse(SpecifierSet.ANY);
-    String full =
-        version.equals(LockedInterpreter.minor(version))
-            ? newest(version, required).orElse(version + ".0")
-            : version;
-    return new LockedInterpreter(system.implementation(), full, system.platform());
+    PythonName name = PythonName.of(version);
+    String full = version.equals(name.minor()) ? newest(version, required).orElse(name.version() + ".0") : name.version();
+    return new LockedInterpreter(system.implementation(), full, system.platform(), name.freeThreaded());
   }
 
   static Optional<String> newest(String minor, SpecifierSet required) {
     return IntStream.rangeClosed(0, NEWEST_PATCH)
-        .mapToObj(age -> minor + "." + (NEWEST_PATCH - age))
+        .mapToObj(age -> PythonName.of(minor).version() + "." + (NEWEST_PATCH - age))
         .filter(version -> required.contains(Version.parse(version)))
         .findFirst();
   }

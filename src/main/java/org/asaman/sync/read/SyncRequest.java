@@ -89,6 +89,11 @@ public record SyncRequest(
     return with(newKind, build.packages().onlyBinary(), usesTable());
   }
 
+  /// Returns a copy whose oldest Python builds first, and whose settings say so.
+  public SyncRequest oldestFirst() {
+    return with(kind.oldestFirst(), build.packages().onlyBinary(), true);
+  }
+
   /// Whether this sync saves `build-tag = "auto"`. Only the first sync of a project with a
   /// wheelhouse does, as the setting renames all its wheels.
   boolean addsAutoBuildTag() {

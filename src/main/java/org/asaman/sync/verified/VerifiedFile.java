@@ -1,4 +1,5 @@
 package org.asaman.sync.verified;
+import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -79,6 +80,10 @@ public record VerifiedFile(
                         .count()
                     > 1)
             .toList();
+    List<String> conditions =
+        IntStream.range(0, files.size())
+            .mapToObj(index -> varying.stream().map(name -> name + " == '" + markers.apply(index).get(name) + "'").collect(Collectors.joining(" and ")))
+            .toList();
     for (Line line : files.stream().flatMap(file -> file.lines.stream()).toList()) {
       List<Integer> containing =
           IntStream.range(0, files.size())
@@ -89,14 +94,12 @@ public record VerifiedFile(
         lines.add(line);
         continue;
       }
-      String condition =
-          containing.stream()
-              .map(index ->
-                  varying.stream()
-                      .map(name -> name + " == '" + markers.apply(index).get(name) + "'")
-                      .collect(Collectors.joining(" and ")))
-              .distinct()
-              .collect(Collectors.joining(" or "));
+      List<String> fitting = containing.stream().map(conditions::get).toList();
+      refuseIf(
+          conditions.stream().filter(fitting::contains).count() > containing.size(),
+          "the standard and the free-threaded Python have different versions of " + line.release().name() + ", and no marker tells them apart",
+          "pin its version, or run asaman sync --upgrade");
+      String condition = fitting.stream().distinct().collect(Collectors.joining(" or "));
       Marker marker =
           Marker.parse(
               line.marker()

@@ -1,4 +1,6 @@
 package org.asaman.sync.write;
+import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ConfigReader;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -21,6 +23,13 @@ public final class SettingsWriter {
   public static void savePending(SyncProject project, SyncRequest request, SyncLog log) {
     SettingsUpdate.pending(project, request)
         .ifPresent(update -> save(update.file(), update.edits(), log));
+  }
+
+  /// Saves the options of a request, and returns the new settings.
+  public static Config saveAndRead(SyncProject project, SyncRequest request, SyncLog log) {
+    SettingsUpdate update = SettingsUpdate.of(project, request);
+    save(update.file(), update.edits(), log);
+    return ConfigReader.parse(update.file(), SettingsUpdate.edited(update.file(), List.of()));
   }
 
   public static void save(Path file, List<TomlEdit> edits, SyncLog log) {

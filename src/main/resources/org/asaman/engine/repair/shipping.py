@@ -106,7 +106,8 @@ def tag_for_platform(wheel: Path) -> Path:
     """Corrects the tags of a wheel that calls itself pure, and returns its new name."""
     start, python, abi, _ = wheel.name.rsplit("-", 3)
     if any(Path().rglob("*" + sysconfig.get_config_var("EXT_SUFFIX"))):
-        python = abi = f"cp3{sys.version_info.minor}"
+        python = f"cp3{sys.version_info.minor}"
+        abi = python + sys.abiflags
     (file,) = Path().glob("*.dist-info/WHEEL")
     kept = re.sub(r"(?im)^(Tag|Root-Is-Purelib):.*\n?", "", file.read_text()).rstrip()
     file.write_text(f"{kept}\nRoot-Is-Purelib: false\n" + "".join(f"Tag: {one}-{abi}-linux_{portable.MACHINE}\n" for one in python.split(".")))

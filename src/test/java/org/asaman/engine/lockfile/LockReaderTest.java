@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class LockReaderTest {
   private static final LockedInterpreter CPYTHON =
-      new LockedInterpreter("cpython", "3.11.7", "linux-x86_64");
+      new LockedInterpreter("cpython", "3.11.7", "linux-x86_64", false);
 
   @TempDir Path folder;
 

@@ -22,7 +22,7 @@ final class PackageOptions {
       split = ",",
       hideParamSyntax = true,
       description =
-          "Take the published wheel of this package, checked by its hash. NAME:PLATFORM takes it for one platform. May be repeated.")
+          "Take the published wheel of this package, checked by its hash. NAME:PLATFORM or NAME:PYTHON takes it for one platform or Python. May be repeated.")
   List<String> onlyBinary = List.of();
 
   /// Set by `asaman sync`, which also takes over the choice of `asaman lock`.

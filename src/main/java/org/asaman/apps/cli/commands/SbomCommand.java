@@ -1,4 +1,5 @@
 package org.asaman.apps.cli.commands;
+import org.asaman.formats.config.PythonName;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -93,7 +94,7 @@ public final class SbomCommand extends ProgramCommand {
   public Integer call() throws InterruptedException {
 
     List<String> pythons =
-        common.pythons.stream().map(name -> LockKind.minorIn(name).orElse(name)).toList();
+        common.pythons.stream().map(name -> PythonName.minorIn(name).orElse(name)).toList();
     BillOfMaterials bill =
         engine(
             common,

@@ -100,7 +100,7 @@ public record InstallText(
     return switch (installer()) {
       case UV ->
           Stream.concat(
-                  Stream.of("uv venv --python " + python().minorVersion() + " " + place())
+                  Stream.of("uv venv --python " + python().name().minor() + " " + place())
                       .filter(_ -> !Files.exists(uvEnvironment())),
                   Stream.of("uv pip" + options + " --no-config --python " + place()))
               .toList();

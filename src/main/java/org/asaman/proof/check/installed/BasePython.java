@@ -30,7 +30,7 @@ public final class BasePython {
     this.interpreter =
         config.flatMap(read ->
             trusted.stream()
-                .filter(python -> python.minorVersion().equals(environment.python()))
+                .filter(python -> python.name().minor().equals(environment.python()))
                 .filter(python ->
                     isHome(read.home(), python) && isHome(read.home().normalize(), python))
                 .findFirst());
@@ -61,7 +61,7 @@ public final class BasePython {
     List<Path> upwards =
         Stream.iterate(home, folder -> folder != null && folder.getNameCount() > 0, Path::getParent)
             .toList();
-    String version = python.minorVersion();
+    String version = python.name().minor();
     return !RealPath.dependsOnProcess(home)
         && upwards.stream()
             .map(RealPath::of)
@@ -75,7 +75,7 @@ public final class BasePython {
   /// A folder with a link to the program may still lead to another standard library: Python takes
   /// the nearest folder above `home` that has one of these files.
   private static boolean findsOwnLibrary(Path home, List<Path> upwards, Interpreter python) {
-    String library = "python" + python.minorVersion();
+    String library = "python" + python.name().minor();
     return Stream.of("pybuilddir.txt", "Modules/Setup.local")
             .map(home::resolve)
             .noneMatch(Files::exists)

@@ -1,4 +1,5 @@
 package org.asaman.proof.check.rebuild;
+import org.asaman.formats.config.PythonName;
 
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +41,8 @@ final class HermeticRelease {
       return List.of();
     }
     // uv ignores a sign and zeros before a number.
-    String abis = "none|abi3|cp3\\+?0*" + pinned.spec().python().substring("3.".length());
+    String python = pinned.spec().python();
+    String abis = (PythonName.of(python).freeThreaded() ? "abi3t" : "abi3") + "|none|cp3\\+?0*" + python.substring("3.".length());
     String platforms = pinned.spec().platform().tags() + (hasMachineCode ? "|any" : "");
     if (wheel.tags().stream()
         .noneMatch(tag -> tag.abi().matches(abis) && tag.platform().matches(platforms))) {
