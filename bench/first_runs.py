@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Runs `asaman sync` in the applications of first-runs.toml, and prints a table for docs/survey.md.
 
-    first_runs.py FOLDER [--only PATTERN]
+    first_runs.py FOLDER [--only PATTERN] [--sample first-runs-newer.toml]
 
 FOLDER has a checkout of each, under its name in lower case. If the plan names long compilations, the run starts again with the option that it prints.
 After a failure, the command that asaman prints runs too. Then the application must start.
@@ -48,10 +48,11 @@ if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("folder", type=Path)
     parser.add_argument("--asaman", type=Path, default=HERE.parent / "asaman")
+    parser.add_argument("--sample", default="first-runs.toml")
     parser.add_argument("--only", default="", help="a pattern for the applications")
     options = parser.parse_args()
     print("| application | lock | packages | commands | result | as published |\n| --- | --- | --- | --- | --- | --- |")
-    for name, entry in tomllib.loads((HERE / "first-runs.toml").read_text()).items():
+    for name, entry in tomllib.loads((HERE / options.sample).read_text()).items():
         if re.search(options.only, name):
             checkout = options.folder.resolve() / name.partition("/")[2].lower()
             print(f"| {name} at {entry['commit']} | {row(options.asaman.resolve(), checkout, entry['start'])} |", flush=True)

@@ -62,6 +62,12 @@ class Shared:
         file = CHECKOUT / requirements
         return self.once(f"pinned-{file.stem}", [CHECKOUT / "tools/install-pinned.sh", file, "."], sys.version + file.read_text())
 
+    def python(self, version):
+        """A folder for PATH with one program, such as python3.14 or python3.14t, from conda-forge."""
+        package = f"python-freethreading={version[:-1]}" if version.endswith("t") else f"python={version}"
+        make = f'micromamba create -q -y -p "$PWD/env" -c conda-forge {package}; mkdir bin; ln -s "$PWD/env/bin/python{version}" bin'
+        return self.once(f"python{version}", make) / "bin"
+
     def program(self, name, version, go_package):
         """A program from conda-forge. Where there is no micromamba, Go builds it."""
         conda = f'micromamba create -q -y -p "$PWD/env" -c conda-forge {name}={version}'

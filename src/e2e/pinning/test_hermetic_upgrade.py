@@ -17,7 +17,7 @@ LOCK, VERIFIED = "requirements.build.toml", "verified-requirements.txt"
 
 @pytest.fixture(scope="module")
 def shop(workspace):
-    """The project after all commands of the page. Its last commit has the old OpenSSL."""
+    """The project after all commands of the page."""
     place = workspace
     for step in steps((CHECKOUT / "docs/patch.md").read_text(encoding="utf-8")):
         output = place.run(step.command)

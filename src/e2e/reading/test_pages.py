@@ -17,7 +17,7 @@ import pytest
 from harness import CHECKOUT
 from harness.project import as_user
 
-pytestmark = [pytest.mark.faketime, pytest.mark.slow]
+pytestmark = [pytest.mark.faketime, pytest.mark.micromamba, pytest.mark.slow]
 OWN_WHEELS = [f"docs/{name}.md" for name in ("first-sync", "ci", "deploy")]
 PUBLISHED = [f"docs/{name}.md" for name in ("check-published-wheels", "check-in-ci", "release")]
 ELLIPSIS = "…"
@@ -116,8 +116,8 @@ def walk(pages, project, home, subtests):
 
 
 @pytest.mark.parametrize("pages", [["README.md"], OWN_WHEELS[:2], PUBLISHED], ids=["readme", "own", "published"])
-def test_the_commands_print_what_the_pages_show(workspace, project, subtests, pages):
-    walk(pages, project, workspace.at("home"), subtests)
+def test_the_commands_print_what_the_pages_show(shared, workspace, project, subtests, pages):
+    walk(pages, project.at(PATH=f"{shared.python('3.14')}:{project.env['PATH']}"), workspace.at("home"), subtests)
 
 
 @pytest.mark.heavy
@@ -125,7 +125,7 @@ def test_the_commands_print_what_the_pages_show(workspace, project, subtests, pa
 def test_the_installed_wheel_prints_the_same(shared, workspace, project, subtests, pages):
     tool = project.at("../tool")
     tool.run(f"/usr/bin/python3 -m venv .; bin/pip install -q {shared.wheel_with_java()}; mkdir path; ln -s ../bin/{{asaman,uv,uvx}} path")
-    walk(pages, project.at(PATH=f"{tool}/path:{project.env['PATH']}"), workspace.at("other-home"), subtests)
+    walk(pages, project.at(PATH=f"{tool}/path:{shared.python('3.14')}:{project.env['PATH']}"), workspace.at("other-home"), subtests)
 
 
 @pytest.mark.skipif(sys.version_info[:2] != (3, 11), reason="the page shows what Python 3.11 locks")

@@ -5,7 +5,7 @@ import random
 import subprocess
 
 import pytest
-from environments import declare, installed, look, team
+from environments import declare, installed, look, release, team
 from harness import seed
 from harness.project import wait_for
 
@@ -16,10 +16,17 @@ INSTALL = {
     "pdm": ("pdm sync", "pdm sync --prod"),
     "pipenv": ("pipenv sync --dev", "pipenv sync"),
 }
+CONFLICTS = """optional-dependencies = { old = ["tensor==1"], new = ["tensor==2"] }
+[tool.uv]
+conflicts = [[{ extra = "old" }, { extra = "new" }]]"""
+EDITABLE = "uv pip list --python .venv --format json"
+UV_VARIABLES = {"UV_NO_DEV": 1, "UV_NO_GROUP": "dev", "UV_NO_DEFAULT_GROUPS": 1, "UV_NO_INSTALL_PROJECT": 1, "UV_NO_EDITABLE": 1}
 
 
 class Team:
     """`lint` stays in the group dev, as some tools refuse an empty group."""
+
+    more_settings, sync = "", "asaman sync"
 
     def __init__(self, app, tool, chance):
         self.app, self.tool, self.chance = app, tool, chance
@@ -28,7 +35,7 @@ class Team:
         self.lock()
 
     def lock(self):
-        declare(self.app, self.tool, [f"{name}=={version}" for name, version in self.main.items()], [f"lint=={self.lint}"])
+        declare(self.app, self.tool, [f"{name}=={version}" for name, version in self.main.items()], [f"lint=={self.lint}"], self.more_settings)
 
     def add(self):
         self.main[self.chance.choice(sorted({"web", "large", "extra"} - set(self.main)) or ["extra"])] = 1
@@ -61,7 +68,7 @@ class Team:
         self.lock()
         manifest = self.app / self.environment / "asaman-installed.json"
         before, delay = manifest.stat().st_mtime_ns, self.chance.uniform(0, 2)
-        with self.app.start("asaman sync") as process:
+        with self.app.start(self.sync) as process:
             if self.chance.random() < 0.75:
                 wait_for(lambda: process.poll() is not None or manifest.stat().st_mtime_ns != before, pause=0.002)
                 delay /= 8
@@ -85,16 +92,46 @@ class Team:
         assert set(found) == set(selected) or ("published" in found.values() and not self.environment.startswith(str(self.app)))
 
 
-@pytest.mark.parametrize("tool", ["uv", "poetry", *(pytest.param(tool, marks=pytest.mark.heavy) for tool in ("pdm", "pipenv"))])
-def test_the_tool_finds_our_wheels_after_each_step(shared, project, index, pytestconfig, tool):
-    print(f"E2E_SEED={seed()}")
-    chance = random.Random(f"{seed()} {tool}")
-    members = Team(team(shared, project, index, tool, 'groups = ["dev"]\n'), tool, chance)
+class TeamWithSettings(Team):
+    """Each sync draws one of two conflicting extras, and some of uv's variables."""
+
+    more_settings, sync = CONFLICTS, "asaman sync --no-install; asaman sync --locked --extra old"
+
+    def sync_and_judge(self):
+        extra = self.chance.choice(["old", "new", None])
+        app = self.app.at(**dict(self.chance.sample(sorted(UV_VARIABLES.items()), 2)))
+        app.run(f"asaman sync --no-install; asaman sync --locked --extra {extra or ':none:'}")
+        self.environment, found = look(app)
+        self.branches.append((app.commit(), dict(self.main), self.lint))
+
+        judge = app.at("../judge")
+        judge.run("git -C ../project archive HEAD | tar x; uv venv -q --clear --no-project; uv sync" + f" --extra {extra}" * bool(extra))
+        assert found == dict.fromkeys(installed(judge), "ours")
+        assert ("editable" in app.run(EDITABLE)) == ("editable" in judge.run(EDITABLE))
+
+
+def walk(members, chance, pytestconfig):
     members.sync_and_judge()
     steps = [members.add, members.drop, members.update, members.switch, members.install, members.kill]
     for step in chance.choices([*steps, members.kill], k=25) if pytestconfig.option.long else chance.sample(steps, 2):
         print("step:", step.__name__)
         step()
         members.sync_and_judge()
+
+
+def test_uv_installs_the_same_with_its_variables_and_conflicting_extras(shared, project, index, pytestconfig):
+    print(f"E2E_SEED={seed()}")
+    chance = random.Random(seed())
+    index.publish(release("tensor", "1", "base") | release("tensor", "2", ""))
+    app = team(shared, project, index, "uv", 'groups = ["dev"]\nextras = ["old", "new"]\n')
+    walk(TeamWithSettings(app, "uv", chance), chance, pytestconfig)
+
+
+@pytest.mark.parametrize("tool", ["uv", "poetry", *(pytest.param(tool, marks=pytest.mark.heavy) for tool in ("pdm", "pipenv"))])
+def test_the_tool_finds_our_wheels_after_each_step(shared, project, index, pytestconfig, tool):
+    print(f"E2E_SEED={seed()}")
+    chance = random.Random(f"{seed()} {tool}")
+    members = Team(team(shared, project, index, tool, 'groups = ["dev"]\n'), tool, chance)
+    walk(members, chance, pytestconfig)
     project.run(["asaman", "sync"])
     project.run(["asaman", "verify", members.environment, "--wheels", "wheels"])

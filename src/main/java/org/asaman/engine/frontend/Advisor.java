@@ -188,6 +188,24 @@ record Advisor(
             environment.containsKey(name) ? Map.of() : Map.of(name, value)));
   }
 
+  /// For a file of the source that is not in its sdist.
+  Hint file(String name) {
+    return Hint.of(
+        "the source distribution lacks " + name + "; "
+            + (tools == Tools.PROJECT ? "include it, as with MANIFEST.in" : "supply it with the setting 'sources' in " + table()));
+  }
+
+  /// For a variable that a build asks for.
+  ///
+  /// @param alternative a sentence with a better way, or an empty text
+  Hint unsetVariable(String name, String alternative) {
+    return environment.containsKey(name)
+        ? Hint.followed("")
+        : Hint.of(
+            (alternative.isEmpty() ? "the build asks for the variable " + name : alternative)
+                + "; builds do not see the variables of your shell, so set " + name + " with the setting 'environment' in " + table());
+  }
+
   /// For a backend that asks git for the version.
   Hint version() {
     return tools == Tools.PROJECT

@@ -1,4 +1,6 @@
 package org.asaman.engine.index;
+import java.util.HashSet;
+import java.util.Set;
 
 import java.util.HashMap;
 import java.util.List;
@@ -15,27 +17,32 @@ public final class LockedPins {
   private LockedPins() {}
 
   public static List<IndexSource> apply(List<IndexSource> sources, List<RequirementLine> lines) {
-    Map<String, LockedIndex> locked = new HashMap<>();
+    Map<String, Set<LockedIndex>> locked = new HashMap<>();
     for (RequirementLine line : lines) {
       if (line.target() instanceof Target.Named(Requirement named)
           && sources.stream()
               .noneMatch(source -> source.pins(named.name()) || source.excludes(named.name()))) {
-        line.index().ifPresent(index -> locked.put(named.name().value(), index));
+        line.index().ifPresent(index -> locked.computeIfAbsent(named.name().value(), _ -> new HashSet<>()).add(index));
       }
     }
-    // The only general index needs no pins, which would change cache keys with every lock.
-    boolean single =
-        sources.stream().filter(source -> source.role() != IndexSource.Role.EXPLICIT).count() == 1;
     return sources.stream()
         .map(source ->
-            single && source.role() == IndexSource.Role.MAIN
-                ? source
-                : source.pinning(
-                    locked.entrySet().stream()
-                        .filter(entry -> names(entry.getValue(), source))
-                        .map(Map.Entry::getKey)
-                        .toList()))
+            source.pinning(locked.entrySet().stream().filter(entry -> isPinned(entry.getValue(), source, sources)).map(Map.Entry::getKey).toList()))
         .toList();
+  }
+
+  /// @param locked the indexes of one package. Conflicting extras may take it from several
+  private static boolean isPinned(Set<LockedIndex> locked, IndexSource source, List<IndexSource> all) {
+    boolean isNamed = locked.stream().anyMatch(index -> names(index, source));
+    if (source.role() != IndexSource.Role.MAIN) {
+      return isNamed;
+    }
+    if (locked.size() > 1) {
+      // The main index may be a mirror of one that the lock names.
+      return isNamed || locked.stream().anyMatch(index -> all.stream().noneMatch(other -> names(index, other)));
+    }
+    // The only general index needs no pins, which would change cache keys with every lock.
+    return isNamed && all.stream().filter(other -> other.role() != IndexSource.Role.EXPLICIT).count() > 1;
   }
 
   private static boolean names(LockedIndex locked, IndexSource source) {

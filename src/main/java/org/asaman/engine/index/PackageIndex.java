@@ -1,4 +1,5 @@
 package org.asaman.engine.index;
+import java.util.stream.Stream;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -514,8 +515,15 @@ public final class PackageIndex {
         .toList();
   }
 
+  /// A project that is pinned to several indexes has the files of them all.
   private Optional<Project> ask(ProjectName name) {
-    return ask(name, indexes(name));
+    List<Index> pinned = configuration.get().routes().pinned(name);
+    return pinned.size() < 2
+        ? ask(name, indexes(name))
+        : pinned.stream()
+            .flatMap(index -> ask(name, List.of(index)).stream())
+            .reduce((first, next) ->
+                new Project(name, first.from() + " and " + next.from(), Stream.concat(first.files().stream(), next.files().stream()).toList(), first.status().or(next::status)));
   }
 
   private Optional<Project> ask(ProjectName name, List<Index> indexes) {

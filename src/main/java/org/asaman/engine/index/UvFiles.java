@@ -34,7 +34,8 @@ public record UvFiles(ToolSettings settings) {
             ? settings.variable("SYSTEMDRIVE").map(drive -> drive + "\\ProgramData").stream()
             : Stream.of(
                 (settings.variable("XDG_CONFIG_DIRS").orElse("/etc/xdg") + ":/etc").split(":")))
-        .flatMap(folder -> ToolSettings.file(Path.of(folder, "uv/uv.toml")).stream())
+        .filter(_ -> settings.variable("UV_NO_SYSTEM_CONFIG").filter(UvFiles::isOn).isEmpty())
+.flatMap(folder -> ToolSettings.file(Path.of(folder, "uv/uv.toml")).stream())
         .findFirst()
         .ifPresent(files::add);
     return files;

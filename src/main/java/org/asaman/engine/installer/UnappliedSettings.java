@@ -12,7 +12,7 @@ import org.asaman.formats.requirements.OptionLine;
 import org.asaman.formats.toml.Table;
 
 /// Finds the settings of installers that change their builds, and not those of asaman.
-final class UnappliedSettings {
+public final class UnappliedSettings {
   private static final String TOOLS = "list what a build needs in extra-build-requires";
   private static final String WHEELS = "to take a published wheel, use asaman's --only-binary NAME";
   private static final String DATE = "use --exclude-newer DATE";
@@ -38,11 +38,11 @@ final class UnappliedSettings {
 
   private final Set<String> warnings = new LinkedHashSet<>();
 
-  List<String> warnings() {
+  public List<String> warnings() {
     return List.copyOf(warnings);
   }
 
-  void add(String where, String what, String instead) {
+  public void add(String where, String what, String instead) {
     warnings.add(where + ": asaman does not apply " + what + "; " + instead);
   }
 
@@ -113,7 +113,7 @@ final class UnappliedSettings {
     }
   }
 
-  private void find(Table table, String key, String instead) {
+  public void find(Table table, String key, String instead) {
     if (table.isBoolean(key) ? table.isTrue(key) : table.has(key)) {
       add(table.file(), key, instead);
     }

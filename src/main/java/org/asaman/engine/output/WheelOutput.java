@@ -45,7 +45,7 @@ public record WheelOutput(
     WheelBuilder builder,
     ReducedWheels reduced,
     PublishedWheels published,
-    WheelWarnings warnings,
+    WheelWarnings warnings, YankedReleases yanked,
     LoadTest loadTest,
     RunWheels wheels,
     EarlierWheels earlier,
@@ -163,6 +163,7 @@ public record WheelOutput(
   @Override
   public Pending wheel(BuiltWheel made) throws InterruptedException {
     warnings.show(made);
+yanked.check(made);
     WheelChecks checks = reduced.check(made);
     wheels.add(made.release(), made.digest());
     boolean tried = LoadTest.covers(made, reduced.published(made.source()));

@@ -244,7 +244,7 @@ public final class InputFiles {
     }
     lines.forEach(line -> line.unbuildable(hashesRequired && !all).ifPresent(problems::add));
     // Groups, extras and members that exclude each other may need different versions.
-    if (!lock || !(selection.isOpen() || parsed(path).hasConflictingMembers())) {
+    if (!lock || !(selection.isOpen() || parsed(path).hasConflicts())) {
       problems.addAll(twice(lines));
     }
     return problems;

@@ -1,4 +1,5 @@
 package org.asaman.engine.service;
+import org.asaman.engine.output.YankedReleases;
 import java.util.Map;
 import org.asaman.formats.requirements.Release;
 
@@ -289,8 +290,7 @@ final class Wiring {
         builder,
         new ReducedWheels(store, indexes.sdists(), system, listener),
         published,
-        new WheelWarnings(indexes.sdists(), system.rules(), locked, listener),
-        new LoadTest(
+        new WheelWarnings(indexes.sdists(), system.rules(), locked, listener), new YankedReleases(indexes.sdists(), listener), new LoadTest(
             store,
             system,
             new LoadAction(store, system, actions),

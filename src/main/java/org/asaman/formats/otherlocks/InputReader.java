@@ -59,9 +59,20 @@ public record InputReader(
       }
     }
 
+    /// Whether it declares members, extras or groups that exclude each other.
+    public boolean hasConflicts() {
+      return lock.orElse(null) instanceof UvLock uv && uv.root().has("conflicts");
+    }
+
     /// Whether it is the lock of a workspace whose members cannot all be installed together.
     public boolean hasConflictingMembers() {
       return lock.orElse(null) instanceof UvLock uv && uv.hasConflictingMembers();
+    }
+
+    /// Whether it was locked for this environment. uv's setting `environments` can exclude some.
+    public boolean supports(Map<String, String> markers) {
+      List<Marker> supported = lock.orElse(null) instanceof UvLock uv ? uv.root().parsedAll("supported-markers", Marker::parse) : List.of();
+      return supported.isEmpty() || supported.stream().anyMatch(marker -> marker.evaluate(markers));
     }
 
     /// Whether the lock may have versions that its packages' own requirements exclude.

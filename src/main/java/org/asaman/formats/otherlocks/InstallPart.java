@@ -1,4 +1,5 @@
 package org.asaman.formats.otherlocks;
+import org.asaman.formats.problem.AsamanException;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
@@ -17,16 +18,26 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Target;
 
-/// The part of a [Selection] that one run installs: `--no-dev`, `--no-install-project` and
-/// `--package`, with uv's meaning.
+/// The part of a [Selection] that one run installs, with uv's meaning.
 ///
+/// @param chosen the groups and extras of this run, if it names fewer than the settings
+/// @param noGroups the normalized names of the groups that it leaves out
 /// @param members of a workspace; none means all
-public record InstallPart(boolean noDev, boolean noProject, Set<ProjectName> members) {
-  public static final InstallPart ALL = new InstallPart(false, false, Set.of());
+public record InstallPart(Optional<Selection> chosen, Set<String> noGroups, boolean noProject, Set<ProjectName> members) {
+  public static final InstallPart ALL = of(false, false, Set.of());
+
+  /// The part that `--no-dev`, `--no-install-project` and `--package` choose.
+  public static InstallPart of(boolean noDev, boolean noProject, Set<ProjectName> members) {
+    return new InstallPart(Optional.empty(), noDev ? Set.of("dev") : Set.of(), noProject, members);
+  }
+
+  public InstallPart with(Selection selection) {
+    return new InstallPart(Optional.of(selection), noGroups, noProject, members);
+  }
 
   /// Whether it may leave out a dependency.
   public boolean isNarrow() {
-    return noDev || !members.isEmpty();
+    return chosen.isPresent() || !noGroups.isEmpty() || !members.isEmpty();
   }
 
   /// The same with checked members. If none is named, it takes the one around `here`, as uv does.
@@ -50,14 +61,14 @@ public record InstallPart(boolean noDev, boolean noProject, Set<ProjectName> mem
         member.isEmpty(),
         "the members of " + input.file() + " cannot be installed together",
         "add --package with one of " + names);
-    return new InstallPart(noDev, noProject, Set.of(member.orElseThrow()));
+    return new InstallPart(chosen, noGroups, noProject, Set.of(member.orElseThrow()));
   }
 
   /// Its lines, with the user's own projects.
   public List<RequirementLine> lines(
       InputReader.Parsed input, Selection all, Map<String, String> markers) {
     List<RequirementLine> lines =
-        input.lock().map(lock -> select(lock, all, markers)).orElseGet(input::all);
+        input.lock().map(lock -> narrow(lock).select(selection(input, all), () -> markers)).orElseGet(input::all);
     return lines.stream().filter(line -> line.appliesTo(markers)).toList();
   }
 
@@ -87,36 +98,52 @@ public record InstallPart(boolean noDev, boolean noProject, Set<ProjectName> mem
     UvLock lock = uv(input).orElseThrow();
     Optional<ProjectName> root =
         around(lock.memberFolders(), RealPath.of(input.file().resolveSibling("")));
-    Set<String> groups = Set.copyOf(UvLock.defaultGroups(input.file(), lock.optionalGroups()));
-    return new InstallPart(false, false, root.map(Set::of).orElse(Set.of()))
+    Set<String> groups = Set.copyOf(defaultGroups(input));
+    return of(false, false, root.map(Set::of).orElse(Set.of()))
         .lines(input, new Selection(false, groups, Set.of()), markers);
   }
 
-  private List<RequirementLine> select(
-      LockContents whole, Selection all, Map<String, String> markers) {
-    LockContents lock = whole;
-    Selection chosen = all;
-    if (whole instanceof UvLock workspace && !members.isEmpty()) {
-      UvLock part = workspace.only(members);
-      lock = part;
-      chosen =
-          new Selection(
-              false, all.groupsOf(part.optionalGroups()), all.extrasOf(part.optionalExtras()));
-    }
-    if (noDev) {
-      Collection<String> groups = chosen.allGroups() ? lock.optionalGroups() : chosen.groups();
-      chosen =
-          new Selection(
-              false,
-              groups.stream()
-                  .filter(group -> !ProjectName.normalise(group).equals("dev"))
-                  .collect(Collectors.toSet()),
-              chosen.extras(),
-              false,
-              chosen.allExtras());
-    }
-    return lock.select(chosen, () -> markers);
+  /// The groups that `uv sync` installs without options.
+  public static List<String> defaultGroups(InputReader.Parsed input) {
+    return uv(input).map(lock -> UvLock.defaultGroups(input.file(), lock.optionalGroups())).orElse(List.of()).stream().distinct().toList();
   }
+
+  /// Its groups and extras, out of `all` that are built.
+  public Selection selection(InputReader.Parsed input, Selection all) {
+    Selection selection = chosen.orElse(all);
+    if (input.lock().isEmpty()) {
+      return selection;
+    }
+    LockContents lock = narrow(input.lock().get());
+    if (lock instanceof UvLock part && part.isPart()) {
+      selection = new Selection(false, selection.groupsOf(part.optionalGroups()), selection.extrasOf(part.optionalExtras()));
+    }
+    if (noGroups.isEmpty()) {
+      return selection;
+    }
+    Collection<String> groups = selection.allGroups() ? lock.optionalGroups() : selection.groups();
+    return new Selection(
+        false,
+        groups.stream().filter(group -> !noGroups.contains(ProjectName.normalise(group))).collect(Collectors.toSet()),
+        selection.extras(),
+        false,
+        selection.allExtras());
+  }
+
+  /// Throws if it has extras or groups that the project declares to conflict.
+  public void requireNoConflict(InputReader.Parsed input, Selection all) {
+    List<String> options = uv(input).map(lock -> ((UvLock) narrow(lock)).conflict(selection(input, all))).orElse(List.of());
+    if (!options.isEmpty()) {
+      throw AsamanException.usage(
+          String.join(" and ", options) + " conflict, so they cannot be installed together",
+          "install one of them, as with asaman sync --locked " + options.getFirst());
+    }
+  }
+
+  private LockContents narrow(LockContents lock) {
+    return lock instanceof UvLock workspace && !members.isEmpty() ? workspace.only(members) : lock;
+  }
+
 
   private static Optional<ProjectName> around(Map<ProjectName, Path> members, Path folder) {
     return members.entrySet().stream()

@@ -1,4 +1,8 @@
 package org.asaman.formats.otherlocks;
+import org.asaman.formats.project.InlineScript;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.requirements.RequirementsReader;
+import java.util.function.Supplier;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,59 +25,159 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.toml.Table;
 
-/// Compares the lock of uv, Poetry, PDM or Pipenv with what its project declares. It runs none of
-/// these tools.
+/// Compares a lock with the file that it was made from. It runs no tool.
 public final class LockDrift {
   private final List<RequirementLine> locked;
   private final Map<String, String> markers;
   private final Set<String> unmet = new LinkedHashSet<>();
   private final Set<String> unneeded = new LinkedHashSet<>();
 
-  public LockDrift(InputReader.Parsed input, Map<String, String> markers) {
+  private final Set<String> changed = new LinkedHashSet<>();
+  private Coverage coverage = Coverage.COMPLETE;
+  private String manifest = "pyproject.toml";
+
+  /// Which changes of the project the comparison can find.
+  public enum Coverage {
+    COMPLETE,
+    /// The lock does not say why it has a package, so a removed dependency goes unnoticed.
+    ADDITIONS,
+    NONE
+  }
+
+  /// @param workspace the folders that uv's settings name as members
+  public LockDrift(InputReader.Parsed input, Map<String, String> markers, Supplier<List<Path>> workspace) {
     this.locked = input.all();
     this.markers = markers;
     try {
-      compare(input);
+      compare(input, workspace);
     } catch (AsamanException | IllegalArgumentException _) {
-      // The tool accepts some requirements that the standard does not, and these cannot be
-      // compared.
+      // The tool accepts some requirements that the standard does not.
+      coverage = Coverage.NONE;
     }
   }
 
-  private void compare(InputReader.Parsed input) {
+  private void compare(InputReader.Parsed input, Supplier<List<Path>> workspace) {
     Path file = input.file();
     switch (input.lock().orElse(null)) {
-      case UvLock lock when file.endsWith("uv.lock") -> compare(lock);
+      case UvLock lock when file.endsWith("uv.lock") -> {
+        compare(lock);
+        changed.addAll(new UvLockSettings(lock, markers).changed(workspace.get()));
+      }
+      case UvLock lock -> compareScript(file, lock);
       case PoetryLock lock ->
-          DeclaredProject.beside(file)
+          project(file)
               .ifPresent(project -> {
                 require(project.dependencies(), project);
                 project.extras().forEach(extra -> require(project.extra(extra), project));
                 require(project.ofPoetryGroups(), project);
-                findUnneeded(
-                    project,
-                    lock.entries(),
-                    entry -> DependencyEdge.ofPoetry(entry.tableOrEmpty("dependencies")));
+                findUnneeded(project, lock.entries(), entry -> DependencyEdge.ofPoetry(entry.tableOrEmpty("dependencies")));
               });
-      // PDM locks only the groups that it is asked for.
       case PdmLock lock ->
-          DeclaredProject.beside(file)
-              .filter(project -> !project.hasOverrides())
+          project(file)
               .ifPresent(project -> {
                 require(project.dependencies(), project);
-                findUnneeded(
-                    project,
-                    lock.entries(),
-                    entry -> DependencyEdge.parseAll(entry, "dependencies"));
+                // PDM locks only the groups and extras that it is asked for.
+                for (String group : lock.groups(Optional.of(project))) {
+                  require(project.extra(ProjectName.normalise(group)), project);
+                  require(project.ofGroups(Set.of(group)), project);
+                }
+                findUnneeded(project, lock.entries(), entry -> DependencyEdge.parseAll(entry, "dependencies"));
               });
-      case PipfileLock _
-          when Files.isRegularFile(FileSnapshot.track(file.resolveSibling("Pipfile"))) ->
-          compare(
-              Table.readSettings(file.resolveSibling("Pipfile"), Table.LOCK_LIMIT)
-                  .tableOrEmpty("packages"));
-      case null, default -> {}
+      case PipfileLock lock ->
+          pipfile(file)
+              .ifPresent(pipfile -> {
+                // Without sources, Pipenv hashes the index of the machine that locked.
+                if (!pipfile.root().has("source")) {
+                  coverage = Coverage.ADDITIONS;
+                } else if (!pipfile.hashes().contains(lock.pipfileHash())) {
+                  changed.add("its packages or sources");
+                }
+              });
+      case Pylock lock -> {
+        coverage = Coverage.ADDITIONS;
+        if (lock.root().textIfAny("created-by").equals(Optional.of("pipenv"))) {
+          Optional<Pipfile> _ = pipfile(file);
+        } else if (file.endsWith("pylock.toml")) {
+          project(file).ifPresent(project -> require(project.dependencies(), project));
+        } else {
+          coverage = Coverage.NONE;
+        }
+      }
+      case null, default -> compareCompiled(file);
     }
   }
+
+  /// Returns the project beside a lock, unless the lock cannot be compared with it.
+  private Optional<DeclaredProject> project(Path lock) {
+    Optional<DeclaredProject> project = DeclaredProject.beside(lock).filter(found -> !found.hasOverrides());
+    if (project.isEmpty() || project.get().isDynamic()) {
+      coverage = Coverage.NONE;
+    }
+    return project;
+  }
+
+  /// Checks the dependencies of the `Pipfile` beside a lock, and returns that file.
+  private Optional<Pipfile> pipfile(Path lock) {
+    manifest = "Pipfile";
+    Optional<Pipfile> pipfile = Pipfile.beside(lock);
+    pipfile.ifPresentOrElse(found -> found.dependencies().forEach(this::require), () -> coverage = Coverage.NONE);
+    return pipfile;
+  }
+
+  private void compareScript(Path file, UvLock lock) {
+    InlineScript script = InlineScript.ofLock(file).orElseThrow(IllegalArgumentException::new);
+    manifest = String.valueOf(script.file().getFileName());
+    compare(UvNeed.locked("", lock.scriptRequirements(), markers), UvNeed.declared("", script.metadata().parsedAll("dependencies", Requirement::parse), markers));
+  }
+
+  /// Compares a requirements file with the file that pip-tools or uv compiled it from. One that somebody wrote by hand has no such file.
+  private void compareCompiled(Path file) {
+    CompiledRequirements compiled = CompiledRequirements.read(file);
+    if (!compiled.isCompiled()) {
+      return;
+    }
+    Optional<Path> source = compiled.inputFile();
+    Set<ProjectName> declared = new HashSet<>();
+    if (source.isPresent()) {
+      manifest = String.valueOf(source.get().getFileName());
+      for (RequirementLine line : new RequirementsReader(Map.of(), file.resolveSibling(""), false).read(source.get(), new ArrayList<>()).lines()) {
+        line.project().ifPresent(declared::add);
+        if (line.target() instanceof Target.Named(Requirement named) && line.appliesTo(markers) && !compiled.leavesOut(named.name())) {
+          requireVersion(named.name(), named.specifier()::contains);
+        }
+      }
+    } else if (compiled.isOfProject()) {
+      Optional<DeclaredProject> project = project(file);
+      if (coverage == Coverage.NONE) {
+        return;
+      }
+      require(project.orElseThrow().dependencies().stream().filter(edge -> !compiled.leavesOut(edge.name())).toList(), project.get());
+      project.get().all().forEach(edge -> declared.add(edge.name()));
+    } else {
+      coverage = Coverage.NONE;
+      return;
+    }
+    Set<ProjectName> direct = compiled.neededOnlyBy(manifest);
+    direct.stream().filter(name -> !declared.contains(name)).forEach(name -> unneeded.add(name.value()));
+    if (direct.isEmpty() && !locked.isEmpty()) {
+      coverage = Coverage.ADDITIONS;
+    }
+  }
+
+  /// The name of the file that the lock was made from.
+  public String manifest() {
+    return manifest;
+  }
+
+  public Coverage coverage() {
+    return coverage;
+  }
+
+  /// The settings that have changed since the lock was made.
+  public List<String> changed() {
+    return List.copyOf(changed);
+  }
+
 
   /// The dependencies that the lock has in no fitting version.
   public List<String> unmet() {
@@ -90,7 +194,7 @@ public final class LockDrift {
     for (Table member : lock.projects()) {
       DeclaredProject.beside(lock.folder(member).resolve("uv.lock"))
           .filter(project -> project.root().has("project") && !project.isDynamic())
-          .ifPresent(project -> {
+          .ifPresentOrElse(project -> {
             if (!member.has("metadata")) {
               compareDependencies(member, project, lock);
               return;
@@ -102,15 +206,16 @@ public final class LockDrift {
               then.removeIf(UvNeed::isOfGroup);
               now.removeIf(UvNeed::isOfGroup);
             }
-            now.stream()
-                .filter(need -> then.stream().noneMatch(one -> one.meets(need)))
-                .forEach(need -> unmet.add(need.name()));
-            then.stream()
-                .filter(need -> now.stream().noneMatch(need::meets))
-                .forEach(need -> unneeded.add(need.name()));
-          });
+            compare(then, now);
+          }, () -> coverage = Coverage.NONE);
     }
   }
+
+  private void compare(Set<UvNeed> then, Set<UvNeed> now) {
+    now.stream().filter(need -> then.stream().noneMatch(old -> old.meets(need))).forEach(need -> unmet.add(need.name()));
+    then.stream().filter(need -> now.stream().noneMatch(need::meets)).forEach(need -> unneeded.add(need.name()));
+  }
+
 
   /// With `--preview`, uv leaves that out. Then only the locked dependencies can be compared.
   private void compareDependencies(Table member, DeclaredProject project, UvLock lock) {
@@ -140,14 +245,7 @@ public final class LockDrift {
         .forEach(unneeded::add);
   }
 
-  /// A table of a Pipfile may hold conditions, so only plain versions count.
-  private void compare(Table packages) {
-    packages.keys().stream()
-        .filter(key -> packages.isText(key) && packages.text(key).matches("\\*|[<>=!~].*"))
-        .map(key ->
-            DependencyEdge.parse(packages, key + packages.text(key).replaceFirst("^\\*$", "")))
-        .forEach(this::require);
-  }
+
 
   private void require(List<DependencyEdge> edges, DeclaredProject project) {
     edges.stream()

@@ -97,7 +97,7 @@ record PdmLock(Path file, Table metadata, List<Table> entries) implements LockCo
   }
 
   /// Early locks do not list their groups, and hold all of them.
-  private List<String> groups(Optional<DeclaredProject> project) {
+  List<String> groups(Optional<DeclaredProject> project) {
     Stream<String> listed =
         metadata.has("groups")
             ? metadata.texts("groups").stream()

@@ -201,6 +201,10 @@ final class PipfileLock implements LockContents {
     return Optional.empty();
   }
 
+  String pipfileHash() {
+    return meta.path("hash").path("sha256").asString("");
+  }
+
   Optional<String> python() {
     return Stream.of("python_full_version", "python_version")
         .flatMap(key -> meta.path("requires").path(key).stringValueOpt().stream())

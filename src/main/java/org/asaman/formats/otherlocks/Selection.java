@@ -73,7 +73,15 @@ public record Selection(
     return allGroups || allExtras;
   }
 
-  boolean hasGroup(String name) {
+  /// Whether it has all groups and extras of the other one.
+  public boolean includes(Selection other) {
+    return (allGroups || !other.allGroups)
+        && (allExtras || !other.allExtras)
+        && other.groups.stream().allMatch(this::hasGroup)
+        && other.extras.stream().allMatch(this::hasExtra);
+  }
+
+  public boolean hasGroup(String name) {
     return allGroups || contains(groups, name);
   }
 

@@ -120,6 +120,23 @@ record UvLock(
             items.stream().filter(item -> item.keys().equals(List.of("package"))).count() > 1);
   }
 
+  /// Returns the options of the first extras and groups in a selection that exclude each other.
+  List<String> conflict(Selection selection) {
+    Set<ProjectName> names = memberFolders().keySet();
+    return root.tableLists("conflicts").stream()
+        .map(items ->
+            items.stream()
+                .filter(item -> item.parsedIfAny("package", ProjectName::of).filter(names::contains).isPresent())
+                .flatMap(item ->
+                    Stream.concat(
+                        item.textIfAny("extra").filter(selection::hasExtra).map("--extra "::concat).stream(),
+                        item.textIfAny("group").filter(selection::hasGroup).map("--group "::concat).stream()))
+                .toList())
+        .filter(options -> options.size() > 1)
+        .findFirst()
+        .orElse(List.of());
+  }
+
   List<Table> scriptRequirements() {
     return root.tableOrEmpty("manifest").tables("requirements");
   }

@@ -48,7 +48,7 @@ record UvNeed(String list, String name, Optional<Set<String>> versions) {
   static Set<UvNeed> declared(Table pyproject, Map<String, String> markers) {
     Set<UvNeed> all = new LinkedHashSet<>();
     BiConsumer<String, List<Requirement>> add =
-        (list, needed) -> needed.forEach(one -> all.addAll(of(list, one, true, markers)));
+        (list, needed) -> all.addAll(declared(list, needed, markers));
     Table extras = pyproject.at("project.optional-dependencies");
     Table groups = pyproject.tableOrEmpty("dependency-groups");
     add.accept("", pyproject.at("project").parsedAll("dependencies", Requirement::parse));
@@ -68,6 +68,10 @@ record UvNeed(String list, String name, Optional<Set<String>> versions) {
     return all;
   }
 
+  static Set<UvNeed> declared(String list, List<Requirement> requirements, Map<String, String> markers) {
+    return requirements.stream().flatMap(needed -> of(list, needed, true, markers).stream()).collect(Collectors.toCollection(LinkedHashSet::new));
+  }
+
   private static List<Requirement> ofGroup(Table groups, String name, Set<String> seen) {
     return DeclaredProject.spellings(groups, ProjectName.normalise(name)).stream()
         .filter(seen::add)
@@ -85,25 +89,26 @@ record UvNeed(String list, String name, Optional<Set<String>> versions) {
   static Set<UvNeed> locked(Table member, Map<String, String> markers) {
     Set<UvNeed> all = new LinkedHashSet<>();
     BiConsumer<String, List<Table>> add =
-        (list, entries) ->
-            entries.forEach(one ->
-                all.addAll(
-                    of(
-                        list,
-                        new Requirement(
-                            one.parsed("name", ProjectName::of),
-                            new TreeSet<>(one.texts("extras")),
-                            one.parsedIfAny("specifier", SpecifierSet::parse)
-                                .orElse(SpecifierSet.ANY),
-                            one.parsedIfAny("marker", Marker::parse),
-                            Optional.empty()),
-                        Stream.of("git", "url", "path", "directory", "editable", "virtual")
-                            .noneMatch(one::has),
-                        markers)));
+        (list, entries) -> all.addAll(locked(list, entries, markers));
     add.accept("", member.at("metadata").tables("requires-dist"));
     for (Table groups :
         List.of(member.at("metadata.requires-dev"), member.at("metadata.dependency-groups"))) {
       groups.keys().forEach(name -> add.accept("group " + name, groups.tables(name)));
+    }
+    return all;
+  }
+
+  static Set<UvNeed> locked(String list, List<Table> entries, Map<String, String> markers) {
+    Set<UvNeed> all = new LinkedHashSet<>();
+    for (Table entry : entries) {
+      Requirement needed =
+          new Requirement(
+              entry.parsed("name", ProjectName::of),
+              new TreeSet<>(entry.texts("extras")),
+              entry.parsedIfAny("specifier", SpecifierSet::parse).orElse(SpecifierSet.ANY),
+              entry.parsedIfAny("marker", Marker::parse),
+              Optional.empty());
+      all.addAll(of(list, needed, Stream.of("git", "url", "path", "directory", "editable", "virtual").noneMatch(entry::has), markers));
     }
     return all;
   }

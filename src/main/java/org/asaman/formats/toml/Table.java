@@ -220,6 +220,25 @@ public final class Table {
     return values;
   }
 
+  /// Its values as sorted maps, lists and plain objects.
+  public Map<String, Object> values() {
+    return values(table);
+  }
+
+  private static Map<String, Object> values(TomlTable table) {
+    Map<String, Object> values = new TreeMap<>();
+    table.entrySet().forEach(entry -> values.put(entry.getKey(), plain(entry.getValue())));
+    return values;
+  }
+
+  private static Object plain(Object value) {
+    return switch (value) {
+      case TomlTable inner -> values(inner);
+      case TomlArray array -> array.toList().stream().map(Table::plain).toList();
+      default -> value;
+    };
+  }
+
   /// Every value that is no table, by the keys that lead to it. Equal data gives equal maps.
   public Map<List<String>, Object> leaves() {
     return leaves(table);

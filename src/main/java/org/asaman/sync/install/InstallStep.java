@@ -1,4 +1,5 @@
 package org.asaman.sync.install;
+import org.asaman.sync.read.UvSettings;
 
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -71,7 +72,8 @@ public final class InstallStep {
     this.log = log;
     this.planned = plan.files();
     this.project = plan.project();
-    this.input = planner.files().select(request.input(), true, python.markers());
+    target.part().requireNoConflict(project.input(), request.build().packages().selection());
+this.input = planner.files().select(request.input(), true, python.markers());
     this.wanted =
         WheelsToInstall.of(
             target.select(input.lines()),
@@ -110,7 +112,7 @@ public final class InstallStep {
       EnvironmentReport report =
           converge(
               new ExtraneousPackages(request, target.part(), parsed, oldLock, python.markers()));
-      UvSettings uv = UvSettings.of(request, planner.host().environment());
+      UvSettings uv = UvSettings.of(request.input(), planner.host().environment());
       if (uv.compilesBytecode()) {
         installer.compile(environment.sitePackages());
       }

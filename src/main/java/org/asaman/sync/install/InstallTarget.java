@@ -1,4 +1,5 @@
 package org.asaman.sync.install;
+import org.asaman.sync.read.UvSettings;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
@@ -82,7 +83,12 @@ public record InstallTarget(
             + platforms.getFirst());
     List<RequirementLine> lines =
         part.lines(input, request.build().packages().selection(), python.markers());
-    LocalPackages local = LocalPackages.of(request, part, lines);
+    UvSettings uv = UvSettings.of(request.input(), planner.host().environment());
+    uv.warnings(input, part, request.build().packages().selection(), !environment.exists()).forEach(planner.listener()::warn);
+    if (!input.supports(python.markers())) {
+      planner.listener().warn(request.input() + " is not locked for this system, so it may lack packages; see 'environments' in [tool.uv]");
+    }
+    LocalPackages local = LocalPackages.of(request, part, lines, uv.installsEditable());
     local.requirePoetryIfNeeded(environment);
     return new InstallTarget(environment, python, part, lines, local);
   }
@@ -106,8 +112,7 @@ public record InstallTarget(
           .map(Path::of)
           .filter(path -> path.getNameCount() > 1)
           .findFirst()
-          .map(probe)
-          .orElseGet(() -> finder.installed(pythons, ", or add --no-install"));
+          .map(probe).or(() -> finder.uvProgram().filter(named -> pythons.stream().anyMatch(LockedInterpreter.of(named)::fits))).orElseGet(() -> finder.installed(pythons, ", or add --no-install"));
     }
     if (!Files.exists(environment.python())) {
       throw AsamanException.badFile(

@@ -1,4 +1,5 @@
 package org.asaman.sync.install;
+import org.asaman.sync.read.UvSettings;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,7 +41,7 @@ public record PackageManager(Installer kind, Path program, Path project, BuildHo
     return (switch (kind) {
           case POETRY, PDM, PIPENV -> executable;
           case UV ->
-              UvSettings.of(request, host.environment()).hasPreview()
+              UvSettings.of(request.input(), host.environment()).hasPreview()
                       || Files.isRegularFile(request.root().resolve(".venv"))
                   ? Optional.of(executable.orElse(host.uv()))
                   : Optional.<Path>empty();

@@ -11,6 +11,7 @@ import org.asaman.formats.otherlocks.InstallPart;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.model.Dependency;
+import org.asaman.sync.read.UvSettings;
 import org.asaman.sync.read.WheelFile;
 
 /// Warns that uv could replace built wheels with published ones, even if the lock is unchanged.

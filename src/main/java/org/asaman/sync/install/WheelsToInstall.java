@@ -43,8 +43,9 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
       List<WheelFile> wheels,
       Interpreter python,
       Installer tool) {
-    Map<Release, List<WheelFile>> byRelease =
-        wheels.stream().collect(Collectors.groupingBy(wheel -> wheel.release().withoutLocal()));
+    Map<Release, List<WheelFile>> byRelease = wheels.stream().collect(Collectors.groupingBy(WheelFile::release));
+    // A build may add a local label to the version of its source.
+    Map<Release, List<WheelFile>> anyLocal = wheels.stream().collect(Collectors.groupingBy(wheel -> wheel.release().withoutLocal()));
     WheelChoice choice = new WheelChoice(python::tags);
     List<LockedPackage> locked = lock.requested();
     Map<ProjectName, Entry> byName = new TreeMap<>();
@@ -60,7 +61,7 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
                       .map(LockedPackage::release))
               .flatMap(release ->
                   choice.best(
-                      byRelease.getOrDefault(release.withoutLocal(), List.of()), WheelFile::name));
+                      byRelease.getOrDefault(release, anyLocal.getOrDefault(release, List.of())), WheelFile::name));
       if (match.isEmpty()) {
         refuseIf(
             lock.interpreter().fits(LockedInterpreter.of(python))
@@ -79,7 +80,7 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
       refuseIf(
           previous != null && !previous.release().equals(release),
           "these groups and extras need two versions of " + release.name(),
-          "choose fewer, or add --no-dev, --package NAME or --no-install");
+          "name fewer with --locked, or add --no-dev, --package NAME or --no-install");
     }
     refuseIf(
         !missing.isEmpty(),

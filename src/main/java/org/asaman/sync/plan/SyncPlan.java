@@ -1,4 +1,5 @@
 package org.asaman.sync.plan;
+import java.util.Comparator;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ public final class SyncPlan {
       new Lazy<>(() ->
           wheels.stream()
               .filter(planned -> planned.wheel().isPresent())
-              .collect(Collectors.groupingBy(planned -> planned.lockedRelease().withoutLocal())));
+              .collect(Collectors.groupingBy(planned -> planned.chosenWheel().release())));
 
   private SyncPlan(
       SyncProject project,
@@ -120,8 +121,8 @@ public final class SyncPlan {
 
   private Optional<PlannedWheel> fromThisRun(PlannedWheel missing) {
     return built.getOrDefault(missing.target().key(), List.of()).stream()
-        .filter(wheel -> wheel.release().isBuildOf(missing.lockedRelease()))
-        .findFirst()
+        .filter(wheel -> wheel.release().isBuildOf(missing.lockedRelease()) && wheel.isOwn() == missing.entry().isPresent())
+.min(Comparator.comparing(wheel -> !wheel.release().equals(missing.lockedRelease())))
         .map(wheel -> missing.with(PlannedWheel.Action.KEEP, Optional.of(wheel)));
   }
 
@@ -209,7 +210,7 @@ public final class SyncPlan {
 
   /// Maps each Python and platform to the hash of its wheel for this release.
   public Map<PythonTarget, Hash> hashesOf(Release release) {
-    return byRelease.get().getOrDefault(release.withoutLocal(), List.of()).stream()
+    return byRelease.get().getOrDefault(release, List.of()).stream()
         .collect(
             Collectors.toMap(
                 planned -> planned.target().key(),

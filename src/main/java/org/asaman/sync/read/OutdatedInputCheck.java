@@ -1,4 +1,9 @@
 package org.asaman.sync.read;
+import org.asaman.formats.project.InlineScript;
+import java.util.Map;
+import java.nio.file.Path;
+import org.asaman.engine.index.ToolSettings;
+import org.asaman.engine.index.UvFiles;
 
 import java.util.List;
 import java.util.stream.Stream;
@@ -40,27 +45,42 @@ record OutdatedInputCheck(SyncProject project, Listener listener) {
     }
   }
 
-  /// Checks that the application's lock satisfies its `pyproject.toml` or `Pipfile`.
+  /// Checks that the application's lock satisfies the file that it was made from.
   private void checkInput(SyncRequest request) {
-    LockDrift drift = new LockDrift(project.input(), project.targets().getFirst().markers());
-    if (drift.unmet().isEmpty() && drift.unneeded().isEmpty()) {
+    LockDrift drift = new LockDrift(project.input(), project.targets().getFirst().markers(), this::workspace);
+    String manifest = drift.manifest();
+    String problem;
+    if (!drift.unmet().isEmpty()) {
+      problem = "lacks what " + manifest + " requires of " + Wording.some(drift.unmet(), 3);
+    } else if (!drift.unneeded().isEmpty()) {
+      problem = "has " + Wording.some(drift.unneeded(), 3) + ", which " + manifest + " no longer requires";
+    } else if (!drift.changed().isEmpty()) {
+      problem = "was made before " + manifest + " changed " + Wording.some(drift.changed(), 3);
+    } else {
+      if (request.locked() && drift.coverage() != LockDrift.Coverage.COMPLETE) {
+        listener.note(
+            "asaman cannot tell whether " + request.input()
+                + (drift.coverage() == LockDrift.Coverage.NONE ? " is up to date" : " has packages that " + manifest + " no longer requires")
+                + "; check that with the tool that wrote it");
+      }
       return;
     }
-    String manifest = request.installer() == Installer.PIPENV ? "Pipfile" : "pyproject.toml";
-    String problem =
-        drift.unmet().isEmpty()
-            ? "has "
-                + Wording.some(drift.unneeded(), 3)
-                + ", which "
-                + manifest
-                + " no longer requires"
-            : "lacks what " + manifest + " requires of " + Wording.some(drift.unmet(), 3);
-    String hint = "run " + request.installer().program() + " lock";
+    Installer tool = request.installer();
+    String hint = tool == Installer.PIP
+        ? "write it again with the tool that made it"
+        : "run " + tool.program() + " lock" + InlineScript.ofLock(request.input()).map(script -> " --script " + script.file()).orElse("");
     if (request.locked()) {
       throw AsamanException.outdated(
           request.input(), problem, List.of(), hint + ", and then asaman sync");
     }
     listener.warn(request.input() + " " + problem + "; " + hint);
+  }
+
+  /// The folders of the uv workspace whose root has the lock.
+  private List<Path> workspace() {
+    ToolSettings settings = ToolSettings.beside(project.request().input(), Map.of(), Map.of());
+    List<Path> folders = new UvFiles(settings).projects();
+    return folders.getFirst().equals(settings.folder()) ? folders : List.of();
   }
 
   private void checkSettings(SyncRequest request) {

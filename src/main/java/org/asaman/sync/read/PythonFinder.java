@@ -1,4 +1,11 @@
 package org.asaman.sync.read;
+import org.asaman.engine.system.BuildHost;
+import java.nio.file.Files;
+import org.asaman.engine.process.OperatingSystem;
+import org.asaman.formats.requirements.PortablePath;
+import org.asaman.formats.project.RealPath;
+import org.asaman.engine.process.SearchPath;
+import org.asaman.engine.process.Site;
 import org.asaman.formats.config.PythonName;
 
 import java.nio.file.Path;
@@ -46,13 +53,35 @@ public record PythonFinder(SyncRequest request, Planner planner) {
         .filter(python -> python.minor().contains("."));
   }
 
-  /// The Python that `UV_PYTHON` names for a uv project. Of a path, only the file name counts.
+  /// The version that `UV_PYTHON` asks for, itself or as the program that it names.
   public Optional<PythonRequest> ofUvVariable() {
-    return Optional.ofNullable(planner.host().environment().get("UV_PYTHON"))
-        .filter(_ -> request.installer() == Installer.UV && request.build().pythons().isEmpty())
-        .flatMap(
-            name -> PythonRequest.parse(Path.of("UV_PYTHON"), name.replaceFirst(".*[/\\\\]", "")));
+    Path origin = Path.of("UV_PYTHON");
+    return uvProgram()
+        .map(python -> new PythonRequest(origin, python.implementation(), python.version(), python.isFreeThreaded()))
+        .or(() -> uvPython().flatMap(name -> {
+          Optional<PythonRequest> version = PythonRequest.parse(origin, name.replaceFirst(".*[/\\\\]", ""));
+          if (version.isEmpty()) {
+            planner.listener().warn("the environment: asaman does not apply this UV_PYTHON; give it a version or a program");
+          }
+          return version;
+        }));
   }
+
+  /// The program that `UV_PYTHON` names, if it is no version. A folder stands for its `bin/python`.
+  public Optional<Interpreter> uvProgram() {
+    BuildHost host = planner.host();
+    return uvPython()
+        .filter(name -> PythonRequest.parse(Path.of(""), name).isEmpty())
+        .flatMap(name -> SearchPath.of(host.environment()).find(name).or(() -> PortablePath.parse(name)))
+        .map(path -> Files.isDirectory(path) ? path.resolve(OperatingSystem.current().script("python")) : path)
+        .filter(Files::isRegularFile)
+        .map(program -> Interpreter.probe(RealPath.of(program).toString(), host.environment(), Site.HOST, host.files()));
+  }
+
+  private Optional<String> uvPython() {
+    return UvSettings.of(request.input(), planner.host().environment()).python().filter(_ -> request.build().pythons().isEmpty());
+  }
+
 
   Interpreter defaultPython() {
     return planner.systems().toVerify(request.build(), false).getFirst();

@@ -1,4 +1,5 @@
 package org.asaman.sync.read;
+import org.asaman.formats.otherlocks.Selection;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,6 +88,15 @@ public record SyncRequest(
 
   SyncRequest with(LockKind newKind) {
     return with(newKind, build.packages().onlyBinary(), usesTable());
+  }
+
+  /// Returns a copy that builds all groups and extras of the settings, if it names only some of them. It installs those.
+  public SyncRequest withSelectionAsPart() {
+    PackageChoice packages = build.packages();
+    Selection stored = layout.storedChoice().selection();
+    return stored.equals(packages.selection()) || !stored.includes(packages.selection())
+        ? this
+        : new SyncRequest(layout, build.with(packages.with(stored, packages.onlyBinary())), upgrade, kind, mode, install.map(part -> part.with(packages.selection())), sources);
   }
 
   /// Returns a copy whose oldest Python builds first, and whose settings say so.

@@ -1,4 +1,8 @@
 package org.asaman.apps.cli.commands;
+import org.asaman.engine.plan.InputFiles;
+import org.asaman.formats.otherlocks.InstallPart;
+import org.asaman.formats.otherlocks.Selection;
+import java.util.Set;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
@@ -105,6 +109,9 @@ public final class GenerateCommand extends ProgramCommand {
           "The lock or requirements file that was built (default: the one in this folder); with --check there may be several.")
   private List<Path> requirements = List.of();
 
+  @Option(names = "--no-dev", description = "Leave out the group dev.")
+  private boolean noDev;
+
   @Mixin private SelectionOptions selection = new SelectionOptions();
 
   @Override
@@ -121,7 +128,7 @@ public final class GenerateCommand extends ProgramCommand {
         "asaman-generate takes one requirements file, except with --check",
         "name one of them");
     report(
-        generate().write(requirements.getFirst(), stored -> selection.over(stored, requirements)),
+        generate().write(requirements.getFirst(), stored -> selection(requirements.getFirst(), stored)),
         "");
     return ExitCode.OK;
   }
@@ -154,7 +161,7 @@ public final class GenerateCommand extends ProgramCommand {
             generate()
                 .check(
                     input,
-                    stored -> selection.over(stored, requirements),
+                    stored -> selection(input, stored),
                     withoutWheels,
                     command(input)),
             withoutWheels ? "up to date, hashes not checked: " : "up to date: ");
@@ -163,6 +170,13 @@ public final class GenerateCommand extends ProgramCommand {
       }
     }
     AsamanException.throwIfAny(problems);
+  }
+
+  private Selection selection(Path input, Selection stored) {
+    Selection named = selection.over(stored, requirements);
+    return noDev
+        ? InstallPart.of(true, false, Set.of()).selection(new InputFiles(console.environment(), named).parsed(input), named)
+        : named;
   }
 
   private VerifiedFileWriter generate() {

@@ -102,7 +102,7 @@ public final class SbomCommand extends ProgramCommand {
                 new ProjectSbom(
                         service,
                         BuildService.once(progress),
-                        new InstallPart(noDev, false, Set.of()),
+                        InstallPart.of(noDev, false, Set.of()),
                         pythons,
                         platforms)
                     .describe(request(project.get())));

@@ -1,4 +1,5 @@
 package org.asaman.apps.cli.commands;
+import org.asaman.sync.read.UvSettings;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
@@ -63,7 +64,7 @@ public final class SyncCommand extends ProgramCommand {
 
   @Mixin OneRequirement named = new OneRequirement();
 
-  @Option(names = "--locked", description = "Fail if a committed file would change.")
+  @Option(names = "--locked", description = "Fail if a committed file would change. --group and --extra then install a part of what is built.")
   boolean locked;
 
   @Option(
@@ -196,20 +197,10 @@ public final class SyncCommand extends ProgramCommand {
   }
 
   private InstallPart part() {
-    return new InstallPart(noDev, noProject, Set.copyOf(CommonOptions.projects(members)));
+    return InstallPart.of(noDev, noProject, Set.copyOf(CommonOptions.projects(members)));
   }
 
-  /// In a uv project, uv's variables count like the options of the same name.
-  private InstallPart withUvVariables(InstallPart part, ProjectLayout layout) {
-    Predicate<String> isOn =
-        name ->
-            Installer.of(layout.input()) == Installer.UV
-                && UvFiles.isOn(console.environment().getOrDefault(name, ""));
-    return new InstallPart(
-        part.noDev() || isOn.test("UV_NO_DEV"),
-        part.noProject() || isOn.test("UV_NO_INSTALL_PROJECT"),
-        part.members());
-  }
+
 
   private ProjectLayout find() {
     upgrade.moveFilesTo(named);
@@ -222,9 +213,7 @@ public final class SyncCommand extends ProgramCommand {
     sources.toolchain = toolchain;
     sources.packages = packages;
     packages.stored = Optional.of(layout.storedChoice());
-    return new SyncRequest(
-        layout,
-        common.request(
+    SyncRequest request = new SyncRequest(layout, common.request(
             sources,
             output.orElseGet(layout::output),
             false,
@@ -234,8 +223,9 @@ public final class SyncCommand extends ProgramCommand {
         upgrade.choice(buildDeps, List.of(), List.of()),
         LockKind.PLAIN,
         locked ? SyncRequest.Mode.LOCKED : fix ? SyncRequest.Mode.FIX : SyncRequest.Mode.DEFAULT,
-        noInstall ? Optional.empty() : Optional.of(withUvVariables(part(), layout)),
+        noInstall ? Optional.empty() : Optional.of(UvSettings.of(layout.input(), console.environment()).narrow(part())),
         new WheelSources(wheelhouses.stream().map(SyncCommand::wheelhouse).toList(), !noBuild));
+    return locked ? request.withSelectionAsPart() : request;
   }
 
   /// The command as the user typed it, without logins and tokens.

@@ -1,0 +1,91 @@
+"""One commit serves the conflicting extras cpu and gpu, whose packages have local versions and their own indexes."""
+
+import contextlib
+import random
+
+import pytest
+from environments import installed, ours, release, team
+from harness import seed
+from harness.index import Index
+
+PYPROJECT = """[project]
+name = "app"
+version = "1"
+requires-python = ">=3.10"
+dependencies = ["base==1"]
+optional-dependencies = {{ cpu = ["tensor"], gpu = ["tensor"] }}
+[dependency-groups]
+dev = ["lint==1"]
+[tool.uv]
+conflicts = [[{{ extra = "cpu" }}, {{ extra = "gpu" }}]]
+sources.tensor = [{{ index = "cpu", extra = "cpu" }}, {{ index = "gpu", extra = "gpu" }}]
+index = [{{ name = "cpu", url = "{cpu}", explicit = true }}, {{ name = "gpu", url = "{gpu}", explicit = true }}]
+"""
+PIP = "uv venv -q --clear ../image; $TOOLS/pip --python ../image install --no-index --find-links wheels --require-hashes --no-deps -r ../part.txt"
+CHANGES = [
+    "cp wheels/tensor-2+cpu-*.whl wheels/tensor-2+gpu-py3-none-any.whl",
+    "sed -i 's/2+cpu/2+tmp/; s/2+gpu/2+cpu/; s/2+tmp/2+gpu/' verified-uv.txt",
+    "sed -i 's/2+cpu/2+tmp/; s/2+gpu/2+cpu/; s/2+tmp/2+gpu/' uv.lock.build.toml",
+    "sed -i 's/^tensor==2+gpu/tensor==2/' verified-uv.txt",
+    "sed -i '/^tensor==2+gpu/,$d' verified-uv.txt; rm -f wheels/*+gpu*",
+    "sed -i 's/, \"--extra=gpu\"//' uv.lock.build.toml",
+    "cp ../published.whl wheels/tensor-2+gpu-1-py3-none-any.whl",
+    "sed -i s/$(sha256sum wheels/*2+gpu-py3*.whl | cut -c-64)/$(sha256sum ../published.whl | cut -c-64)/ verified-uv.txt wheels/*.json;"
+    "cp ../published.whl wheels/tensor-2+gpu-py3-none-any.whl",
+    "cp verified-uv.txt verified-gpu.txt",
+    "touch wheels/README.md",
+]
+VARIABLES = [{}, {"UV_NO_DEV": 1}, {"UV_NO_GROUP": "dev"}, {"UV_NO_DEFAULT_GROUPS": 1}, {"UV_NO_INSTALL_PROJECT": 1}]
+
+
+@pytest.fixture
+def versions(request):
+    return getattr(request, "param", {"cpu": "2+cpu", "gpu": "2+gpu"})
+
+
+@pytest.fixture
+def app(shared, project, index, versions):
+    app = team(shared, project, index, "uv", 'groups = ["dev"]\n')
+    with contextlib.ExitStack() as servers:
+        indexes = {extra: servers.enter_context(Index(html=True)) for extra in versions}
+        for extra, version in versions.items():
+            indexes[extra].publish(release("tensor", version, ""))
+        settings = PYPROJECT.format(**{extra: server.url for extra, server in indexes.items()})
+        if "+" not in versions["gpu"]:  # That release is on the main index.
+            index.publish(release("tensor", versions["gpu"], ""))
+            settings = settings.replace(', { index = "gpu", extra = "gpu" }', "")
+        app.write({"pyproject.toml": settings}).run("uv lock")
+        yield app
+
+
+@pytest.mark.parametrize("versions", [{"cpu": "2+cpu", "gpu": "2+gpu"}, {"cpu": "2+cpu", "gpu": "2"}], ids=["local", "plain"], indirect=True)
+def test_each_machine_installs_its_extra(app, asaman, versions):
+    asaman("sync --extra cpu --extra gpu", "--extra cpu and --extra gpu conflict", "asaman sync --locked --extra cpu", code=2)
+    assert not (app / ".venv").exists()
+    app.commit()
+    for extra, version in versions.items():
+        asaman(f"sync --locked --extra {extra}")
+        assert installed(app) == ours("base-1", "lint-1", f"tensor-{version}")
+        app.run(f"asaman-generate --extra {extra} --no-dev -o ../part.txt; {PIP}")
+        assert installed(app, "../image/bin/python") == ours("base-1", f"tensor-{version}")
+    asaman("sync --locked --extra :none: --group :none:")
+    assert installed(app) == ours("base-1")
+    asaman("sync --no-install", "4 kept")
+    asaman("verify wheels", "4 of 4")
+    assert app.run("git status --porcelain") == ""
+
+
+def test_verify_fails_or_each_machine_gets_the_honest_files(app, asaman, pytestconfig):
+    print(f"E2E_SEED={seed()}")
+    chance = random.Random(seed())
+    app.write({"../published.whl": release("tensor", "2+gpu", "")["tensor-2+gpu-py3-none-any.whl"]})
+    asaman("sync --no-install --all-extras" if chance.random() < 0.3 else "sync --no-install --extra cpu --extra gpu")
+    app.commit()
+    for change in CHANGES if pytestconfig.option.long else chance.sample(CHANGES, 4):
+        app.run(change)
+        if app.at(**chance.choice(VARIABLES)).run("asaman verify wheels", code=(0, 1)).code == 0:
+            for extra in ("cpu", "gpu"):
+                app.run(f"asaman sync --locked --extra {extra} --no-dev; asaman-generate --extra {extra} --no-dev -o ../part.txt; {PIP}")
+                assert installed(app) == installed(app, "../image/bin/python") == ours("base-1", f"tensor-2+{extra}")
+        app.run("git reset -q --hard; git clean -qfd")
+    asaman("verify wheels")
