@@ -75,6 +75,17 @@ def test_each_machine_installs_its_extra(app, asaman, versions):
     assert app.run("git status --porcelain") == ""
 
 
+@pytest.mark.parametrize("versions", [{"cpu": "2+cpu", "gpu": "2"}], indirect=True)
+def test_a_local_version_never_stands_for_the_plain_one(app, asaman):
+    asaman("sync --no-install --extra gpu")
+    for option, origin in {"": "ours", "--only-binary tensor": "published"}.items():
+        asaman(f"sync --no-install --extra cpu --extra gpu {option}")
+        asaman("sync --locked --extra gpu --no-dev")
+        assert installed(app) == {"base-1": "ours", "tensor-2": origin}
+    app.run("sed -i 's/extra = \"cpu\" }, { extra/group = \"dev\" }, { extra/' pyproject.toml")
+    asaman("sync --locked --no-install", "changed conflicts", code=1)
+
+
 def test_verify_fails_or_each_machine_gets_the_honest_files(app, asaman, pytestconfig):
     print(f"E2E_SEED={seed()}")
     chance = random.Random(seed())

@@ -49,6 +49,12 @@ def test_a_warning_names_each_setting_that_is_not_followed(app):
     assert "does not apply" not in app.run("asaman sync --group dev")
 
 
+def test_a_named_group_counts_without_the_default_groups(app):
+    declare(app, "uv", ["web==2"], ["lint==2"])
+    app.run("UV_NO_DEFAULT_GROUPS=1 asaman sync --group dev")
+    assert "lint-2" in installed(app)
+
+
 def test_uv_python_may_name_a_program_without_a_version(app):
     declare(app, "uv", ["web==2"])
     app.run("uv venv ../other; UV_PYTHON=../other asaman sync; UV_PYTHON=../other uv sync --check")
@@ -63,12 +69,13 @@ def test_locked_finds_the_changed_settings_that_uv_finds(app, asaman):
         "constraint-dependencies": "sed -i 's/base<9/base<8/' pyproject.toml",
         "override-dependencies": "sed -i '/^constraint/a override-dependencies = [\"base==1\"]' pyproject.toml",
         "exclude-dependencies": "sed -i '/^constraint/a exclude-dependencies = [\"base\"]' pyproject.toml",
+        "resolution": "sed -i '/^constraint/a resolution = \"lowest\"' pyproject.toml",
         "requires-python": "sed -i s/3.10/3.9/ pyproject.toml",
         "workspace": "mkdir -p parts/new; printf '[project]\\nname = \"new\"\\nversion = \"1\"\\n' > parts/new/pyproject.toml",
     }
     for setting, change in changes.items():
         app.run(f"{change}; ! uv lock --check")
-        asaman("sync --locked --no-install", f"was made before pyproject.toml changed {setting}", "run uv lock", code=1)
+        app.run("UV_LOCKED=1 asaman sync --no-install", f"was made before pyproject.toml changed {setting}", "run uv lock", code=1)
         app.run("git reset -q --hard; git clean -qfd")
     assert "cannot tell" not in asaman("sync --locked --no-install")
 
@@ -91,6 +98,7 @@ def test_locked_compares_a_requirements_file_with_its_input(shared, project, ind
     app.run("uv pip compile --generate-hashes requirements.in -o requirements.txt; asaman sync --no-install; asaman sync --locked --no-install")
     for text, error in {"web>1\nlarge\n": "requires of web", "web<2\n": "has large, which requirements.in no longer requires"}.items():
         app.write({"requirements.in": text}).run("asaman sync --locked --no-install", error, code=1)
+    app.write({"requirements.in": "web<2\n./unnamed\n"}).run("asaman sync --locked --no-install", "cannot tell whether requirements.txt has")
     app.run("rm requirements.in; asaman sync --locked --no-install", "cannot tell whether requirements.txt is up to date")
 
 

@@ -86,7 +86,8 @@ public record BuildLock(
             !(line.target() instanceof Target.Git)
                 && line.target().fileName().map(wheel.filename()::equals).orElse(true)
                 && line.project().flatMap(wheel::version).filter(line.target()::allows).isPresent())
-        .findFirst();
+        // A pin such as ==2 also allows 2+cpu, which another line may ask for.
+        .min(Comparator.comparing(wheel -> line.project().flatMap(wheel::version).filter(version -> !version.equals(version.withoutLocal())).isPresent()));
   }
 
   public List<LockedPackage> requested() {

@@ -42,9 +42,10 @@ record DeclaredProject(Table root) {
         .toList();
   }
 
-  /// Whether PDM's lock may have other versions than it requires.
+  /// Whether a lock may have other versions than it requires.
   boolean hasOverrides() {
-    return Stream.of("overrides", "excludes").anyMatch(tool("pdm").tableOrEmpty("resolution")::has);
+    return Stream.of("overrides", "excludes").anyMatch(tool("pdm").tableOrEmpty("resolution")::has)
+        || Stream.of("override-dependencies", "exclude-dependencies").anyMatch(tool("uv")::has);
   }
 
   /// Whether only a build tells some of its dependencies.

@@ -1,4 +1,5 @@
 package org.asaman.formats.otherlocks;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.InlineScript;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementsReader;
@@ -33,15 +34,15 @@ public final class LockDrift {
   private final Set<String> unneeded = new LinkedHashSet<>();
 
   private final Set<String> changed = new LinkedHashSet<>();
-  private Coverage coverage = Coverage.COMPLETE;
+  private Finds finds = Finds.ALL;
   private String manifest = "pyproject.toml";
 
   /// Which changes of the project the comparison can find.
-  public enum Coverage {
-    COMPLETE,
+  public enum Finds {
+    ALL,
     /// The lock does not say why it has a package, so a removed dependency goes unnoticed.
     ADDITIONS,
-    NONE
+    NOTHING
   }
 
   /// @param workspace the folders that uv's settings name as members
@@ -52,7 +53,7 @@ public final class LockDrift {
       compare(input, workspace);
     } catch (AsamanException | IllegalArgumentException _) {
       // The tool accepts some requirements that the standard does not.
-      coverage = Coverage.NONE;
+      finds = Finds.NOTHING;
     }
   }
 
@@ -84,23 +85,23 @@ public final class LockDrift {
                 findUnneeded(project, lock.entries(), entry -> DependencyEdge.parseAll(entry, "dependencies"));
               });
       case PipfileLock lock ->
-          pipfile(file)
-              .ifPresent(pipfile -> {
+          pipfile(file).ifPresent(pipfile -> {
+                pipfile.dependencies().forEach(this::require);
                 // Without sources, Pipenv hashes the index of the machine that locked.
                 if (!pipfile.root().has("source")) {
-                  coverage = Coverage.ADDITIONS;
+                  finds = Finds.ADDITIONS;
                 } else if (!pipfile.hashes().contains(lock.pipfileHash())) {
                   changed.add("its packages or sources");
                 }
               });
       case Pylock lock -> {
-        coverage = Coverage.ADDITIONS;
+        finds = Finds.ADDITIONS;
         if (lock.root().textIfAny("created-by").equals(Optional.of("pipenv"))) {
-          Optional<Pipfile> _ = pipfile(file);
-        } else if (file.endsWith("pylock.toml")) {
+          pipfile(file).ifPresent(pipfile -> pipfile.dependencies().forEach(this::require));
+        } else if (file.endsWith("pylock.toml") && !CompiledRequirements.read(file).isPartial()) {
           project(file).ifPresent(project -> require(project.dependencies(), project));
         } else {
-          coverage = Coverage.NONE;
+          finds = Finds.NOTHING;
         }
       }
       case null, default -> compareCompiled(file);
@@ -111,18 +112,21 @@ public final class LockDrift {
   private Optional<DeclaredProject> project(Path lock) {
     Optional<DeclaredProject> project = DeclaredProject.beside(lock).filter(found -> !found.hasOverrides());
     if (project.isEmpty() || project.get().isDynamic()) {
-      coverage = Coverage.NONE;
+      finds = Finds.NOTHING;
     }
     return project;
   }
 
-  /// Checks the dependencies of the `Pipfile` beside a lock, and returns that file.
+  /// Returns the `Pipfile` beside a lock. Without one, there is nothing to compare.
   private Optional<Pipfile> pipfile(Path lock) {
     manifest = "Pipfile";
     Optional<Pipfile> pipfile = Pipfile.beside(lock);
-    pipfile.ifPresentOrElse(found -> found.dependencies().forEach(this::require), () -> coverage = Coverage.NONE);
+    if (pipfile.isEmpty()) {
+      finds = Finds.NOTHING;
+    }
     return pipfile;
   }
+
 
   private void compareScript(Path file, UvLock lock) {
     InlineScript script = InlineScript.ofLock(file).orElseThrow(IllegalArgumentException::new);
@@ -140,7 +144,12 @@ public final class LockDrift {
     Set<ProjectName> declared = new HashSet<>();
     if (source.isPresent()) {
       manifest = String.valueOf(source.get().getFileName());
-      for (RequirementLine line : new RequirementsReader(Map.of(), file.resolveSibling(""), false).read(source.get(), new ArrayList<>()).lines()) {
+      List<Problem> problems = new ArrayList<>();
+      List<RequirementLine> lines = new RequirementsReader(Map.of(), file.resolveSibling(""), false).read(source.get(), problems).lines();
+      if (!problems.isEmpty() || lines.stream().anyMatch(line -> line.project().isEmpty())) {
+        finds = Finds.ADDITIONS;
+      }
+      for (RequirementLine line : lines) {
         line.project().ifPresent(declared::add);
         if (line.target() instanceof Target.Named(Requirement named) && line.appliesTo(markers) && !compiled.leavesOut(named.name())) {
           requireVersion(named.name(), named.specifier()::contains);
@@ -148,19 +157,19 @@ public final class LockDrift {
       }
     } else if (compiled.isOfProject()) {
       Optional<DeclaredProject> project = project(file);
-      if (coverage == Coverage.NONE) {
+      if (finds == Finds.NOTHING) {
         return;
       }
       require(project.orElseThrow().dependencies().stream().filter(edge -> !compiled.leavesOut(edge.name())).toList(), project.get());
       project.get().all().forEach(edge -> declared.add(edge.name()));
     } else {
-      coverage = Coverage.NONE;
+      finds = Finds.NOTHING;
       return;
     }
     Set<ProjectName> direct = compiled.neededOnlyBy(manifest);
-    direct.stream().filter(name -> !declared.contains(name)).forEach(name -> unneeded.add(name.value()));
+    direct.stream().filter(name -> finds == Finds.ALL && !declared.contains(name)).forEach(name -> unneeded.add(name.value()));
     if (direct.isEmpty() && !locked.isEmpty()) {
-      coverage = Coverage.ADDITIONS;
+      finds = Finds.ADDITIONS;
     }
   }
 
@@ -169,8 +178,8 @@ public final class LockDrift {
     return manifest;
   }
 
-  public Coverage coverage() {
-    return coverage;
+  public Finds finds() {
+    return finds;
   }
 
   /// The settings that have changed since the lock was made.
@@ -207,7 +216,7 @@ public final class LockDrift {
               now.removeIf(UvNeed::isOfGroup);
             }
             compare(then, now);
-          }, () -> coverage = Coverage.NONE);
+          }, () -> finds = Finds.NOTHING);
     }
   }
 

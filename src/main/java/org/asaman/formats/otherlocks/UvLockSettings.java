@@ -1,4 +1,6 @@
 package org.asaman.formats.otherlocks;
+import java.util.stream.Collectors;
+import java.nio.file.Files;
 import java.util.stream.IntStream;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,16 +26,18 @@ record UvLockSettings(UvLock lock, Map<String, String> markers) {
   ///
   /// @param workspace the folders that the settings name as members
   List<String> changed(List<Path> workspace) {
-    Optional<DeclaredProject> root = DeclaredProject.beside(Path.of(lock.root().file()));
-    if (root.isEmpty()) {
+    Path file = Path.of(lock.root().file()).resolveSibling("pyproject.toml");
+    if (!Files.isRegularFile(file)) {
       return List.of();
     }
-    Table uv = root.get().root().at("tool.uv");
+    Table uv = Table.readSettings(file, Table.LOCK_LIMIT).at("tool.uv");
     Map<String, Boolean> checks = new LinkedHashMap<>();
     checks.put("requires-python", hasSamePythons());
     checks.put("workspace", workspace.stream().allMatch(this::hasMember));
-    checks.put("conflicts", uv.tableLists("conflicts").size() <= lock.root().tableLists("conflicts").size());
-    checks.put("sources", uv.has("no-sources") || uv.has("no-sources-package") || hasGitReferences(uv.tableOrEmpty("sources")));
+    checks.put("conflicts", hasConflicts(uv.tableLists("conflicts")));
+    checks.put("sources", uv.has("no-sources") || uv.has("no-sources-package") || hasSources(uv));
+    checks.put("environments", uv.has("environments") || !lock.root().has("supported-markers"));
+    checks.put("resolution", uv.textIfAny("resolution").map(lock.root().at("options").textIfAny("resolution-mode").orElse("highest")::equals).orElse(true));
     // With --preview, uv leaves out the settings that did not matter.
     if (lock.projects().stream().anyMatch(member -> member.has("metadata"))) {
       checks.put("constraint-dependencies", isRecorded(uv, "constraint-dependencies", "constraints"));
@@ -64,21 +68,42 @@ record UvLockSettings(UvLock lock, Map<String, String> markers) {
         || DeclaredProject.beside(folder.resolve("uv.lock")).filter(member -> member.root().has("project") && !member.root().at("tool.uv").has("managed")).isEmpty();
   }
 
-  /// Whether each locked package from git has the tag, branch or revision of its source.
-  private boolean hasGitReferences(Table sources) {
-    Map<ProjectName, List<Table>> entries = LockedLines.byName(lock.entries());
-    return sources.keys().stream()
-        .filter(sources::isTable)
-        .allMatch(name -> {
-          Table source = sources.table(name);
-          List<Table> direct = entries.getOrDefault(ProjectName.of(name), List.of());
-          return !source.has("git") || !isRequired(ProjectName.of(name))
-              || direct.stream()
-                  .flatMap(entry -> entry.at("source").textIfAny("git").stream())
-                  .map(address -> URLDecoder.decode(address.replace("+", "%2B"), UTF_8))
-                  .anyMatch(address -> Stream.of("tag", "branch", "rev").flatMap(key -> source.textIfAny(key).stream()).allMatch(reference -> address.contains("=" + reference + "#")));
-        });
+  /// uv adds the conflicts that follow from the declared ones.
+  private boolean hasConflicts(List<List<Table>> declared) {
+    List<Set<String>> locked = lock.root().tableLists("conflicts").stream().map(UvLockSettings::names).toList();
+    return locked.containsAll(declared.stream().map(UvLockSettings::names).toList()) && (locked.isEmpty() || !declared.isEmpty() || lock.projects().size() > 1);
   }
+
+  private static Set<String> names(List<Table> conflict) {
+    return conflict.stream()
+        .flatMap(item -> Stream.of("extra", "group").flatMap(kind -> item.textIfAny(kind).map(name -> kind + " " + ProjectName.normalise(name)).stream()))
+        .collect(Collectors.toSet());
+  }
+
+  /// Whether each package comes from the git reference or the index that its source names. A member may override a source, so this checks only a single project.
+  private boolean hasSources(Table uv) {
+    Table sources = uv.tableOrEmpty("sources");
+    Map<ProjectName, List<Table>> entries = LockedLines.byName(lock.entries());
+    return lock.projects().size() > 1
+        || sources.keys().stream()
+            .filter(name -> sources.isTable(name) && isRequired(ProjectName.of(name)))
+            .allMatch(name -> entries.getOrDefault(ProjectName.of(name), List.of()).stream().anyMatch(entry -> isFrom(entry.at("source"), sources.table(name), uv)));
+  }
+
+  private static boolean isFrom(Table locked, Table source, Table uv) {
+    if (source.has("git")) {
+      String address = URLDecoder.decode(locked.textIfAny("git").orElse("").replace("+", "%2B"), UTF_8);
+      return locked.has("git") && Stream.of("tag", "branch", "rev").flatMap(key -> source.textIfAny(key).stream()).allMatch(reference -> address.contains("=" + reference + "#"));
+    }
+    // The lock has no logins, and rewrites the paths of local indexes.
+    return source.has("marker")
+        || uv.tables("index").stream()
+            .filter(index -> source.has("index") && index.textIfAny("name").equals(source.textIfAny("index")))
+            .map(index -> index.text("url"))
+            .filter(url -> url.matches("https?://[^@$]*"))
+            .allMatch(url -> locked.textIfAny("registry").orElse("").replaceFirst("/$", "").equalsIgnoreCase(url.replaceFirst("/$", "")));
+  }
+
 
   /// A source counts only for a direct dependency.
   private boolean isRequired(ProjectName name) {

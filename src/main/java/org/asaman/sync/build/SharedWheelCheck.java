@@ -31,12 +31,12 @@ record SharedWheelCheck(BuildService engine, Planner planner) {
           plan.wheels(target).stream()
               .filter(planned -> planned.action() == PlannedWheel.Action.SHARE && planned.entry().isPresent() && !results.hasFailed(planned.line()))
               .map(PlannedWheel::chosenWheel)
-              .filter(wheel -> wheel.name().tags().stream().anyMatch(tag -> tag.abi().startsWith("abi3")))
+              .filter(wheel -> !wheel.name().isForAnyPlatform())
               .toList();
       shared.forEach(wheel -> checkModuleNames(wheel, target).ifPresent(failures::add));
       // The load test needs the target's Python, so it runs only for a new wheel or a new target.
       boolean isNewTarget = plan.project().committedLock().flatMap(lock -> lock.find(target.key())).isEmpty();
-      List<Path> untested = shared.stream().filter(wheel -> isNewTarget || !plan.project().listed().has(wheel)).map(WheelFile::file).toList();
+      List<Path> untested = shared.stream().filter(wheel -> wheel.name().tags().stream().anyMatch(tag -> tag.abi().startsWith("abi3"))).filter(wheel -> isNewTarget || !plan.project().listed().has(wheel)).map(WheelFile::file).toList();
       if (failures.isEmpty() && !untested.isEmpty()) {
         failures.addAll(load(plan, target, untested));
       }

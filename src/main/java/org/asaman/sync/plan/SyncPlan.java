@@ -121,8 +121,7 @@ public final class SyncPlan {
 
   private Optional<PlannedWheel> fromThisRun(PlannedWheel missing) {
     return built.getOrDefault(missing.target().key(), List.of()).stream()
-        .filter(wheel -> wheel.release().isBuildOf(missing.lockedRelease()) && wheel.isOwn() == missing.entry().isPresent())
-.min(Comparator.comparing(wheel -> !wheel.release().equals(missing.lockedRelease())))
+        .filter(wheel -> missing.accepts(wheel.release())).findFirst()
         .map(wheel -> missing.with(PlannedWheel.Action.KEEP, Optional.of(wheel)));
   }
 

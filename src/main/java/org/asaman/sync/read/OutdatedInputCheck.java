@@ -19,7 +19,7 @@ import org.asaman.formats.requirements.Release;
 
 /// Checks that the application's lock and the settings are up to date, before a sync changes
 /// anything. With `--locked` a mismatch is an error, and otherwise a warning.
-record OutdatedInputCheck(SyncProject project, Listener listener) {
+record OutdatedInputCheck(SyncProject project, UvSettings uv, Listener listener) {
   void run() {
     SyncRequest request = project.request();
     checkInput(request);
@@ -57,10 +57,10 @@ record OutdatedInputCheck(SyncProject project, Listener listener) {
     } else if (!drift.changed().isEmpty()) {
       problem = "was made before " + manifest + " changed " + Wording.some(drift.changed(), 3);
     } else {
-      if (request.locked() && drift.coverage() != LockDrift.Coverage.COMPLETE) {
+      if (request.locked() && drift.finds() != LockDrift.Finds.ALL) {
         listener.note(
             "asaman cannot tell whether " + request.input()
-                + (drift.coverage() == LockDrift.Coverage.NONE ? " is up to date" : " has packages that " + manifest + " no longer requires")
+                + (drift.finds() == LockDrift.Finds.NOTHING ? " is up to date" : " has packages that " + manifest + " no longer requires")
                 + "; check that with the tool that wrote it");
       }
       return;
@@ -69,9 +69,7 @@ record OutdatedInputCheck(SyncProject project, Listener listener) {
     String hint = tool == Installer.PIP
         ? "write it again with the tool that made it"
         : "run " + tool.program() + " lock" + InlineScript.ofLock(request.input()).map(script -> " --script " + script.file()).orElse("");
-    if (request.locked()) {
-      throw AsamanException.outdated(
-          request.input(), problem, List.of(), hint + ", and then asaman sync");
+    if (request.locked() || uv.requiresCurrentLock()) { throw AsamanException.outdated( request.input(), problem, List.of(), hint + ", and then asaman sync");
     }
     listener.warn(request.input() + " " + problem + "; " + hint);
   }

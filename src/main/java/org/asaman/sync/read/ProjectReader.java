@@ -71,7 +71,7 @@ public final class ProjectReader {
     VerifiedFileIndex listed = VerifiedFileIndex.read(layout.verifiedFile(), layout.input());
     SyncProject project =
         project(request, files, targets, listed, WheelFile.readAll(request.output()));
-    new OutdatedInputCheck(project, planner.listener()).run();
+    new OutdatedInputCheck(project, UvSettings.of(layout.input(), planner.host().environment()), planner.listener()).run();
     return project;
   }
 

@@ -49,14 +49,16 @@ public record UvSettings(Path input, Map<String, String> variables, List<Table> 
   }
 
   /// Adds the variables that count like `--no-dev` and `--no-install-project`.
-  public InstallPart narrow(InstallPart part) {
+  ///
+/// @param named the groups on the command line, which count even if they are default groups
+public InstallPart narrow(InstallPart part, Selection named) {
     Set<String> noGroups = new HashSet<>(part.noGroups());
     text("UV_NO_GROUP").stream().flatMap(names -> Stream.of(names.split("\\s+"))).map(ProjectName::normalise).forEach(noGroups::add);
     if (isOn("UV_NO_DEV")) {
       noGroups.add("dev");
     }
     if (isOn("UV_NO_DEFAULT_GROUPS")) {
-      noGroups.addAll(InstallPart.defaultGroups(new InputFiles(variables, Selection.TO_BUILD).parsed(input)));
+      InstallPart.defaultGroups(new InputFiles(variables, Selection.TO_BUILD).parsed(input)).stream().filter(group -> !named.hasGroup(group)).forEach(noGroups::add);
     }
     return new InstallPart(part.chosen(), noGroups, part.noProject() || isOn("UV_NO_INSTALL_PROJECT"), part.members());
   }
@@ -64,6 +66,11 @@ public record UvSettings(Path input, Map<String, String> variables, List<Table> 
   /// The value of `UV_PYTHON`.
   public Optional<String> python() {
     return text("UV_PYTHON");
+  }
+
+  /// Whether a lock that is out of date is an error.
+  boolean requiresCurrentLock() {
+    return isOn("UV_LOCKED");
   }
 
   public boolean installsEditable() {

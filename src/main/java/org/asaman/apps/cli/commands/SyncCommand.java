@@ -223,7 +223,7 @@ public final class SyncCommand extends ProgramCommand {
         upgrade.choice(buildDeps, List.of(), List.of()),
         LockKind.PLAIN,
         locked ? SyncRequest.Mode.LOCKED : fix ? SyncRequest.Mode.FIX : SyncRequest.Mode.DEFAULT,
-        noInstall ? Optional.empty() : Optional.of(UvSettings.of(layout.input(), console.environment()).narrow(part())),
+        noInstall ? Optional.empty() : Optional.of(UvSettings.of(layout.input(), console.environment()).narrow(part(), packages.selection.of(List.of(layout.input()), false))),
         new WheelSources(wheelhouses.stream().map(SyncCommand::wheelhouse).toList(), !noBuild));
     return locked ? request.withSelectionAsPart() : request;
   }
