@@ -71,7 +71,7 @@ def repeats(line: str, shown: list[str]) -> bool:
 
 def faults(step: Step, output: str, code: int) -> list[str]:
     shown = [plain(line) for line in step.shown if line and line != ELLIPSIS]
-    rest = [plain(line) for line in output.splitlines() if line]
+    rest = [plain(line) for line in output.splitlines() if line and not line.startswith("running ")]
     found = [] if code == step.code else [f"the exit code is {code}, not {step.code}"]
     for line in shown:
         if line in rest:

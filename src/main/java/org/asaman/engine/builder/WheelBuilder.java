@@ -184,4 +184,9 @@ public record WheelBuilder(
         .flatMap(Function.identity())
         .toList();
   }
+
+  /// Whether a build server runs its builds.
+  public boolean executesElsewhere() {
+    return frontend.runner().executesElsewhere();
+  }
 }

@@ -1,5 +1,4 @@
 package org.asaman.engine.cross;
-import org.asaman.formats.config.PythonName;
 
 import java.util.List;
 import java.util.SortedMap;
@@ -10,6 +9,7 @@ import org.asaman.engine.exec.Directory.Node;
 import org.asaman.engine.exec.Folders;
 import org.asaman.engine.exec.Tree;
 import org.asaman.engine.platform.Platform;
+import org.asaman.formats.config.PythonName;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.resource.Resource;
@@ -38,7 +38,11 @@ record CrossPrefix(Folders folders, Platform target) {
 
   /// A free-threaded Python has a `t` in the names of its folder and its configuration.
   private static String text(String name, PythonName python) {
-    return python.freeThreaded() ? text(name).replace("_sysconfigdata__", "_sysconfigdata_t_").replace("python3.??", "python3.??t") : text(name);
+    return python.freeThreaded()
+        ? text(name)
+            .replace("_sysconfigdata__", "_sysconfigdata_t_")
+            .replace("python3.??", "python3.??t")
+        : text(name);
   }
 
   Digest of(List<BuildMethod.Unpacked> packages, String python) {

@@ -25,7 +25,8 @@ final class UvTarget {
     if (interpreter.site().isHost()) {
       return List.of("--python", interpreter.binary().toString());
     }
-    if (!isCpython(interpreter)) { throw bad(interpreter, "is not CPython, and --root supports nothing else");
+    if (!isCpython(interpreter)) {
+      throw bad(interpreter, "is not CPython, and --root supports nothing else");
     }
     return List.of(
         "--python-version", interpreter.version(), "--python-platform", platform(interpreter));
@@ -42,7 +43,7 @@ final class UvTarget {
   }
 
   private static boolean isCpython(Interpreter interpreter) {
-    return interpreter.implementation().equals("cpython") ;
+    return interpreter.implementation().equals("cpython");
   }
 
   private static String machine(Interpreter interpreter) {

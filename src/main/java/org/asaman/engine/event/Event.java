@@ -1,5 +1,7 @@
 package org.asaman.engine.event;
 
+import java.time.Duration;
+import java.util.OptionalInt;
 import org.asaman.formats.requirements.Release;
 
 /// Something that happened while a command ran; data for whoever shows progress.
@@ -22,6 +24,14 @@ public sealed interface Event {
   /// A subject enters a phase, its first one or the next: `fetch`, `pin`, `resolve`, `environment`,
   /// `ask`, `build`, `check`, `repair`, `load`.
   record Phase(String subject, String phase) implements Event {}
+
+  /// The log of a subject's build has reached this step.
+  ///
+  /// @param total empty if the log does not say how many steps there are
+  record Step(String subject, int done, OptionalInt total) implements Event {}
+
+  /// A build starts, and the last one of its package took this long.
+  record Expected(String subject, Duration time) implements Event {}
 
   /// So many bytes of a large file have arrived. [Waiting] follows when it ends.
   record Download(String subject, long received, long size) implements Event {}

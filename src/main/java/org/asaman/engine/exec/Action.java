@@ -13,7 +13,16 @@ import org.asaman.formats.digest.Digest;
 /// platform wheels, the toolchain's. The time limit is no part of the digest: it changes whether
 /// there is a result, never which.
 public record Action(
-    Digest command, Digest inputRoot, String salt, Conditions conditions, Duration timeout) {
+    Digest command, Digest inputRoot, String salt, Conditions conditions, TimeLimit limit) {
+  public Action(
+      Digest command, Digest inputRoot, String salt, Conditions conditions, Duration timeout) {
+    this(command, inputRoot, salt, conditions, TimeLimit.of(timeout));
+  }
+
+  /// The limit where nobody sees the output in time, as on a build server.
+  public Duration timeout() {
+    return limit.silent();
+  }
 
   public byte[] toBytes() {
     return toBytes(conditions.properties());
@@ -45,6 +54,6 @@ public record Action(
   }
 
   public Action withSalt(String other) {
-    return new Action(command, inputRoot, other, conditions, timeout);
+    return new Action(command, inputRoot, other, conditions, limit);
   }
 }

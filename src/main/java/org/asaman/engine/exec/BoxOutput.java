@@ -4,8 +4,10 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
@@ -35,6 +37,8 @@ final class BoxOutput {
   private final Metered logged;
   private final Metered archived;
   private final LogEnd end = new LogEnd();
+  private final StepReader steps = new StepReader();
+  private volatile long lastOutput = System.nanoTime();
   private final FutureTask<Long> log;
   private final FutureTask<List<OutputFile>> outputs;
 
@@ -68,12 +72,23 @@ final class BoxOutput {
     long sum = 0;
     for (int n = logged.read(buffer); n >= 0; n = logged.read(buffer)) {
       end.write(buffer, n);
+      steps.read(buffer, n);
+      lastOutput = System.nanoTime();
       sum += n;
       if (n < buffer.length / 8 && sum < SHORT_LOG) {
         boolean _ = process.waitFor(20, TimeUnit.MILLISECONDS);
       }
     }
     return sum;
+  }
+
+  Optional<StepCount> step() {
+    return steps.latest();
+  }
+
+  /// How long the log has not grown.
+  Duration silence() {
+    return Duration.ofNanos(System.nanoTime() - lastOutput);
   }
 
   /// Whether it is more than a box may send.

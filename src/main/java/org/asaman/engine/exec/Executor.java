@@ -1,7 +1,5 @@
 package org.asaman.engine.exec;
 
-import java.util.function.Consumer;
-
 /// Evaluates actions: here ([LocalExecutor]) or elsewhere, with the same result.
 public interface Executor {
 
@@ -9,11 +7,19 @@ public interface Executor {
   ///
   /// What the action names is in the store, and so is what the result names.
   ///
-  /// @param phases is told in a word what happens to an action on its way to other machines and
-  ///   back: `upload`, `queue`, [#RUNS], `download`
   /// @throws org.asaman.formats.problem.AsamanException when the action could not be run at all
   /// @throws InterruptedException when the calling thread is interrupted; the action is ended first
-  ActionResult execute(Action action, Consumer<String> phases) throws InterruptedException;
+  ActionResult execute(Action action, Observer observer) throws InterruptedException;
+
+  /// Follows an action while it runs.
+  interface Observer {
+    /// Gets what happens to an action on its way to other machines and back: `upload`, `queue`,
+    /// [#RUNS] or `download`.
+    void phase(String word);
+
+    /// Gets the step that the log of a local action has reached.
+    default void step(StepCount count) {}
+  }
 
   /// Makes an input ready for the actions to come.
   default void offer(InputFolder input) {

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +13,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.asaman.engine.exec.ActionResult.OutputFile;
 import org.asaman.engine.exec.Directory.Node;
 import org.asaman.engine.process.ChildProcess;
@@ -110,13 +108,18 @@ public final class LocalExecutor implements Executor {
   }
 
   @Override
-  public ActionResult execute(Action action, Consumer<String> phases) throws InterruptedException {
-    return execute(action, "");
+  public ActionResult execute(Action action, Observer observer) throws InterruptedException {
+    return execute(action, "", observer);
   }
 
   /// Runs an action whose command reads `input`, which may hold passwords: unlike all that an
   /// action names it is not stored, and unlike arguments no other user sees it.
   public ActionResult execute(Action action, String input) throws InterruptedException {
+    return execute(action, input, _ -> {});
+  }
+
+  private ActionResult execute(Action action, String input, Observer observer)
+      throws InterruptedException {
     Path folder = store.temporaryFolder("action");
     try {
       Reapi.Command command = Reapi.Command.parseFrom(store.read(action.command()));
@@ -133,7 +136,9 @@ public final class LocalExecutor implements Executor {
         throw new IOException("no folder " + place + " in the input root");
       }
       if (sandbox.filter(one -> one.sandbox().hasMounts()).isEmpty()) {
-        Step step = new Step(action, command.getArgumentsList(), environment, input, files, output);
+        Step step =
+            new Step(
+                action, command.getArgumentsList(), environment, input, files, output, observer);
         return onHost(step, "/" + place, folder);
       }
       BoxInputs inputs =
@@ -152,7 +157,7 @@ public final class LocalExecutor implements Executor {
       BoxOutput sent =
           new BoxOutput(
               process, process.getErrorStream(), process.getInputStream(), output, limits, store);
-      return run(process, sent, input, action, () -> Optional.of(sent.outputs()));
+      return run(process, sent, input, action, observer, () -> Optional.of(sent.outputs()));
     } catch (IOException e) {
       throw AsamanException.badFile(folder, "the build cannot be run", e, "");
     } finally {
@@ -167,7 +172,8 @@ public final class LocalExecutor implements Executor {
       SortedMap<String, String> environment,
       String input,
       Digest files,
-      String output) {}
+      String output,
+      Observer observer) {}
 
   /// What is built in a folder that stands in for the usual one is built in a second one too.
   private ActionResult onHost(Step step, String place, Path scratch)
@@ -217,6 +223,7 @@ public final class LocalExecutor implements Executor {
         sent,
         step.input,
         step.action,
+        step.observer,
         () -> host.outputs(step.output, limits.output(), store));
   }
 
@@ -253,11 +260,11 @@ public final class LocalExecutor implements Executor {
   }
 
   private ActionResult run(
-      Process process, BoxOutput sent, String input, Action action, Outputs made)
+      Process process, BoxOutput sent, String input, Action action, Observer observer, Outputs made)
       throws IOException, InterruptedException {
     long began = System.nanoTime();
     ChildProcess.feed(process, input);
-    int exitCode = await(process, sent, action.timeout());
+    int exitCode = await(process, sent, action.limit(), observer);
     long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began);
     Optional<List<OutputFile>> outputs = exitCode == 0 ? made.read() : Optional.of(List.of());
     String form = sandbox.map(one -> one.sandbox().form()).orElse("none");
@@ -269,11 +276,13 @@ public final class LocalExecutor implements Executor {
         seconds);
   }
 
-  private int await(Process process, BoxOutput sent, Duration timeout) throws InterruptedException {
-    long deadline = System.nanoTime() + timeout.toNanos();
+  private int await(Process process, BoxOutput sent, TimeLimit limit, Observer observer)
+      throws InterruptedException {
+    long deadline = System.nanoTime() + limit.total().toNanos();
     try {
       while (!process.waitFor(LOOK_EVERY_MILLIS, TimeUnit.MILLISECONDS)) {
-        if (System.nanoTime() > deadline) {
+        sent.step().ifPresent(observer::step);
+        if (System.nanoTime() > deadline || sent.silence().compareTo(limit.silent()) > 0) {
           return TIMED_OUT;
         }
         if (sent.isTooMuch()) {

@@ -176,6 +176,14 @@ public record SourcePackage(
         .anyMatch(one -> one.name().equals("rust") || sdist.digest().size() > LARGE);
   }
 
+  /// Whether its build probably starts a compiler for each processor.
+  public boolean compilesInParallel() {
+    return looksLong()
+        || !cargo.manifests().isEmpty()
+        || buildSystem.requires().stream()
+            .anyMatch(text -> text.matches("(?is)(meson|ninja|cmake|scikit[-_]build).*"));
+  }
+
   /// Whether what the backend asks for counts.
   public boolean heedsBackend() {
     return config.buildRequires().isEmpty();

@@ -1,7 +1,7 @@
 package org.asaman.engine.frontend;
 
+import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.asaman.engine.environment.Environments;
 import org.asaman.engine.environment.Environments.PreparedEnvironment;
@@ -11,6 +11,7 @@ import org.asaman.engine.exec.Action;
 import org.asaman.engine.exec.ActionResult;
 import org.asaman.engine.exec.Executor;
 import org.asaman.engine.exec.LocalExecutor;
+import org.asaman.engine.exec.StepCount;
 import org.asaman.engine.exec.Toolchains;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.fetch.Sources;
@@ -71,6 +72,22 @@ public final class ActionRunner {
     return evaluate(source, action, environment, phases(source.subject(), phase));
   }
 
+  /// Runs the backend to build a wheel, and says how long that took the last time.
+  ActionResult build(SourcePackage source, Action action, Optional<PreparedEnvironment> environment)
+      throws InterruptedException {
+    BuildTimes times = new BuildTimes(sources.store());
+    listener.on(new Event.Phase(source.subject(), Executor.RUNS));
+    times
+        .of(source.name())
+        .ifPresent(time -> listener.on(new Event.Expected(source.subject(), time)));
+    ActionResult result =
+        evaluate(source, action, environment, phases(source.subject(), Executor.RUNS));
+    if (result.exitCode() == 0) {
+      times.remember(source.name(), Duration.ofSeconds(result.seconds()));
+    }
+    return result;
+  }
+
   /// Runs an action that needs neither a source nor its compilers.
   public ActionResult execute(String subject, String phase, Action action)
       throws InterruptedException {
@@ -78,10 +95,18 @@ public final class ActionRunner {
     return executor(PackagePins.NONE).execute(action, phases(subject, phase));
   }
 
-  private Consumer<String> phases(String subject, String phase) {
-    return word -> {
-      String shown = phase.equals(Executor.RUNS) ? word : phase + ": " + word;
-      listener.on(new Event.Phase(subject, word.equals(Executor.RUNS) ? phase : shown));
+  private Executor.Observer phases(String subject, String phase) {
+    return new Executor.Observer() {
+      @Override
+      public void phase(String word) {
+        String shown = phase.equals(Executor.RUNS) ? word : phase + ": " + word;
+        listener.on(new Event.Phase(subject, word.equals(Executor.RUNS) ? phase : shown));
+      }
+
+      @Override
+      public void step(StepCount count) {
+        listener.on(new Event.Step(subject, count.done(), count.total()));
+      }
     };
   }
 
@@ -90,7 +115,7 @@ public final class ActionRunner {
       SourcePackage source,
       Action action,
       Optional<PreparedEnvironment> environment,
-      Consumer<String> phases)
+      Executor.Observer phases)
       throws InterruptedException {
     Executor executor = executor(source);
     offer(executor, source, environment);

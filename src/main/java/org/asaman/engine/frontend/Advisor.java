@@ -191,8 +191,12 @@ record Advisor(
   /// For a file of the source that is not in its sdist.
   Hint file(String name) {
     return Hint.of(
-        "the source distribution lacks " + name + "; "
-            + (tools == Tools.PROJECT ? "include it, as with MANIFEST.in" : "supply it with the setting 'sources' in " + table()));
+        "the source distribution lacks "
+            + name
+            + "; "
+            + (tools == Tools.PROJECT
+                ? "include it, as with MANIFEST.in"
+                : "supply it with the setting 'sources' in " + table()));
   }
 
   /// For a variable that a build asks for.
@@ -203,7 +207,10 @@ record Advisor(
         ? Hint.followed("")
         : Hint.of(
             (alternative.isEmpty() ? "the build asks for the variable " + name : alternative)
-                + "; builds do not see the variables of your shell, so set " + name + " with the setting 'environment' in " + table());
+                + "; builds do not see the variables of your shell, so set "
+                + name
+                + " with the setting 'environment' in "
+                + table());
   }
 
   /// For a backend that asks git for the version.

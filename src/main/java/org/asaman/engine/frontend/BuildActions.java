@@ -3,7 +3,6 @@ package org.asaman.engine.frontend;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +15,7 @@ import org.asaman.engine.exec.Command;
 import org.asaman.engine.exec.Conditions;
 import org.asaman.engine.exec.Folders;
 import org.asaman.engine.exec.SandboxChoice;
+import org.asaman.engine.exec.TimeLimit;
 import org.asaman.engine.exec.Toolchains;
 import org.asaman.engine.exec.Tree;
 import org.asaman.engine.fetch.SourcePackage;
@@ -43,7 +43,7 @@ public final class BuildActions {
   private final Store store;
   private final Interpreter interpreter;
   private final BuildVariables fixed;
-  private final Duration timeout;
+  private final TimeLimit timeout;
   private final String runner;
   private final Path basePrefix;
 
@@ -130,7 +130,7 @@ public final class BuildActions {
         source.config().network()
             ? conditions(source.pins(), variant).with(Conditions.NETWORK, "host")
             : conditions(source.pins(), variant),
-        source.config().timeout().orElse(timeout));
+        source.config().timeout().map(TimeLimit::of).orElse(timeout));
   }
 
   /// The same action where a compiler may have a say.

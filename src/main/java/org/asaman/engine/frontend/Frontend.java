@@ -308,7 +308,9 @@ public record Frontend(
     ActionResult result =
         remembered.isPresent()
             ? remembered.get()
-            : runner.execute(source, Executor.RUNS, action, environment);
+            : order.onlyAsk()
+                ? runner.execute(source, Executor.RUNS, action, environment)
+                : runner.build(source, action, environment);
     return new Attempt(
         pure,
         action,

@@ -62,8 +62,8 @@ record LogCause(String kind, Pattern line, String names) {
               named,
               "run asaman lock --hermetic --upgrade, which pins what Meson's .wrap files name, or ");
       case "file" -> advisor.file(found);
-case "variable" -> advisor.unsetVariable(found, names);
-case "version" -> advisor.version();
+      case "variable" -> advisor.unsetVariable(found, names);
+      case "version" -> advisor.version();
       case "strict" ->
           advisor.flags("since version 14, GCC refuses this old C code", "-fpermissive", "CFLAGS");
       case "cflag" ->

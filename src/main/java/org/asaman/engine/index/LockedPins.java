@@ -1,11 +1,11 @@
 package org.asaman.engine.index;
-import java.util.HashSet;
-import java.util.Set;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.asaman.formats.requirements.LockedIndex;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
@@ -22,27 +22,37 @@ public final class LockedPins {
       if (line.target() instanceof Target.Named(Requirement named)
           && sources.stream()
               .noneMatch(source -> source.pins(named.name()) || source.excludes(named.name()))) {
-        line.index().ifPresent(index -> locked.computeIfAbsent(named.name().value(), _ -> new HashSet<>()).add(index));
+        line.index()
+            .ifPresent(index ->
+                locked.computeIfAbsent(named.name().value(), _ -> new HashSet<>()).add(index));
       }
     }
     return sources.stream()
         .map(source ->
-            source.pinning(locked.entrySet().stream().filter(entry -> isPinned(entry.getValue(), source, sources)).map(Map.Entry::getKey).toList()))
+            source.pinning(
+                locked.entrySet().stream()
+                    .filter(entry -> isPinned(entry.getValue(), source, sources))
+                    .map(Map.Entry::getKey)
+                    .toList()))
         .toList();
   }
 
   /// @param locked the indexes of one package. Conflicting extras may take it from several
-  private static boolean isPinned(Set<LockedIndex> locked, IndexSource source, List<IndexSource> all) {
+  private static boolean isPinned(
+      Set<LockedIndex> locked, IndexSource source, List<IndexSource> all) {
     boolean isNamed = locked.stream().anyMatch(index -> names(index, source));
     if (source.role() != IndexSource.Role.MAIN) {
       return isNamed;
     }
     if (locked.size() > 1) {
       // The main index may be a mirror of one that the lock names.
-      return isNamed || locked.stream().anyMatch(index -> all.stream().noneMatch(other -> names(index, other)));
+      return isNamed
+          || locked.stream()
+              .anyMatch(index -> all.stream().noneMatch(other -> names(index, other)));
     }
     // The only general index needs no pins, which would change cache keys with every lock.
-    return isNamed && all.stream().filter(other -> other.role() != IndexSource.Role.EXPLICIT).count() > 1;
+    return isNamed
+        && all.stream().filter(other -> other.role() != IndexSource.Role.EXPLICIT).count() > 1;
   }
 
   private static boolean names(LockedIndex locked, IndexSource source) {

@@ -1,5 +1,4 @@
 package org.asaman.engine.index;
-import java.util.stream.Stream;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,6 +16,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.process.Backoff;
 import org.asaman.engine.store.ScratchFolder;
@@ -523,7 +523,11 @@ public final class PackageIndex {
         : pinned.stream()
             .flatMap(index -> ask(name, List.of(index)).stream())
             .reduce((first, next) ->
-                new Project(name, first.from() + " and " + next.from(), Stream.concat(first.files().stream(), next.files().stream()).toList(), first.status().or(next::status)));
+                new Project(
+                    name,
+                    first.from() + " and " + next.from(),
+                    Stream.concat(first.files().stream(), next.files().stream()).toList(),
+                    first.status().or(next::status)));
   }
 
   private Optional<Project> ask(ProjectName name, List<Index> indexes) {

@@ -35,7 +35,7 @@ public record UvFiles(ToolSettings settings) {
             : Stream.of(
                 (settings.variable("XDG_CONFIG_DIRS").orElse("/etc/xdg") + ":/etc").split(":")))
         .filter(_ -> settings.variable("UV_NO_SYSTEM_CONFIG").filter(UvFiles::isOn).isEmpty())
-.flatMap(folder -> ToolSettings.file(Path.of(folder, "uv/uv.toml")).stream())
+        .flatMap(folder -> ToolSettings.file(Path.of(folder, "uv/uv.toml")).stream())
         .findFirst()
         .ifPresent(files::add);
     return files;

@@ -171,23 +171,41 @@ public record LoadTest(
         });
   }
 
-  /// Tries a wheel that has passed the test in the Python that built it. Returns why it does not load in this one.
-  public Optional<Problem> runShared(Release release, Digest wheel, RunWheels wheels) throws InterruptedException {
+  /// Tries a wheel that has passed the test in the Python that built it. Returns why it does not
+  /// load in this one.
+  public Optional<Problem> runShared(Release release, Digest wheel, RunWheels wheels)
+      throws InterruptedException {
     Optional<List<String>> imports = imports(release);
     if (imports.filter(List::isEmpty).isPresent()) {
       return Optional.empty();
     }
     RunWheels.Dependencies dependencies = wheels.of(release, wheel);
-    Answer answer = ask(release, actions.of(LoadAction.Wheel.published(release, wheel), dependencies, imports, runner.toolchains()));
+    Answer answer =
+        ask(
+            release,
+            actions.of(
+                LoadAction.Wheel.published(release, wheel),
+                dependencies,
+                imports,
+                runner.toolchains()));
     listener.on(new Event.Waiting(release.subject()));
     answer.obstacle().ifPresent(why -> notTried(release, why, List.of(), false));
     String python = "Python " + system.python().target().python();
     Optional<LoadFinding> fault =
-        answer.findings().stream().filter(finding -> finding.kind() == LoadFinding.Kind.CRASH || finding.kind() == LoadFinding.Kind.SYMBOL).findFirst();
+        answer.findings().stream()
+            .filter(finding ->
+                finding.kind() == LoadFinding.Kind.CRASH
+                    || finding.kind() == LoadFinding.Kind.SYMBOL)
+            .findFirst();
     answer.findings().stream()
         .filter(_ -> fault.isEmpty())
         .findFirst()
-        .ifPresent(finding -> notTried(release, finding + " in " + python, List.of(), isExpected(finding, dependencies.absent().isEmpty())));
+        .ifPresent(finding ->
+            notTried(
+                release,
+                finding + " in " + python,
+                List.of(),
+                isExpected(finding, dependencies.absent().isEmpty())));
     return fault.map(finding ->
         new Problem.BuildFailed(
             release.subject(),
@@ -201,7 +219,11 @@ public record LoadTest(
   /// The setting `imports` of a package.
   private Optional<List<String>> imports(Release release) {
     return configs.stream()
-        .map(config -> BuildRules.NEWEST.defaults().under(config.of(release.name(), release.version()), InstallerSettings.NONE, release))
+        .map(config ->
+            BuildRules.NEWEST
+                .defaults()
+                .under(
+                    config.of(release.name(), release.version()), InstallerSettings.NONE, release))
         .flatMap(config -> config.wheel().imports().stream())
         .findFirst();
   }

@@ -92,7 +92,12 @@ public final class PackagePinner {
       throws InterruptedException {
     Pass pass = new Pass(plans, builds, newestKept);
     new Pipeline(
-            builder.sources(), plans, Collections.nCopies(plans.size(), Set.of()), pass, listener)
+            builder.sources(),
+            plans,
+            Collections.nCopies(plans.size(), Set.of()),
+            pass,
+            builder.executesElsewhere(),
+            listener)
         .run(atOnce);
     return IntStream.range(0, plans.size()).mapToObj(pass::result).toList();
   }

@@ -87,7 +87,12 @@ public record BuildLock(
                 && line.target().fileName().map(wheel.filename()::equals).orElse(true)
                 && line.project().flatMap(wheel::version).filter(line.target()::allows).isPresent())
         // A pin such as ==2 also allows 2+cpu, which another line may ask for.
-        .min(Comparator.comparing(wheel -> line.project().flatMap(wheel::version).filter(version -> !version.equals(version.withoutLocal())).isPresent()));
+        .min(
+            Comparator.comparing(wheel ->
+                line.project()
+                    .flatMap(wheel::version)
+                    .filter(version -> !version.equals(version.withoutLocal()))
+                    .isPresent()));
   }
 
   public List<LockedPackage> requested() {
@@ -194,12 +199,15 @@ public record BuildLock(
     return interpreters().anyMatch(python -> python.mayInstall(wheel));
   }
 
-  /// Older locks that are not hermetic do not say that their Python was free-threaded. They list the build tools for both kinds.
+  /// Older locks that are not hermetic do not say that their Python was free-threaded. They list
+  /// the build tools for both kinds.
   private Stream<LockedInterpreter> interpreters() {
-    return Stream.of(interpreter, new LockedInterpreter(interpreter.implementation(), interpreter.version(), interpreter.platform(), true))
+    return Stream.of(
+            interpreter,
+            new LockedInterpreter(
+                interpreter.implementation(), interpreter.version(), interpreter.platform(), true))
         .limit(hermetic().isPresent() ? 1 : 2);
   }
-
 
   /// Whether it pins a Python package or a build tool of this name.
   public boolean hasProject(ProjectName name) {

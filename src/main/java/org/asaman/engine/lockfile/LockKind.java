@@ -1,21 +1,17 @@
 package org.asaman.engine.lockfile;
-import org.asaman.formats.config.PythonName;
 
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.platform.Platform;
 import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.OnlyBinary;
+import org.asaman.formats.config.PythonName;
 import org.asaman.formats.config.SyncTable;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.requirements.Version;
 
 /// The choices that hold for a whole lock.
 ///
@@ -134,6 +130,4 @@ public record LockKind(
         + (hermetic ? ", hermetic with build rules " + rules : ", not hermetic")
         + (fromSource ? ", with build tools from source" : "");
   }
-
-
 }

@@ -172,7 +172,8 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
             new LockedInterpreter(
                 interpreter.text("implementation"),
                 interpreter.text("version"),
-                interpreter.text("platform"), interpreter.isTrue("free-threaded")),
+                interpreter.text("platform"),
+                interpreter.isTrue("free-threaded")),
             fromSource,
             packages,
             requirements,

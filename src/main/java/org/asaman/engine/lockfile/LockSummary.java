@@ -1,5 +1,4 @@
 package org.asaman.engine.lockfile;
-import org.asaman.formats.config.PythonName;
 
 import java.util.List;
 import java.util.Map;
@@ -9,6 +8,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.engine.toolchain.ToolchainSpec;
+import org.asaman.formats.config.PythonName;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.MergeConflict;
 import org.asaman.formats.toml.Table;
@@ -67,9 +67,12 @@ public record LockSummary(
               .map(spec -> spec.with(rules))
               .toList();
       Table interpreter = root.tableOrEmpty("interpreter");
-List<String> pythons =
+      List<String> pythons =
           hermetic.isEmpty()
-              ? interpreter.textIfAny("version").map(version -> new PythonName(version, interpreter.isTrue("free-threaded")).minor())
+              ? interpreter
+                  .textIfAny("version")
+                  .map(version ->
+                      new PythonName(version, interpreter.isTrue("free-threaded")).minor())
                   .stream()
                   .toList()
               : hermetic.stream().map(ToolchainSpec::python).distinct().toList();

@@ -1,14 +1,14 @@
 package org.asaman.engine.lockfile;
-import org.asaman.formats.problem.Attempt;
-import org.asaman.formats.config.PythonName;
-import org.asaman.engine.toolchain.ToolchainSpec;
 
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.platform.PythonTarget;
+import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.config.PythonName;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.wheel.WheelName;
 
 /// All that a lock file pins: a [BuildLock] for each Python on each platform. Only a hermetic lock
@@ -56,19 +56,19 @@ public record LockTargets(List<BuildLock> all) {
   public BuildLock nearest(WheelName wheel, Optional<BuildRecord> record) {
     BuildLock byName = nearest(wheel);
     return record
-        .flatMap(claim ->
-            find(new PythonTarget(python(claim.inputs()), byName.target().platform())))
+        .flatMap(
+            claim -> find(new PythonTarget(python(claim.inputs()), byName.target().platform())))
         .filter(one -> one.interpreter().mayInstall(wheel))
         .orElse(byName);
   }
 
   /// Only the toolchain of a record says whether its Python was free-threaded.
   private static String python(BuildRecord.Inputs inputs) {
-    return inputs.pinnedToolchain()
+    return inputs
+        .pinnedToolchain()
         .flatMap(pinned -> Attempt.parse(() -> ToolchainSpec.parse(pinned.spec())))
         .filter(ToolchainSpec::isHermetic)
         .map(ToolchainSpec::python)
         .orElseGet(() -> PythonName.of(inputs.python().version()).minor());
   }
-
 }

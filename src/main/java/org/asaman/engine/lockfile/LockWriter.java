@@ -189,9 +189,10 @@ public final class LockWriter {
   /// A target lists only the wheels for its builder's processor and version of Python.
   private boolean isListed(DistributionFile wheel) {
     return !hasTargets
-        || WheelName.tryParse(wheel.filename()).stream().flatMap(name -> name.tags().stream()).anyMatch(lock.toolPython()::hasVersionOf);
+        || WheelName.tryParse(wheel.filename()).stream()
+            .flatMap(name -> name.tags().stream())
+            .anyMatch(lock.toolPython()::hasVersionOf);
   }
-
 
   private void header(String brackets, String table) {
     text.append("\n" + brackets.formatted((hasTargets ? "targets." : "") + table) + "\n");

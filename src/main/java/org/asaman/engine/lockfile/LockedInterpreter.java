@@ -1,6 +1,4 @@
 package org.asaman.engine.lockfile;
-import org.asaman.formats.config.PythonName;
-import org.asaman.formats.wheel.Tag;
 
 import java.util.Map;
 import java.util.Optional;
@@ -9,18 +7,24 @@ import java.util.regex.Pattern;
 import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.PythonName;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.Tag;
 import org.asaman.formats.wheel.WheelName;
 
 /// The interpreter that a lock was made for, in the words of environment markers.
 ///
 /// @param version the full version, such as `3.11.7`
 /// @param platform `sysconfig.get_platform()`, such as `linux-x86_64`
-public record LockedInterpreter(String implementation, String version, String platform, boolean freeThreaded) {
+public record LockedInterpreter(
+    String implementation, String version, String platform, boolean freeThreaded) {
 
   public static LockedInterpreter of(Interpreter interpreter) {
     return new LockedInterpreter(
-        interpreter.implementation(), interpreter.version(), interpreter.platform(), interpreter.isFreeThreaded());
+        interpreter.implementation(),
+        interpreter.version(),
+        interpreter.platform(),
+        interpreter.isFreeThreaded());
   }
 
   /// Whether what was resolved for this interpreter holds for the other: releases of one minor
@@ -34,7 +38,8 @@ public record LockedInterpreter(String implementation, String version, String pl
   /// Stands for the newest release of a hermetic Python that is not locked yet.
   public static LockedInterpreter hermetic(PythonTarget target) {
     PythonName python = PythonName.of(target.python());
-    return new LockedInterpreter("cpython", python.version() + ".99", target.platform().toString(), python.freeThreaded());
+    return new LockedInterpreter(
+        "cpython", python.version() + ".99", target.platform().toString(), python.freeThreaded());
   }
 
   public PythonTarget target() {
@@ -74,7 +79,8 @@ public record LockedInterpreter(String implementation, String version, String pl
 
   private Map<String, String> withVersion(Map<String, String> markers) {
     return PackageConfig.merged(
-        markers, Map.of("python_version", name().languageVersion(), "python_full_version", version));
+        markers,
+        Map.of("python_version", name().languageVersion(), "python_full_version", version));
   }
 
   public PythonName name() {
@@ -86,15 +92,18 @@ public record LockedInterpreter(String implementation, String version, String pl
     return name().minor();
   }
 
-
   /// Like [#mayInstall], where the wheel's Python tag must fit too, as in `cp312-abi3`.
   public boolean installs(WheelName wheel) {
-    return mayInstall(wheel) && wheel.tags().stream().filter(this::hasThreadingOf).anyMatch(tag -> {
+    return mayInstall(wheel)
+        && wheel.tags().stream()
+            .filter(this::hasThreadingOf)
+            .anyMatch(tag -> {
               Optional<Version> named =
                   Version.tryParse(tag.interpreter().replaceFirst("^[cp][py]3(?=\\d)", "3."));
               int order =
                   named
-                      .flatMap(oldest -> Version.tryParse(name().languageVersion()).map(oldest::compareTo))
+                      .flatMap(oldest ->
+                          Version.tryParse(name().languageVersion()).map(oldest::compareTo))
                       .orElse(0);
               return order == 0
                   || (order < 0
@@ -110,20 +119,19 @@ public record LockedInterpreter(String implementation, String version, String pl
   /// Whether a tag fits the standard or the free-threaded build of this Python.
   boolean hasVersionOf(Tag tag) {
     // uv ignores a sign and zeros before a number.
-    String abi = "cp3\\+?0*" + Pattern.quote(name().languageVersion().replaceFirst("^3\\.", "")) + "\\D*";
+    String abi =
+        "cp3\\+?0*" + Pattern.quote(name().languageVersion().replaceFirst("^3\\.", "")) + "\\D*";
     String system = platform.replaceFirst("-.*", "");
     return (!tag.abi().startsWith("cp3") || tag.abi().matches(abi))
         && (tag.isAnyPlatform()
             || (tag.platform().contains(system)
-                && (!system.equals("linux") || tag.platform().endsWith(platform.replaceFirst(".*-", "")))));
+                && (!system.equals("linux")
+                    || tag.platform().endsWith(platform.replaceFirst(".*-", "")))));
   }
 
   private boolean hasThreadingOf(Tag tag) {
     return !tag.abi().matches("(cp|abi)3.*") || tag.isFreeThreaded() == freeThreaded;
   }
-
-
-
 
   @Override
   public String toString() {

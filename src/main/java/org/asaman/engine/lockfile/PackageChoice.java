@@ -1,5 +1,4 @@
 package org.asaman.engine.lockfile;
-import org.asaman.engine.platform.PythonTarget;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -8,7 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.platform.Platform;
+import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.OnlyBinary;
@@ -87,7 +86,8 @@ public record PackageChoice(
     return line.project()
         .filter(name ->
             config.onlyBinary().contains(name)
-                || onlyBinary.stream().anyMatch(one -> one.name().equals(name) && target.isCoveredBy(one)))
+                || onlyBinary.stream()
+                    .anyMatch(one -> one.name().equals(name) && target.isCoveredBy(one)))
         .isPresent();
   }
 
@@ -96,7 +96,10 @@ public record PackageChoice(
     Set<OnlyBinary> names = new TreeSet<>(onlyBinary);
     for (RequirementLine line : lines) {
       List<BuildLock> taking =
-          targets.stream().filter(lock -> lock.published(line).isPresent() && !isBinary(line, Config.NONE, lock.target())).toList();
+          targets.stream()
+              .filter(lock ->
+                  lock.published(line).isPresent() && !isBinary(line, Config.NONE, lock.target()))
+              .toList();
       boolean builtElsewhere =
           targets.stream()
               .filter(lock -> lock.requested().stream().anyMatch(entry -> entry.isAbout(line)))

@@ -1,7 +1,4 @@
 package org.asaman.engine.output;
-import org.asaman.engine.store.HostFiles;
-import org.asaman.formats.project.RealPath;
-import org.asaman.formats.requirements.Release;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,11 +24,14 @@ import org.asaman.engine.request.OutputLayout;
 import org.asaman.engine.run.Outcome;
 import org.asaman.engine.run.WheelChecks;
 import org.asaman.engine.run.WheelHandler;
+import org.asaman.engine.store.HostFiles;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
+import org.asaman.formats.project.RealPath;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.Tag;
 import org.asaman.formats.wheel.WheelName;
 
@@ -45,7 +45,8 @@ public record WheelOutput(
     WheelBuilder builder,
     ReducedWheels reduced,
     PublishedWheels published,
-    WheelWarnings warnings, YankedReleases yanked,
+    WheelWarnings warnings,
+    YankedReleases yanked,
     LoadTest loadTest,
     RunWheels wheels,
     EarlierWheels earlier,
@@ -86,8 +87,12 @@ public record WheelOutput(
     List<Outcome> failures = new ArrayList<>();
     for (Path file : files) {
       Release release = WheelName.of(file).release();
-      loadTest.runShared(release, HostFiles.put(RealPath.of(file), store), wheels)
-          .ifPresent(problem -> failures.add(new Outcome.Failed(release.subject(), Optional.of(release.name()), problem, Duration.ZERO)));
+      loadTest
+          .runShared(release, HostFiles.put(RealPath.of(file), store), wheels)
+          .ifPresent(problem ->
+              failures.add(
+                  new Outcome.Failed(
+                      release.subject(), Optional.of(release.name()), problem, Duration.ZERO)));
     }
     return failures;
   }
@@ -163,7 +168,7 @@ public record WheelOutput(
   @Override
   public Pending wheel(BuiltWheel made) throws InterruptedException {
     warnings.show(made);
-yanked.check(made);
+    yanked.check(made);
     WheelChecks checks = reduced.check(made);
     wheels.add(made.release(), made.digest());
     boolean tried = LoadTest.covers(made, reduced.published(made.source()));

@@ -1,13 +1,14 @@
 package org.asaman.engine.output;
-import org.asaman.formats.problem.AsamanException;
-import org.asaman.engine.builder.BuiltWheel;
-import org.asaman.formats.requirements.Hash;
+
 import java.util.List;
+import org.asaman.engine.builder.BuiltWheel;
 import org.asaman.engine.event.Listener;
+import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.problem.SetupException;
-import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.formats.requirements.Hash;
 
 /// Warns if the index has yanked a release that was just built.
 public final class YankedReleases {
@@ -37,7 +38,10 @@ public final class YankedReleases {
           .findFirst()
           .ifPresent(reason ->
               listener.warn(
-                  wheel.subject() + ": the index has yanked this release" + (reason.isBlank() ? "" : " (" + Printable.cut(reason, LONGEST_REASON) + ")") + "; lock another version"));
+                  wheel.subject()
+                      + ": the index has yanked this release"
+                      + (reason.isBlank() ? "" : " (" + Printable.cut(reason, LONGEST_REASON) + ")")
+                      + "; lock another version"));
     } catch (AsamanException | SetupException _) {
       unreached = true;
     }

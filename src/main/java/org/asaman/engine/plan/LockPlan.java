@@ -137,8 +137,7 @@ public record LockPlan(
     for (RequirementLine line : input.lines()) {
       Optional<LockedPackage> before =
           usable.map(one -> one.entries().get(line)).map(entry -> kept.get(entry.release()));
-      if (input.takesPublished(
-          line, plan.request().packages(), plan.python().target())) {
+      if (input.takesPublished(line, plan.request().packages(), plan.python().target())) {
         boolean renewed = choice.upgrades().contains(line.project().orElseThrow());
         published.add(
             new PublishedPlan(

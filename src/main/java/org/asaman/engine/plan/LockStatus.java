@@ -1,5 +1,4 @@
 package org.asaman.engine.plan;
-import org.asaman.engine.platform.PythonTarget;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,7 +23,7 @@ import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.lockfile.LockedRequirement;
 import org.asaman.engine.lockfile.LockedSettings;
 import org.asaman.engine.lockfile.PackageChoice;
-import org.asaman.engine.platform.Platform;
+import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.Settings;

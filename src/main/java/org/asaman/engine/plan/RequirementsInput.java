@@ -1,12 +1,11 @@
 package org.asaman.engine.plan;
-import org.asaman.engine.platform.PythonTarget;
 
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.lockfile.PackageChoice;
-import org.asaman.engine.platform.Platform;
+import org.asaman.engine.platform.PythonTarget;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.otherlocks.Omissions;
 import org.asaman.formats.problem.AsamanException;

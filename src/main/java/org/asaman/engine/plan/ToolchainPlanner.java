@@ -1,5 +1,4 @@
 package org.asaman.engine.plan;
-import org.asaman.formats.config.PythonName;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
@@ -24,9 +23,8 @@ import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.engine.toolchain.ToolchainSpec.Component;
-import org.asaman.formats.config.SyncTable;
+import org.asaman.formats.config.PythonName;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.requirements.Version;
 
 /// Decides which packages of conda-forge a run pins: its locks do, or else its options. It
 /// downloads nothing.
@@ -233,7 +231,7 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
   private String minor(String python) {
     Interpreter found = host.named(python);
     refuseIf(
-        !found.implementation().equals("cpython") ,
+        !found.implementation().equals("cpython"),
         python + " is not CPython, and hermetic builds support nothing else",
         "name a version, such as --python 3.13");
     return found.name().minor();
@@ -243,7 +241,9 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
     String python = target.python();
     ToolchainSpec compilers = asked.orElse(ToolchainSpec.DEFAULT);
     String oldest = PythonName.of(python).freeThreaded() ? OLDEST_FREE_THREADED : OLDEST_PYTHON;
-    refuseIf(PythonName.OLDEST_FIRST.compare(python, oldest) < 0, "hermetic builds need Python " + oldest + " or newer, not " + python,
+    refuseIf(
+        PythonName.OLDEST_FIRST.compare(python, oldest) < 0,
+        "hermetic builds need Python " + oldest + " or newer, not " + python,
         "name one with --python");
     refuseIf(
         compilers.versions().containsKey(Component.CLANG),

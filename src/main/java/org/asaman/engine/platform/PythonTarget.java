@@ -1,8 +1,8 @@
 package org.asaman.engine.platform;
-import org.asaman.formats.config.OnlyBinary;
-import org.asaman.formats.config.PythonName;
 
 import java.util.List;
+import org.asaman.formats.config.OnlyBinary;
+import org.asaman.formats.config.PythonName;
 
 /// A Python on a platform. A hermetic lock has pins for each such target.
 ///

@@ -1,5 +1,4 @@
 package org.asaman.engine.python;
-import org.asaman.formats.config.PythonName;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.TreeMap;
 import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.process.Site;
 import org.asaman.engine.store.HostFiles;
+import org.asaman.formats.config.PythonName;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.Tag;

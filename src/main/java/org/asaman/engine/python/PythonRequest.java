@@ -1,5 +1,4 @@
 package org.asaman.engine.python;
-import org.asaman.formats.config.PythonName;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +10,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.formats.config.PythonName;
 import org.asaman.formats.project.ProjectFiles;
 
 /// The Python that a file of a project asks for. Such files are untrusted: they give a version, and
@@ -61,9 +61,7 @@ public record PythonRequest(
 
   /// Such as `Python 3.13t`.
   public String name() {
-    return (implementation.equals(CPYTHON) ? "Python" : implementation)
-        + " "
-        + minor();
+    return (implementation.equals(CPYTHON) ? "Python" : implementation) + " " + minor();
   }
 
   public PythonName pythonName() {
@@ -74,7 +72,6 @@ public record PythonRequest(
   public String minor() {
     return pythonName().minor();
   }
-
 
   /// Empty if the text from this file is no version.
   public static Optional<PythonRequest> parse(Path file, String text) {

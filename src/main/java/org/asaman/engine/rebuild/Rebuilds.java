@@ -3,7 +3,6 @@ package org.asaman.engine.rebuild;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.asaman.engine.builder.BuiltFile;
 import org.asaman.engine.builder.BuiltWheel;
@@ -156,7 +155,7 @@ public record Rebuilds(
   /// of it.
   ///
   /// @param phases is told what happens there, as [Executor#execute] does
-  public Rebuilt on(Cluster cluster, BuiltWheel wheel, Consumer<String> phases)
+  public Rebuilt on(Cluster cluster, BuiltWheel wheel, Executor.Observer phases)
       throws InterruptedException {
     if (runner.executesElsewhere() && wheel.repaired().isPresent()) {
       // The first server would repair what the others built, and decide what comes out.

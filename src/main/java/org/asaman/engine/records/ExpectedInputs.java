@@ -52,7 +52,7 @@ public record ExpectedInputs(
     Optional<LockedPackage> entry =
         entries.stream()
             .filter(one -> SpecifierSet.pinnedTo(one.release().version()).contains(wheel.version()))
-.min(Comparator.comparing(one -> !one.release().equals(wheel.release())));
+            .min(Comparator.comparing(one -> !one.release().equals(wheel.release())));
     Optional<RequirementLine> line =
         lines.stream()
             .filter(one ->
@@ -65,7 +65,7 @@ public record ExpectedInputs(
                     .orElseGet(() ->
                         one.project().equals(Optional.of(wheel.name()))
                             && entries.stream().noneMatch(other -> other.meets(one))))
-.min(Comparator.comparing(one -> entry.filter(found -> found.meets(one)).isEmpty()));
+            .min(Comparator.comparing(one -> entry.filter(found -> found.meets(one)).isEmpty()));
     PinFile pins = new PinFile(LockFile.of(file), PinFile.Kind.REQUIREMENTS_LOCK, true);
     return new ExpectedInputs(
         wheel,

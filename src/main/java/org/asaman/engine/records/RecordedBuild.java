@@ -1,18 +1,17 @@
 package org.asaman.engine.records;
-import org.asaman.formats.config.PythonName;
 
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.lockfile.LockedInterpreter;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.config.PythonName;
 import org.asaman.formats.requirements.Target;
 
 /// The rebuild of a wheel that has a build record.
@@ -34,7 +33,11 @@ public record RecordedBuild(
       List<Interpreter> pythons,
       List<RequirementsInput> files) {
     BuildRecord.Inputs inputs = wheel.record().inputs();
-    String version = expected.locked().map(one -> one.lock().interpreter().version()).orElse(inputs.python().version());
+    String version =
+        expected
+            .locked()
+            .map(one -> one.lock().interpreter().version())
+            .orElse(inputs.python().version());
     PythonName locked = new PythonName(version, wheel.name().isFreeThreaded());
     Interpreter python = nearest(pythons, locked, inputs.python().version());
     return new RecordedBuild(wheel, expected, request.withPython(python.executable()), files);
@@ -46,7 +49,7 @@ public record RecordedBuild(
         pythons,
         Comparator.comparing(
                 (Interpreter one) -> !one.minorVersion().equals(locked.languageVersion()))
-.thenComparing(one -> one.isFreeThreaded() != locked.freeThreaded())
+            .thenComparing(one -> one.isFreeThreaded() != locked.freeThreaded())
             .thenComparing(one -> !one.version().equals(used)));
   }
 

@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import org.asaman.engine.exec.Executor;
 import org.asaman.engine.exec.Protocol;
 import org.asaman.formats.digest.Digest;
@@ -41,7 +40,7 @@ final class Execution {
   private final Connection connection;
   private final Digest action;
   private final boolean anew;
-  private final Consumer<String> phases;
+  private final Executor.Observer phases;
   private final Duration limit;
   private final Duration limitWithQueue;
 
@@ -60,7 +59,7 @@ final class Execution {
       boolean anew,
       Duration limit,
       Duration limitWithQueue,
-      Consumer<String> phases) {
+      Executor.Observer phases) {
     this.connection = connection;
     this.action = action;
     this.anew = anew;
@@ -163,7 +162,7 @@ final class Execution {
         };
     if (!now.equals(phase)) {
       phase = now;
-      phases.accept(now);
+      phases.phase(now);
     }
   }
 

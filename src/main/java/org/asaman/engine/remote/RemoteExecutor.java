@@ -5,7 +5,6 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.asaman.engine.exec.Action;
 import org.asaman.engine.exec.ActionResult;
 import org.asaman.engine.exec.Executor;
@@ -20,14 +19,14 @@ record RemoteExecutor(
     implements Executor {
 
   @Override
-  public ActionResult execute(Action action, Consumer<String> phases) throws InterruptedException {
+  public ActionResult execute(Action action, Executor.Observer phases) throws InterruptedException {
     Blob sent = server.sent(action);
     Optional<RootFiles> sentRoot = root.filter(_ -> server.sendsRoot(action));
     Duration limit = action.timeout();
     boolean again = anew;
     for (int failures = 1; ; failures++) {
       try {
-        phases.accept("upload");
+        phases.phase("upload");
         server.uploads.ensure(action, sent, sentRoot);
         Execution execution =
             new Execution(
@@ -43,7 +42,7 @@ record RemoteExecutor(
           again = true; // what failed once may have failed for want of memory
           continue;
         }
-        phases.accept("download");
+        phases.phase("download");
         ActionResult result = server.results.take(response.get().getResult());
         results.there.add(sent.digest());
         return result;

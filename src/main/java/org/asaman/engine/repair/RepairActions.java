@@ -1,6 +1,5 @@
 package org.asaman.engine.repair;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +11,7 @@ import org.asaman.engine.exec.Action;
 import org.asaman.engine.exec.ActionResult;
 import org.asaman.engine.exec.Command;
 import org.asaman.engine.exec.Executor;
+import org.asaman.engine.exec.TimeLimit;
 import org.asaman.engine.exec.Tree;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.frontend.ActionRunner;
@@ -31,7 +31,11 @@ import tools.jackson.databind.json.JsonMapper;
 /// Evaluates the actions that look at a wheel or repair it: the wheel, the tools, `repair.py` and
 /// its request below the build path.
 public record RepairActions(
-    Store store, TargetSystem system, BuildActions actions, ActionRunner runner, Duration timeout) {
+    Store store,
+    TargetSystem system,
+    BuildActions actions,
+    ActionRunner runner,
+    TimeLimit timeout) {
 
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).build();

@@ -1,12 +1,12 @@
 package org.asaman.engine.request;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.exec.SandboxChoice;
+import org.asaman.engine.exec.TimeLimit;
 import org.asaman.engine.lockfile.PackageChoice;
 import org.asaman.engine.platform.Platform;
 import org.asaman.engine.platform.PythonTarget;
@@ -63,7 +63,7 @@ public record BuildRequest(
             output,
             Runtime.getRuntime().availableProcessors(),
             Optional.empty(),
-            Duration.ofHours(1),
+            TimeLimit.DEFAULT,
             false,
             true,
             BuildDeps.BINARY,

@@ -1,9 +1,9 @@
 package org.asaman.engine.request;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Optional;
 import org.asaman.engine.environment.AsOf;
+import org.asaman.engine.exec.TimeLimit;
 import org.asaman.engine.system.Repair;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
@@ -19,7 +19,7 @@ public record Settings(
     Path output,
     int jobs,
     Optional<AsOf> asOf,
-    Duration timeout,
+    TimeLimit timeout,
     boolean raw,
     boolean isolation,
     BuildDeps buildDeps,

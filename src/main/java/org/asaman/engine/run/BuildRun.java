@@ -66,7 +66,14 @@ public final class BuildRun<T> implements Pipeline.Steps {
   /// after them come the build requirements that failed.
   public List<T> run(int atOnce) throws InterruptedException {
     int tasks = chain.plans().size();
-    new Pipeline(builder.sources(), chain.plans(), chain.before(), this, listener).run(atOnce);
+    new Pipeline(
+            builder.sources(),
+            chain.plans(),
+            chain.before(),
+            this,
+            builder.executesElsewhere(),
+            listener)
+        .run(atOnce);
 
     List<Ended<T>> all = IntStream.range(0, tasks).mapToObj(this::end).toList();
     if (settings.fromSource()) {

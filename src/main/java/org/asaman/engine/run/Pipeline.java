@@ -1,6 +1,8 @@
 package org.asaman.engine.run;
 
+import com.sun.management.OperatingSystemMXBean;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -31,6 +33,7 @@ import org.asaman.formats.problem.SetupException;
 /// A failure stops only its package.
 public final class Pipeline {
   private static final long LARGE = 256 << 10;
+  private static final long COMPILER_MEMORY = 900L << 20;
 
   private final PackageSources sources;
   private final List<PackagePlan> plans;
@@ -66,18 +69,28 @@ public final class Pipeline {
   /// Makes a pipeline for one run.
   ///
   /// @param before for each task those that must have ended; free of cycles
+  /// @param onServer whether other machines run the builds
   public Pipeline(
       PackageSources sources,
       List<PackagePlan> plans,
       List<Set<Integer>> before,
       Steps steps,
+      boolean onServer,
       Listener listener) {
     this.sources = sources;
     this.plans = plans;
     this.steps = steps;
     this.listener = listener;
-    this.schedule = new Schedule(before);
+    this.schedule = new Schedule(before, onServer ? Integer.MAX_VALUE : wideBuildsAtOnce());
     this.unread = new CountDownLatch(plans.size());
+  }
+
+  /// Ninja, Cargo and the like start a compiler for each processor. A second such build fills the
+  /// gaps of the first, if there is memory for both.
+  private static int wideBuildsAtOnce() {
+    long memory =
+        ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+    return memory / Runtime.getRuntime().availableProcessors() >= 2 * COMPILER_MEMORY ? 2 : 1;
   }
 
   /// Returns when each package has had its work, or has failed.
@@ -145,7 +158,7 @@ public final class Pipeline {
     listener.on(new Event.Waiting(plan.wanted().subject()));
     if (steps.prepare(task, source)) {
       pinned.put(task, source);
-      schedule.release(task, effort(source));
+      schedule.release(task, effort(source), source.compilesInParallel());
     }
   }
 

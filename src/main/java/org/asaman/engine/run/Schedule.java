@@ -23,10 +23,15 @@ final class Schedule {
   private final SortedMap<Integer, Long> ready = new TreeMap<>();
 
   private final Set<Integer> done = new HashSet<>();
+  private final Set<Integer> wide = new HashSet<>();
+  private final int mostWide;
+  private int wideRunning;
   private int left;
 
   /// @param before for each task those that must have run; free of cycles
-  Schedule(List<Set<Integer>> before) {
+  /// @param mostWide how many tasks may run at once that each use all processors
+  Schedule(List<Set<Integer>> before, int mostWide) {
+    this.mostWide = mostWide;
     this.before = before;
     this.lengths = chains(before);
     this.left = before.size();
@@ -51,7 +56,11 @@ final class Schedule {
   /// Lets a task start. Each task needs this or [#skip].
   ///
   /// @param effort of tasks with chains of one length, the greatest starts first
-  synchronized void release(int task, long effort) {
+  /// @param isWide whether it uses all processors
+  synchronized void release(int task, long effort, boolean isWide) {
+    if (isWide) {
+      wide.add(task);
+    }
     ready.put(task, effort);
     notifyAll();
   }
@@ -91,11 +100,13 @@ final class Schedule {
       Optional<Integer> next =
           ready.keySet().stream()
               .filter(task -> done.containsAll(before.get(task)))
+              .filter(task -> !wide.contains(task) || wideRunning < mostWide)
               .max(
                   Comparator.<Integer>comparingInt(task -> lengths[task])
                       .thenComparingLong(task -> ready.getOrDefault(task, 0L)));
       if (next.isPresent()) {
         ready.remove(next.get());
+        wideRunning += wide.contains(next.get()) ? 1 : 0;
         left--;
         return next.get();
       }
@@ -106,6 +117,7 @@ final class Schedule {
 
   private synchronized void finish(int task) {
     done.add(task);
+    wideRunning -= wide.contains(task) ? 1 : 0;
     notifyAll();
   }
 

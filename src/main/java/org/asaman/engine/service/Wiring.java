@@ -1,11 +1,9 @@
 package org.asaman.engine.service;
-import org.asaman.engine.output.YankedReleases;
-import java.util.Map;
-import org.asaman.formats.requirements.Release;
 
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -51,6 +49,7 @@ import org.asaman.engine.output.OutputFolder;
 import org.asaman.engine.output.ReducedWheels;
 import org.asaman.engine.output.WheelOutput;
 import org.asaman.engine.output.WheelWarnings;
+import org.asaman.engine.output.YankedReleases;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.Indexes;
 import org.asaman.engine.plan.LockPlan;
@@ -75,6 +74,7 @@ import org.asaman.engine.store.Store;
 import org.asaman.engine.system.BuildHost;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.formats.project.RealPath;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
 /// Constructs the classes that carry out one plan. Each gets what it uses, and none gets this one.
@@ -263,7 +263,8 @@ final class Wiring {
       }
       case TargetPlan.ToCache cache -> output = toCache(cache.existing());
       case TargetPlan.ToLoadTest test -> {
-        return new TargetResult(Optional.empty(), toCache(test.existing()).tryShared(test.shared()));
+        return new TargetResult(
+            Optional.empty(), toCache(test.existing()).tryShared(test.shared()));
       }
     }
     return target.lock().isPresent()
@@ -274,7 +275,8 @@ final class Wiring {
 
   private WheelOutput toCache(Map<Release, Path> existing) {
     WheelOutput output = output(store.temporaryFolder("wheels"), new EarlierWheels(), true);
-    existing.forEach((release, wheel) -> output.wheels().add(release, HostFiles.put(RealPath.of(wheel), store)));
+    existing.forEach(
+        (release, wheel) -> output.wheels().add(release, HostFiles.put(RealPath.of(wheel), store)));
     return output;
   }
 
@@ -290,7 +292,9 @@ final class Wiring {
         builder,
         new ReducedWheels(store, indexes.sdists(), system, listener),
         published,
-        new WheelWarnings(indexes.sdists(), system.rules(), locked, listener), new YankedReleases(indexes.sdists(), listener), new LoadTest(
+        new WheelWarnings(indexes.sdists(), system.rules(), locked, listener),
+        new YankedReleases(indexes.sdists(), listener),
+        new LoadTest(
             store,
             system,
             new LoadAction(store, system, actions),

@@ -1,5 +1,4 @@
 package org.asaman.engine.toolchain;
-import org.asaman.formats.config.PythonName;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,6 +16,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.cross.BuildMethod;
 import org.asaman.engine.platform.Platform;
 import org.asaman.engine.platform.PythonTarget;
+import org.asaman.formats.config.PythonName;
 import org.asaman.formats.requirements.ProjectName;
 
 /// The compilers that a user asks for, such as `gcc=14.2,rust=1.89`.
@@ -200,13 +200,15 @@ public record ToolchainSpec(
 
   /// The start of the version of a component's package, or an empty text for any version.
   String packageVersion(Component component) {
-    return component == Component.PYTHON ? PythonName.of(python()).version() : versions.getOrDefault(component, "");
+    return component == Component.PYTHON
+        ? PythonName.of(python()).version()
+        : versions.getOrDefault(component, "");
   }
 
   public String requirement(Component component) {
-    return component.packageName + (versions.containsKey(component) ? " " + packageVersion(component) + ".*" : "");
+    return component.packageName
+        + (versions.containsKey(component) ? " " + packageVersion(component) + ".*" : "");
   }
-
 
   @Override
   public String toString() {

@@ -9,6 +9,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.asaman.formats.problem.AsamanException;
 
 /// Reads the archives that source distributions come in.
@@ -22,16 +23,30 @@ public final class SourceArchive {
   }
 
   private static void read(Path archive, ArchiveReading reading, MemberSink sink) {
+    RepeatedMembers repeated = new RepeatedMembers(reading);
+    read(archive, reading, sink, repeated);
+    if (!repeated.isEmpty()) {
+      read(archive, reading, repeated, new RepeatedMembers(reading));
+    }
+  }
+
+  private static void read(
+      Path archive, ArchiveReading reading, MemberSink sink, RepeatedMembers repeated) {
     ZipArchive.requireFile(archive);
     try (FileChannel channel = FileChannel.open(archive)) {
       ArchiveFormat format = format(reading.archive(), channel, reading);
       if (format == ArchiveFormat.ZIP) {
-        readZip(archive, reading, sink);
+        readZip(archive, reading, sink, repeated);
         return;
       }
       InputStream packed = new BufferedInputStream(Channels.newInputStream(channel), 1 << 16);
       try (InputStream tar = format.decoder(packed, reading)) {
-        TarReader.read(tar, reading.limits().unpackedBytesOf(channel.size()), reading, sink);
+        TarReader.read(
+            tar,
+            reading.limits().unpackedBytesOf(channel.size()),
+            reading,
+            sink,
+            Optional.of(repeated));
       }
     } catch (IOException e) {
       throw AsamanException.unreadable(archive, e);
@@ -77,16 +92,18 @@ public final class SourceArchive {
     return found;
   }
 
-  private static void readZip(Path file, ArchiveReading reading, MemberSink sink)
+  private static void readZip(
+      Path file, ArchiveReading reading, MemberSink sink, RepeatedMembers repeated)
       throws IOException {
-    try (ZipArchive archive = ZipArchive.open(file, reading)) {
+    try (ZipArchive archive = ZipArchive.open(file, reading, true)) {
       for (ZipMember member : archive.members()) {
         try (InputStream content = archive.read(member)) {
           if (member.directory()) {
             sink.directory(member.name());
           } else if (member.symlink()) {
             sink.symlink(member.name(), target(member, content, reading));
-          } else {
+          } else if (repeated.isFirst(
+              member.name(), (long) member.system() << 32 | member.mode(), content)) {
             sink.file(member.name(), member.executable(), content);
           }
           content.transferTo(OutputStream.nullOutputStream());

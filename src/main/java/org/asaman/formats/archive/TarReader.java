@@ -7,6 +7,7 @@ import java.io.OutputStream;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /// The one reader of tar archives.
@@ -20,6 +21,7 @@ final class TarReader {
   private final ArchiveReading reading;
   private final MemberSink sink;
   private final MemberTree tree;
+  private final Optional<RepeatedMembers> repeated;
 
   /// Of the regular files so far, by their paths.
   private final Map<String, Long> sizes = new HashMap<>();
@@ -28,7 +30,9 @@ final class TarReader {
   private long paxBytes;
   private int globals;
 
-  private TarReader(InputStream in, ArchiveReading reading, MemberSink sink) {
+  private TarReader(
+      InputStream in, ArchiveReading reading, MemberSink sink, Optional<RepeatedMembers> repeated) {
+    this.repeated = repeated;
     this.in = in;
     this.reading = reading;
     this.sink = sink;
@@ -40,8 +44,19 @@ final class TarReader {
   /// @param most the bytes that it may have
   static void read(InputStream tar, long most, ArchiveReading reading, MemberSink sink)
       throws IOException {
+    read(tar, most, reading, sink, Optional.empty());
+  }
+
+  /// The same, where `repeated` judges a file that appears again.
+  static void read(
+      InputStream tar,
+      long most,
+      ArchiveReading reading,
+      MemberSink sink,
+      Optional<RepeatedMembers> repeated)
+      throws IOException {
     InputStream limited = new BufferedInputStream(new LimitedInput(tar, most, reading), 1 << 16);
-    new TarReader(limited, reading, sink).read();
+    new TarReader(limited, reading, sink, repeated).read();
   }
 
   private void read() throws IOException {
@@ -108,11 +123,13 @@ final class TarReader {
     reading.refuseIf(
         header.name().endsWith("/"), header.name(), "is a file with the name of a folder");
     String path = withoutDot(header.name());
-    tree.add(path, MemberTree.Kind.FILE);
-    sizes.put(path, header.size());
-    sink.tarFacts(path, header.facts());
     Content content = new Content(path, header.size());
-    sink.file(path, header.executable(), content);
+    if (repeated.isEmpty() || repeated.get().isFirst(path, header.facts().mode(), content)) {
+      tree.add(path, MemberTree.Kind.FILE);
+      sizes.put(path, header.size());
+      sink.tarFacts(path, header.facts());
+      sink.file(path, header.executable(), content);
+    }
     content.transferTo(OutputStream.nullOutputStream());
     skipPadding(path, header.size());
   }

@@ -8,9 +8,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 
@@ -24,12 +26,13 @@ public final class ZipArchive implements AutoCloseable {
   private final ArchiveReading reading;
   private final List<ZipMember> members;
 
-  private ZipArchive(Path file, FileChannel channel, ArchiveReading reading) throws IOException {
+  private ZipArchive(Path file, FileChannel channel, ArchiveReading reading, boolean allowsRepeats)
+      throws IOException {
     this.file = file;
     this.channel = channel;
     this.reading = reading;
     ZipEnd end = ZipEnd.read(channel, reading);
-    this.members = located(readDirectory(end), end.directoryOffset());
+    this.members = located(readDirectory(end, allowsRepeats), end.directoryOffset());
   }
 
   /// Opens and checks an archive.
@@ -42,7 +45,8 @@ public final class ZipArchive implements AutoCloseable {
     return open(
         file,
         new ArchiveReading(
-            name, isForLinux(name) ? TreeKind.CASE_SENSITIVE : TreeKind.SOURCE, limits));
+            name, isForLinux(name) ? TreeKind.CASE_SENSITIVE : TreeKind.SOURCE, limits),
+        false);
   }
 
   /// Linux keeps two files whose names differ only in case. A wheel's tags say where it goes, and
@@ -56,12 +60,13 @@ public final class ZipArchive implements AutoCloseable {
                 : one.contains("linux"));
   }
 
-  static ZipArchive open(Path file, ArchiveReading reading) {
+  /// @param allowsRepeats whether the caller compares the files that appear twice
+  static ZipArchive open(Path file, ArchiveReading reading, boolean allowsRepeats) {
     requireFile(file);
     try {
       FileChannel channel = FileChannel.open(file);
       try {
-        return new ZipArchive(file, channel, reading);
+        return new ZipArchive(file, channel, reading, allowsRepeats);
       } catch (IOException | RuntimeException e) {
         channel.close();
         throw e;
@@ -120,21 +125,24 @@ public final class ZipArchive implements AutoCloseable {
     }
   }
 
-  private List<ZipMember> readDirectory(ZipEnd end) throws IOException {
+  private List<ZipMember> readDirectory(ZipEnd end, boolean allowsRepeats) throws IOException {
     int most = reading.limits().members();
     reading.refuseIf(end.entries() > most, "", "has more than the limit of " + most + " members");
     MemberTree tree = new MemberTree(reading);
     long left = reading.limits().unpackedBytesOf(channel.size());
     List<ZipMember> directory = new ArrayList<>();
+    Set<String> files = new HashSet<>();
     long start = end.directoryOffset();
     HeaderInput headers = new HeaderInput(channel, start, start + end.directorySize(), 1 << 16);
     for (long i = 0; i < end.entries(); i++) {
       ZipMember member = new ZipHeaders(channel, reading).next(headers);
-      tree.add(
-          member.name(),
-          member.directory()
-              ? MemberTree.Kind.FOLDER
-              : member.symlink() ? MemberTree.Kind.LINK : MemberTree.Kind.FILE);
+      if (!allowsRepeats || !member.regular() || files.add(member.name())) {
+        tree.add(
+            member.name(),
+            member.directory()
+                ? MemberTree.Kind.FOLDER
+                : member.symlink() ? MemberTree.Kind.LINK : MemberTree.Kind.FILE);
+      }
       if (member.size() > left) {
         throw reading.refused(member.name(), "expands past the limit for an archive of this size");
       }
@@ -153,7 +161,7 @@ public final class ZipArchive implements AutoCloseable {
       throws IOException {
     List<ZipMember> byOffset =
         directory.stream().sorted(Comparator.comparingLong(ZipMember::localOffset)).toList();
-    Map<String, ZipMember> located = new HashMap<>();
+    Map<Long, ZipMember> located = new HashMap<>();
     long position = 0;
     for (int i = 0; i < byOffset.size(); i++) {
       ZipMember member = byOffset.get(i);
@@ -167,11 +175,11 @@ public final class ZipArchive implements AutoCloseable {
       long next = i + 1 < byOffset.size() ? byOffset.get(i + 1).localOffset() : directoryOffset;
       long limit = Math.min(next, directoryOffset);
       ZipMember found = new ZipHeaders(channel, reading).located(member, limit);
-      located.put(found.name(), found);
+      located.put(found.centralOffset(), found);
       position = found.descriptor() ? limit : found.dataOffset() + found.compressedSize();
     }
     reading.refuseIf(
         position != directoryOffset, "", "has hidden bytes before its central directory");
-    return directory.stream().map(member -> located.get(member.name())).toList();
+    return directory.stream().map(member -> located.get(member.centralOffset())).toList();
   }
 }

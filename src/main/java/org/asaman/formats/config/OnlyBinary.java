@@ -47,7 +47,6 @@ public record OnlyBinary(ProjectName name, Optional<String> scope)
     return scope.filter(_ -> python().isEmpty());
   }
 
-
   @Override
   public int compareTo(OnlyBinary other) {
     return toString().compareTo(other.toString());

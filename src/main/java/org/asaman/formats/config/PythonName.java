@@ -1,7 +1,8 @@
 package org.asaman.formats.config;
+
 import java.util.Comparator;
-import java.util.regex.Matcher;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.formats.requirements.Version;
 
@@ -14,8 +15,7 @@ public record PythonName(String version, boolean freeThreaded) {
       Comparator.comparing((String name) -> Version.parse(of(name).version))
           .thenComparing(name -> of(name).freeThreaded);
 
-  private static final Pattern PROGRAM =
-      Pattern.compile("(?:python)?(3\\.\\d{1,2}(?:\\.\\d+)?t?)");
+  private static final Pattern PROGRAM = Pattern.compile("(?:python)?(3\\.\\d{1,2}(?:\\.\\d+)?t?)");
 
   public static PythonName of(String name) {
     return new PythonName(name.replaceFirst("t$", ""), name.endsWith("t"));

@@ -80,6 +80,4 @@ public record SyncTable(
     String key = option.replaceAll("(?s)^--|=.*", "");
     return keys.contains(key) && (hermetic || !key.equals("python"));
   }
-
-
 }

@@ -71,7 +71,10 @@ public record InputReader(
 
     /// Whether it was locked for this environment. uv's setting `environments` can exclude some.
     public boolean supports(Map<String, String> markers) {
-      List<Marker> supported = lock.orElse(null) instanceof UvLock uv ? uv.root().parsedAll("supported-markers", Marker::parse) : List.of();
+      List<Marker> supported =
+          lock.orElse(null) instanceof UvLock uv
+              ? uv.root().parsedAll("supported-markers", Marker::parse)
+              : List.of();
       return supported.isEmpty() || supported.stream().anyMatch(marker -> marker.evaluate(markers));
     }
 

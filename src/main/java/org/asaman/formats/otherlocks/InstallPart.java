@@ -1,5 +1,4 @@
 package org.asaman.formats.otherlocks;
-import org.asaman.formats.problem.AsamanException;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
@@ -13,6 +12,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
@@ -23,7 +23,8 @@ import org.asaman.formats.requirements.Target;
 /// @param chosen the groups and extras of this run, if it names fewer than the settings
 /// @param noGroups the normalized names of the groups that it leaves out
 /// @param members of a workspace; none means all
-public record InstallPart(Optional<Selection> chosen, Set<String> noGroups, boolean noProject, Set<ProjectName> members) {
+public record InstallPart(
+    Optional<Selection> chosen, Set<String> noGroups, boolean noProject, Set<ProjectName> members) {
   public static final InstallPart ALL = of(false, false, Set.of());
 
   /// The part that `--no-dev`, `--no-install-project` and `--package` choose.
@@ -68,7 +69,10 @@ public record InstallPart(Optional<Selection> chosen, Set<String> noGroups, bool
   public List<RequirementLine> lines(
       InputReader.Parsed input, Selection all, Map<String, String> markers) {
     List<RequirementLine> lines =
-        input.lock().map(lock -> narrow(lock).select(selection(input, all), () -> markers)).orElseGet(input::all);
+        input
+            .lock()
+            .map(lock -> narrow(lock).select(selection(input, all), () -> markers))
+            .orElseGet(input::all);
     return lines.stream().filter(line -> line.appliesTo(markers)).toList();
   }
 
@@ -105,7 +109,12 @@ public record InstallPart(Optional<Selection> chosen, Set<String> noGroups, bool
 
   /// The groups that `uv sync` installs without options.
   public static List<String> defaultGroups(InputReader.Parsed input) {
-    return uv(input).map(lock -> UvLock.defaultGroups(input.file(), lock.optionalGroups())).orElse(List.of()).stream().distinct().toList();
+    return uv(input)
+        .map(lock -> UvLock.defaultGroups(input.file(), lock.optionalGroups()))
+        .orElse(List.of())
+        .stream()
+        .distinct()
+        .toList();
   }
 
   /// Its groups and extras, out of `all` that are built.
@@ -116,7 +125,11 @@ public record InstallPart(Optional<Selection> chosen, Set<String> noGroups, bool
     }
     LockContents lock = narrow(input.lock().get());
     if (lock instanceof UvLock part && part.isPart()) {
-      selection = new Selection(false, selection.groupsOf(part.optionalGroups()), selection.extrasOf(part.optionalExtras()));
+      selection =
+          new Selection(
+              false,
+              selection.groupsOf(part.optionalGroups()),
+              selection.extrasOf(part.optionalExtras()));
     }
     if (noGroups.isEmpty()) {
       return selection;
@@ -124,7 +137,9 @@ public record InstallPart(Optional<Selection> chosen, Set<String> noGroups, bool
     Collection<String> groups = selection.allGroups() ? lock.optionalGroups() : selection.groups();
     return new Selection(
         false,
-        groups.stream().filter(group -> !noGroups.contains(ProjectName.normalise(group))).collect(Collectors.toSet()),
+        groups.stream()
+            .filter(group -> !noGroups.contains(ProjectName.normalise(group)))
+            .collect(Collectors.toSet()),
         selection.extras(),
         false,
         selection.allExtras());
@@ -132,7 +147,10 @@ public record InstallPart(Optional<Selection> chosen, Set<String> noGroups, bool
 
   /// Throws if it has extras or groups that the project declares to conflict.
   public void requireNoConflict(InputReader.Parsed input, Selection all) {
-    List<String> options = uv(input).map(lock -> ((UvLock) narrow(lock)).conflict(selection(input, all))).orElse(List.of());
+    List<String> options =
+        uv(input)
+            .map(lock -> ((UvLock) narrow(lock)).conflict(selection(input, all)))
+            .orElse(List.of());
     if (!options.isEmpty()) {
       throw AsamanException.usage(
           String.join(" and ", options) + " conflict, so they cannot be installed together",
@@ -143,7 +161,6 @@ public record InstallPart(Optional<Selection> chosen, Set<String> noGroups, bool
   private LockContents narrow(LockContents lock) {
     return lock instanceof UvLock workspace && !members.isEmpty() ? workspace.only(members) : lock;
   }
-
 
   private static Optional<ProjectName> around(Map<ProjectName, Path> members, Path folder) {
     return members.entrySet().stream()

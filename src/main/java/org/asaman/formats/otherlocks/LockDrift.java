@@ -1,11 +1,5 @@
 package org.asaman.formats.otherlocks;
-import org.asaman.formats.problem.Problem;
-import org.asaman.formats.project.InlineScript;
-import org.asaman.formats.requirements.Requirement;
-import org.asaman.formats.requirements.RequirementsReader;
-import java.util.function.Supplier;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -16,14 +10,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.InlineScript;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.toml.Table;
 
 /// Compares a lock with the file that it was made from. It runs no tool.
@@ -46,7 +44,8 @@ public final class LockDrift {
   }
 
   /// @param workspace the folders that uv's settings name as members
-  public LockDrift(InputReader.Parsed input, Map<String, String> markers, Supplier<List<Path>> workspace) {
+  public LockDrift(
+      InputReader.Parsed input, Map<String, String> markers, Supplier<List<Path>> workspace) {
     this.locked = input.all();
     this.markers = markers;
     try {
@@ -71,7 +70,10 @@ public final class LockDrift {
                 require(project.dependencies(), project);
                 project.extras().forEach(extra -> require(project.extra(extra), project));
                 require(project.ofPoetryGroups(), project);
-                findUnneeded(project, lock.entries(), entry -> DependencyEdge.ofPoetry(entry.tableOrEmpty("dependencies")));
+                findUnneeded(
+                    project,
+                    lock.entries(),
+                    entry -> DependencyEdge.ofPoetry(entry.tableOrEmpty("dependencies")));
               });
       case PdmLock lock ->
           project(file)
@@ -82,10 +84,14 @@ public final class LockDrift {
                   require(project.extra(ProjectName.normalise(group)), project);
                   require(project.ofGroups(Set.of(group)), project);
                 }
-                findUnneeded(project, lock.entries(), entry -> DependencyEdge.parseAll(entry, "dependencies"));
+                findUnneeded(
+                    project,
+                    lock.entries(),
+                    entry -> DependencyEdge.parseAll(entry, "dependencies"));
               });
       case PipfileLock lock ->
-          pipfile(file).ifPresent(pipfile -> {
+          pipfile(file)
+              .ifPresent(pipfile -> {
                 pipfile.dependencies().forEach(this::require);
                 // Without sources, Pipenv hashes the index of the machine that locked.
                 if (!pipfile.root().has("source")) {
@@ -110,7 +116,8 @@ public final class LockDrift {
 
   /// Returns the project beside a lock, unless the lock cannot be compared with it.
   private Optional<DeclaredProject> project(Path lock) {
-    Optional<DeclaredProject> project = DeclaredProject.beside(lock).filter(found -> !found.hasOverrides());
+    Optional<DeclaredProject> project =
+        DeclaredProject.beside(lock).filter(found -> !found.hasOverrides());
     if (project.isEmpty() || project.get().isDynamic()) {
       finds = Finds.NOTHING;
     }
@@ -127,14 +134,17 @@ public final class LockDrift {
     return pipfile;
   }
 
-
   private void compareScript(Path file, UvLock lock) {
     InlineScript script = InlineScript.ofLock(file).orElseThrow(IllegalArgumentException::new);
     manifest = String.valueOf(script.file().getFileName());
-    compare(UvNeed.locked("", lock.scriptRequirements(), markers), UvNeed.declared("", script.metadata().parsedAll("dependencies", Requirement::parse), markers));
+    compare(
+        UvNeed.locked("", lock.scriptRequirements(), markers),
+        UvNeed.declared(
+            "", script.metadata().parsedAll("dependencies", Requirement::parse), markers));
   }
 
-  /// Compares a requirements file with the file that pip-tools or uv compiled it from. One that somebody wrote by hand has no such file.
+  /// Compares a requirements file with the file that pip-tools or uv compiled it from. One that
+  /// somebody wrote by hand has no such file.
   private void compareCompiled(Path file) {
     CompiledRequirements compiled = CompiledRequirements.read(file);
     if (!compiled.isCompiled()) {
@@ -145,13 +155,18 @@ public final class LockDrift {
     if (source.isPresent()) {
       manifest = String.valueOf(source.get().getFileName());
       List<Problem> problems = new ArrayList<>();
-      List<RequirementLine> lines = new RequirementsReader(Map.of(), file.resolveSibling(""), false).read(source.get(), problems).lines();
+      List<RequirementLine> lines =
+          new RequirementsReader(Map.of(), file.resolveSibling(""), false)
+              .read(source.get(), problems)
+              .lines();
       if (!problems.isEmpty() || lines.stream().anyMatch(line -> line.project().isEmpty())) {
         finds = Finds.ADDITIONS;
       }
       for (RequirementLine line : lines) {
         line.project().ifPresent(declared::add);
-        if (line.target() instanceof Target.Named(Requirement named) && line.appliesTo(markers) && !compiled.leavesOut(named.name())) {
+        if (line.target() instanceof Target.Named(Requirement named)
+            && line.appliesTo(markers)
+            && !compiled.leavesOut(named.name())) {
           requireVersion(named.name(), named.specifier()::contains);
         }
       }
@@ -160,14 +175,20 @@ public final class LockDrift {
       if (finds == Finds.NOTHING) {
         return;
       }
-      require(project.orElseThrow().dependencies().stream().filter(edge -> !compiled.leavesOut(edge.name())).toList(), project.get());
+      require(
+          project.orElseThrow().dependencies().stream()
+              .filter(edge -> !compiled.leavesOut(edge.name()))
+              .toList(),
+          project.get());
       project.get().all().forEach(edge -> declared.add(edge.name()));
     } else {
       finds = Finds.NOTHING;
       return;
     }
     Set<ProjectName> direct = compiled.neededOnlyBy(manifest);
-    direct.stream().filter(name -> finds == Finds.ALL && !declared.contains(name)).forEach(name -> unneeded.add(name.value()));
+    direct.stream()
+        .filter(name -> finds == Finds.ALL && !declared.contains(name))
+        .forEach(name -> unneeded.add(name.value()));
     if (direct.isEmpty() && !locked.isEmpty()) {
       finds = Finds.ADDITIONS;
     }
@@ -187,7 +208,6 @@ public final class LockDrift {
     return List.copyOf(changed);
   }
 
-
   /// The dependencies that the lock has in no fitting version.
   public List<String> unmet() {
     return List.copyOf(unmet);
@@ -203,28 +223,33 @@ public final class LockDrift {
     for (Table member : lock.projects()) {
       DeclaredProject.beside(lock.folder(member).resolve("uv.lock"))
           .filter(project -> project.root().has("project") && !project.isDynamic())
-          .ifPresentOrElse(project -> {
-            if (!member.has("metadata")) {
-              compareDependencies(member, project, lock);
-              return;
-            }
-            Set<UvNeed> then = UvNeed.locked(member, markers);
-            Set<UvNeed> now = UvNeed.declared(project.root(), markers);
-            // A group with its own requires-python gets markers that only the lock has.
-            if (project.root().at("tool.uv").has("dependency-groups")) {
-              then.removeIf(UvNeed::isOfGroup);
-              now.removeIf(UvNeed::isOfGroup);
-            }
-            compare(then, now);
-          }, () -> finds = Finds.NOTHING);
+          .ifPresentOrElse(
+              project -> {
+                if (!member.has("metadata")) {
+                  compareDependencies(member, project, lock);
+                  return;
+                }
+                Set<UvNeed> then = UvNeed.locked(member, markers);
+                Set<UvNeed> now = UvNeed.declared(project.root(), markers);
+                // A group with its own requires-python gets markers that only the lock has.
+                if (project.root().at("tool.uv").has("dependency-groups")) {
+                  then.removeIf(UvNeed::isOfGroup);
+                  now.removeIf(UvNeed::isOfGroup);
+                }
+                compare(then, now);
+              },
+              () -> finds = Finds.NOTHING);
     }
   }
 
   private void compare(Set<UvNeed> then, Set<UvNeed> now) {
-    now.stream().filter(need -> then.stream().noneMatch(old -> old.meets(need))).forEach(need -> unmet.add(need.name()));
-    then.stream().filter(need -> now.stream().noneMatch(need::meets)).forEach(need -> unneeded.add(need.name()));
+    now.stream()
+        .filter(need -> then.stream().noneMatch(old -> old.meets(need)))
+        .forEach(need -> unmet.add(need.name()));
+    then.stream()
+        .filter(need -> now.stream().noneMatch(need::meets))
+        .forEach(need -> unneeded.add(need.name()));
   }
-
 
   /// With `--preview`, uv leaves that out. Then only the locked dependencies can be compared.
   private void compareDependencies(Table member, DeclaredProject project, UvLock lock) {
@@ -253,8 +278,6 @@ public final class LockDrift {
         .filter(name -> !declared.contains(name))
         .forEach(unneeded::add);
   }
-
-
 
   private void require(List<DependencyEdge> edges, DeclaredProject project) {
     edges.stream()

@@ -1,25 +1,31 @@
 package org.asaman.formats.otherlocks;
-import org.asaman.formats.digest.Digest;
-import org.asaman.formats.snapshot.FileSnapshot;
+
 import java.nio.file.Files;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.core.json.JsonWriteFeature;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.nio.file.Path;
-import org.asaman.formats.requirements.ProjectName;
 import java.util.Set;
-import org.asaman.formats.toml.Table;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.toml.Table;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /// The `Pipfile` beside a lock.
 record Pipfile(Table root) {
-  private static final Set<String> NO_CATEGORIES = Set.of("source", "requires", "scripts", "pipfile", "pipenv", "default", "develop");
+  private static final Set<String> NO_CATEGORIES =
+      Set.of("source", "requires", "scripts", "pipfile", "pipenv", "default", "develop");
 
   /// It writes the same text as Python's `json.dumps`.
-  private static final JsonMapper JSON = JsonMapper.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE).build();
+  private static final JsonMapper JSON =
+      JsonMapper.builder()
+          .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
+          .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
+          .build();
 
   static Optional<Pipfile> beside(Path lock) {
     return Optional.of(FileSnapshot.track(lock.resolveSibling("Pipfile")))
@@ -32,7 +38,8 @@ record Pipfile(Table root) {
     Table packages = root.tableOrEmpty("packages");
     return packages.keys().stream()
         .filter(key -> packages.isText(key) && packages.text(key).matches("\\*|[<>=!~].*"))
-        .map(key -> DependencyEdge.parse(packages, key + packages.text(key).replaceFirst("^\\*$", "")))
+        .map(key ->
+            DependencyEdge.parse(packages, key + packages.text(key).replaceFirst("^\\*$", "")))
         .toList();
   }
 
@@ -44,11 +51,23 @@ record Pipfile(Table root) {
   private String hash(UnaryOperator<String> spelling) {
     Map<String, Object> values = root.values();
     Map<String, Object> content = new TreeMap<>(Map.of("default", Map.of(), "develop", Map.of()));
-    content.put("_meta", new TreeMap<>(Map.of("sources", values.getOrDefault("source", List.of()), "requires", values.getOrDefault("requires", Map.of()))));
-    for (String category : root.keys().stream().filter(key -> !NO_CATEGORIES.contains(key)).toList()) {
+    content.put(
+        "_meta",
+        new TreeMap<>(
+            Map.of(
+                "sources",
+                values.getOrDefault("source", List.of()),
+                "requires",
+                values.getOrDefault("requires", Map.of()))));
+    for (String category :
+        root.keys().stream().filter(key -> !NO_CATEGORIES.contains(key)).toList()) {
       Map<String, Object> packages = new TreeMap<>();
-      root.table(category).values().forEach((name, value) -> packages.put(spelling.apply(name), value));
-      content.put(Map.of("packages", "default", "dev-packages", "develop").getOrDefault(category, category), packages);
+      root.table(category)
+          .values()
+          .forEach((name, value) -> packages.put(spelling.apply(name), value));
+      content.put(
+          Map.of("packages", "default", "dev-packages", "develop").getOrDefault(category, category),
+          packages);
     }
     return Digest.ofUtf8(JSON.writeValueAsString(content)).hash();
   }

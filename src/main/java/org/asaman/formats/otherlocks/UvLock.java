@@ -126,11 +126,22 @@ record UvLock(
     return root.tableLists("conflicts").stream()
         .map(items ->
             items.stream()
-                .filter(item -> item.parsedIfAny("package", ProjectName::of).filter(names::contains).isPresent())
+                .filter(item ->
+                    item.parsedIfAny("package", ProjectName::of)
+                        .filter(names::contains)
+                        .isPresent())
                 .flatMap(item ->
                     Stream.concat(
-                        item.textIfAny("extra").filter(selection::hasExtra).map("--extra "::concat).stream(),
-                        item.textIfAny("group").filter(selection::hasGroup).map("--group "::concat).stream()))
+                        item
+                            .textIfAny("extra")
+                            .filter(selection::hasExtra)
+                            .map("--extra "::concat)
+                            .stream(),
+                        item
+                            .textIfAny("group")
+                            .filter(selection::hasGroup)
+                            .map("--group "::concat)
+                            .stream()))
                 .toList())
         .filter(options -> options.size() > 1)
         .findFirst()

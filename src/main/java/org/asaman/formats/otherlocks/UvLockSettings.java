@@ -1,22 +1,24 @@
 package org.asaman.formats.otherlocks;
-import java.util.stream.Collectors;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.URLDecoder;
 import java.nio.file.Files;
-import java.util.stream.IntStream;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.nio.file.Path;
-import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.project.RealPath;
-import org.asaman.formats.requirements.Requirement;
 import java.util.Set;
-import org.asaman.formats.requirements.SpecifierSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.formats.toml.Table;
-import java.net.URLDecoder;
+import org.asaman.formats.project.RealPath;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import org.asaman.formats.toml.Table;
 
 /// Finds the settings of a uv project that have changed since its `uv.lock` was made.
 record UvLockSettings(UvLock lock, Map<String, String> markers) {
@@ -37,14 +39,21 @@ record UvLockSettings(UvLock lock, Map<String, String> markers) {
     checks.put("conflicts", hasConflicts(uv.tableLists("conflicts")));
     checks.put("sources", uv.has("no-sources") || uv.has("no-sources-package") || hasSources(uv));
     checks.put("environments", uv.has("environments") || !lock.root().has("supported-markers"));
-    checks.put("resolution", uv.textIfAny("resolution").map(lock.root().at("options").textIfAny("resolution-mode").orElse("highest")::equals).orElse(true));
+    checks.put(
+        "resolution",
+        uv.textIfAny("resolution")
+            .map(lock.root().at("options").textIfAny("resolution-mode").orElse("highest")::equals)
+            .orElse(true));
     // With --preview, uv leaves out the settings that did not matter.
     if (lock.projects().stream().anyMatch(member -> member.has("metadata"))) {
-      checks.put("constraint-dependencies", isRecorded(uv, "constraint-dependencies", "constraints"));
+      checks.put(
+          "constraint-dependencies", isRecorded(uv, "constraint-dependencies", "constraints"));
       checks.put("override-dependencies", isRecorded(uv, "override-dependencies", "overrides"));
       checks.put(
           "exclude-dependencies",
-          Set.copyOf(uv.parsedAll("exclude-dependencies", ProjectName::of)).equals(Set.copyOf(lock.root().at("manifest").parsedAll("excludes", ProjectName::of))));
+          Set.copyOf(uv.parsedAll("exclude-dependencies", ProjectName::of))
+              .equals(
+                  Set.copyOf(lock.root().at("manifest").parsedAll("excludes", ProjectName::of))));
     }
     return checks.keySet().stream().filter(key -> !checks.get(key)).toList();
   }
@@ -54,60 +63,91 @@ record UvLockSettings(UvLock lock, Map<String, String> markers) {
     Optional<SpecifierSet> declared =
         lock.memberFolders().values().stream()
             .flatMap(folder -> DeclaredProject.beside(folder.resolve("uv.lock")).stream())
-            .flatMap(member -> member.root().at("project").parsedIfAny("requires-python", SpecifierSet::parse).stream())
+            .flatMap(member ->
+                member
+                    .root()
+                    .at("project")
+                    .parsedIfAny("requires-python", SpecifierSet::parse)
+                    .stream())
             .reduce(SpecifierSet::and);
     return declared.isEmpty()
         || lock.requiresPython().isEmpty()
         || IntStream.rangeClosed(0, HIGHEST_MINOR)
             .mapToObj(minor -> Version.parse("3." + minor + ".99"))
-            .allMatch(python -> declared.get().contains(python) == lock.requiresPython().get().contains(python));
+            .allMatch(python ->
+                declared.get().contains(python) == lock.requiresPython().get().contains(python));
   }
 
   private boolean hasMember(Path folder) {
     return lock.memberFolders().containsValue(RealPath.of(folder))
-        || DeclaredProject.beside(folder.resolve("uv.lock")).filter(member -> member.root().has("project") && !member.root().at("tool.uv").has("managed")).isEmpty();
+        || DeclaredProject.beside(folder.resolve("uv.lock"))
+            .filter(member ->
+                member.root().has("project") && !member.root().at("tool.uv").has("managed"))
+            .isEmpty();
   }
 
   /// uv adds the conflicts that follow from the declared ones.
   private boolean hasConflicts(List<List<Table>> declared) {
-    List<Set<String>> locked = lock.root().tableLists("conflicts").stream().map(UvLockSettings::names).toList();
-    return locked.containsAll(declared.stream().map(UvLockSettings::names).toList()) && (locked.isEmpty() || !declared.isEmpty() || lock.projects().size() > 1);
+    List<Set<String>> locked =
+        lock.root().tableLists("conflicts").stream().map(UvLockSettings::names).toList();
+    return locked.containsAll(declared.stream().map(UvLockSettings::names).toList())
+        && (locked.isEmpty() || !declared.isEmpty() || lock.projects().size() > 1);
   }
 
   private static Set<String> names(List<Table> conflict) {
     return conflict.stream()
-        .flatMap(item -> Stream.of("extra", "group").flatMap(kind -> item.textIfAny(kind).map(name -> kind + " " + ProjectName.normalise(name)).stream()))
+        .flatMap(item ->
+            Stream.of("extra", "group")
+                .flatMap(kind ->
+                    item
+                        .textIfAny(kind)
+                        .map(name -> kind + " " + ProjectName.normalise(name))
+                        .stream()))
         .collect(Collectors.toSet());
   }
 
-  /// Whether each package comes from the git reference or the index that its source names. A member may override a source, so this checks only a single project.
+  /// Whether each package comes from the git reference or the index that its source names. A member
+  /// may override a source, so this checks only a single project.
   private boolean hasSources(Table uv) {
     Table sources = uv.tableOrEmpty("sources");
     Map<ProjectName, List<Table>> entries = LockedLines.byName(lock.entries());
     return lock.projects().size() > 1
         || sources.keys().stream()
             .filter(name -> sources.isTable(name) && isRequired(ProjectName.of(name)))
-            .allMatch(name -> entries.getOrDefault(ProjectName.of(name), List.of()).stream().anyMatch(entry -> isFrom(entry.at("source"), sources.table(name), uv)));
+            .allMatch(name ->
+                entries.getOrDefault(ProjectName.of(name), List.of()).stream()
+                    .anyMatch(entry -> isFrom(entry.at("source"), sources.table(name), uv)));
   }
 
   private static boolean isFrom(Table locked, Table source, Table uv) {
     if (source.has("git")) {
-      String address = URLDecoder.decode(locked.textIfAny("git").orElse("").replace("+", "%2B"), UTF_8);
-      return locked.has("git") && Stream.of("tag", "branch", "rev").flatMap(key -> source.textIfAny(key).stream()).allMatch(reference -> address.contains("=" + reference + "#"));
+      String address =
+          URLDecoder.decode(locked.textIfAny("git").orElse("").replace("+", "%2B"), UTF_8);
+      return locked.has("git")
+          && Stream.of("tag", "branch", "rev")
+              .flatMap(key -> source.textIfAny(key).stream())
+              .allMatch(reference -> address.contains("=" + reference + "#"));
     }
     // The lock has no logins, and rewrites the paths of local indexes.
     return source.has("marker")
         || uv.tables("index").stream()
-            .filter(index -> source.has("index") && index.textIfAny("name").equals(source.textIfAny("index")))
+            .filter(index ->
+                source.has("index") && index.textIfAny("name").equals(source.textIfAny("index")))
             .map(index -> index.text("url"))
             .filter(url -> url.matches("https?://[^@$]*"))
-            .allMatch(url -> locked.textIfAny("registry").orElse("").replaceFirst("/$", "").equalsIgnoreCase(url.replaceFirst("/$", "")));
+            .allMatch(url ->
+                locked
+                    .textIfAny("registry")
+                    .orElse("")
+                    .replaceFirst("/$", "")
+                    .equalsIgnoreCase(url.replaceFirst("/$", "")));
   }
-
 
   /// A source counts only for a direct dependency.
   private boolean isRequired(ProjectName name) {
-    return lock.projects().stream().flatMap(member -> UvNeed.locked(member, markers).stream()).anyMatch(need -> need.project().equals(name));
+    return lock.projects().stream()
+        .flatMap(member -> UvNeed.locked(member, markers).stream())
+        .anyMatch(need -> need.project().equals(name));
   }
 
   private boolean isRecorded(Table uv, String setting, String key) {

@@ -68,8 +68,11 @@ record UvNeed(String list, String name, Optional<Set<String>> versions) {
     return all;
   }
 
-  static Set<UvNeed> declared(String list, List<Requirement> requirements, Map<String, String> markers) {
-    return requirements.stream().flatMap(needed -> of(list, needed, true, markers).stream()).collect(Collectors.toCollection(LinkedHashSet::new));
+  static Set<UvNeed> declared(
+      String list, List<Requirement> requirements, Map<String, String> markers) {
+    return requirements.stream()
+        .flatMap(needed -> of(list, needed, true, markers).stream())
+        .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
   private static List<Requirement> ofGroup(Table groups, String name, Set<String> seen) {
@@ -108,7 +111,13 @@ record UvNeed(String list, String name, Optional<Set<String>> versions) {
               entry.parsedIfAny("specifier", SpecifierSet::parse).orElse(SpecifierSet.ANY),
               entry.parsedIfAny("marker", Marker::parse),
               Optional.empty());
-      all.addAll(of(list, needed, Stream.of("git", "url", "path", "directory", "editable", "virtual").noneMatch(entry::has), markers));
+      all.addAll(
+          of(
+              list,
+              needed,
+              Stream.of("git", "url", "path", "directory", "editable", "virtual")
+                  .noneMatch(entry::has),
+              markers));
     }
     return all;
   }

@@ -74,5 +74,4 @@ public record Tag(String interpreter, String abi, String platform) implements Co
   public boolean isFreeThreaded() {
     return abi.matches("abi3t|cp3.*t.*");
   }
-
 }

@@ -14,7 +14,7 @@ public record WheelContents(SortedMap<String, String> files) {
   /// Metadata, bundled libraries, and what builds leave behind.
   private static final Pattern IGNORED =
       Pattern.compile(
-          "[^/]*\\.(dist-info|libs)/.*|(.*/)?(\\.[^/]*|[^/]*\\.egg-info)(/.*)?|.*(\\.(pyc|c|cc|cpp|o)|-nspkg\\.pth|__mypyc\\.[^/]*)|(?!(.*/)?(include|headers)/).*\\.(h|hpp)|(.*/)?py\\.typed|(LICEN[CS]E|README|CHANGE|NOTICE|AUTHORS)[^/]*");
+          "[^/]*\\.(dist-info|libs)/.*|(.*/)?(\\.[^/]*|[^/]*\\.egg-info)(/.*)?|.*(\\.(pyc|c|cc|cpp|o)|-nspkg\\.pth|__mypyc\\.[^/]*)|(?!(.*/)?(include|headers)/).*\\.(h|hpp)|(.*/)?includes/.+/__init__\\.py|(.*/)?py\\.typed|(LICEN[CS]E|README|CHANGE|NOTICE|AUTHORS)[^/]*");
 
   private static final Pattern DATA = Pattern.compile("^[^/]+\\.data/((purelib|platlib)/)?");
   private static final Pattern EXTENSION =

@@ -1,5 +1,4 @@
 package org.asaman.proof.input;
-import org.asaman.formats.config.PythonName;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
@@ -21,7 +20,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.installer.Installer;
-import org.asaman.engine.lockfile.LockedInterpreter;
 import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.rebuild.RecipeBuilds;
 import org.asaman.engine.records.RecordedWheel;
@@ -30,6 +28,7 @@ import org.asaman.engine.service.BuildService;
 import org.asaman.engine.store.NamedFiles;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.config.PythonName;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
@@ -312,8 +311,7 @@ public final class VerifyTargets {
     RecordedWheel wheel = RecordedWheel.read(path, named);
     if (recorded.stream()
         .anyMatch(other ->
-            other.release().equals(wheel.release())
-                && python(other).equals(python(wheel)))) {
+            other.release().equals(wheel.release()) && python(other).equals(python(wheel)))) {
       throw AsamanException.badFile(path, "is of the same version as another", "verify it alone");
     }
     recorded.add(wheel);
@@ -485,7 +483,7 @@ public final class VerifyTargets {
   }
 
   private static String python(RecordedWheel wheel) {
-    return new PythonName(wheel.record().inputs().python().version(), wheel.name().isFreeThreaded()).minor();
+    return new PythonName(wheel.record().inputs().python().version(), wheel.name().isFreeThreaded())
+        .minor();
   }
-
 }

@@ -1,5 +1,6 @@
 package org.asaman.sync.build;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -7,8 +8,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
+import org.asaman.engine.frontend.BuildTimes;
 import org.asaman.engine.process.Parallel;
 import org.asaman.engine.run.Outcome;
 import org.asaman.engine.store.Store;
@@ -24,12 +27,22 @@ import org.asaman.sync.read.WheelFile;
 
 /// Says what a run will do, and names its long compilations before they start.
 final class BuildAnnouncer implements Listener {
-  private static final Set<ProjectName> KNOWN_AS_LONG =
-      Resource.text(BuildAnnouncer.class, "long-builds.txt")
-          .lines()
-          .filter(line -> !line.startsWith("#"))
-          .map(ProjectName::of)
-          .collect(Collectors.toSet());
+  /// The projects that take long, some with their minutes of processor time.
+  private static final Map<ProjectName, Optional<Duration>> KNOWN_AS_LONG =
+      Resource.lines(BuildAnnouncer.class, "long-builds.txt")
+          .map(line -> line.split(" ", 2))
+          .collect(
+              Collectors.toMap(
+                  row -> ProjectName.of(row[0]),
+                  row ->
+                      Stream.of(row)
+                          .skip(1)
+                          .findFirst()
+                          .map(Long::parseLong)
+                          .map(Duration::ofMinutes)));
+
+  /// Parts of each build use one processor, so more than these save little time.
+  private static final int MOST_USED = 4;
 
   private final SyncPlan plan;
   private final PublishedWheelFinder publishedWheels;
@@ -87,7 +100,7 @@ final class BuildAnnouncer implements Listener {
         compiled.stream()
             .filter(planned -> store.cached(finished(planned)).isEmpty())
             .flatMap(planned -> planned.line().project().stream())
-            .filter(KNOWN_AS_LONG::contains)
+            .filter(KNOWN_AS_LONG::containsKey)
             .toList());
   }
 
@@ -133,10 +146,33 @@ final class BuildAnnouncer implements Listener {
     listener.note(
         "compiling "
             + names.stream().map(ProjectName::value).collect(Collectors.joining(", "))
-            + " may take minutes"
+            + " may take "
+            + expectedTime(names)
+            + (plan.request().locked() ? "" : ", once for the whole team")
             + (option.isEmpty()
                 ? ""
                 : "; to take published wheels instead, press Ctrl-C and add:"));
     option.forEach(part -> listener.on(new Event.Detail(part)));
+  }
+
+  /// Goes by the last builds here, or else by the known processor time.
+  private String expectedTime(List<ProjectName> names) {
+    int processors = Runtime.getRuntime().availableProcessors();
+    List<Duration> times =
+        names.stream()
+            .flatMap(name ->
+                new BuildTimes(store)
+                        .of(name)
+                        .or(() ->
+                            KNOWN_AS_LONG
+                                .getOrDefault(name, Optional.empty())
+                                .map(time -> time.dividedBy(Math.min(processors, MOST_USED))))
+                        .stream())
+            .toList();
+    long minutes = Math.ceilDiv(times.stream().mapToLong(Duration::toSeconds).sum(), 60);
+    return times.isEmpty()
+        ? "minutes"
+        : (times.size() < names.size() ? "more than " : "about ")
+            + Wording.count((int) minutes, "minute");
   }
 }

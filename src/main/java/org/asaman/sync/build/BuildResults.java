@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.platform.Platform;
 import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.run.Outcome;
 import org.asaman.engine.store.Store;

@@ -8,7 +8,6 @@ import org.asaman.engine.run.Outcome;
 import org.asaman.engine.service.BuildService;
 import org.asaman.formats.config.Config;
 import org.asaman.sync.log.SyncLog;
-import org.asaman.sync.plan.PlanRestrictions;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
@@ -48,21 +47,29 @@ public record BuildStep(BuildService engine, SyncLog log, List<String> command) 
               .run(results);
     }
     SyncProject project = results.plan().project();
-    List<Outcome.Failed> unloadable = project.needsNewLock() ? List.of() : new SharedWheelCheck(engine, engine.planner(project.files(), log)).run(results);
+    List<Outcome.Failed> unloadable =
+        project.needsNewLock()
+            ? List.of()
+            : new SharedWheelCheck(engine, engine.planner(project.files(), log)).run(results);
     if (unloadable.isEmpty()) {
       WriteStep.writeLock(results.plan(), log);
     } else if (!request.locked() && !request.kind().equals(request.kind().oldestFirst())) {
-      log.note(unloadable.getFirst().subject() + " does not load in every Python, so the oldest one builds first from now on");
-      return build(replanner.plan(SettingsWriter.saveAndRead(project, project.request().oldestFirst(), log)), replanner);
+      log.note(
+          unloadable.getFirst().subject()
+              + " does not load in every Python, so the oldest one builds first from now on");
+      return build(
+          replanner.plan(SettingsWriter.saveAndRead(project, project.request().oldestFirst(), log)),
+          replanner);
     }
     List<Outcome.Failed> failures =
-        Stream.of(results.failures(), unloadable, ReproducibilityCheck.failures(results.plan())).flatMap(List::stream)
+        Stream.of(results.failures(), unloadable, ReproducibilityCheck.failures(results.plan()))
+            .flatMap(List::stream)
             .toList();
     if (!failures.isEmpty()) {
       announcer.rememberFinished(results.outcomes());
       throw new FailureSummary(request, command, published, results.failedOn()).of(failures);
     }
-    
+
     new WheelSdistComparison(engine, log).run(results.plan());
     return new BuildTagStep(engine.store()).run(results.plan());
   }

@@ -1,5 +1,4 @@
 package org.asaman.sync.build;
-import org.asaman.engine.platform.PythonTarget;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,7 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.load.LoadResult;
-import org.asaman.engine.platform.Platform;
+import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.run.Outcome;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.ConfigReader;
@@ -67,7 +66,7 @@ final class FailedBuildFixer {
     for (follow(failures(last)); !used.equals(advice()); follow(failures(last))) {
       used = advice();
       Map<ProjectName, PythonTarget> skipped = new HashMap<>(failedOn);
-skipped.keySet().retainAll(givenUp.keySet());
+      skipped.keySet().retainAll(givenUp.keySet());
       last = attempts.run(ConfigReader.parse(file, SettingsUpdate.edited(file, edits())), skipped);
     }
     if (!givenUp.isEmpty() || !last.failures().isEmpty()) {

@@ -1,5 +1,4 @@
 package org.asaman.sync.build;
-import org.asaman.engine.platform.PythonTarget;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -8,8 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.asaman.engine.cross.BuildMethod;
-import org.asaman.engine.platform.Platform;
+import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.run.Outcome;
 import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.problem.AsamanException;
@@ -46,7 +44,9 @@ record FailureSummary(
           failed
               .project()
               .filter(_ -> advice.isEmpty() && isBuildProblem(failed.problem()))
-              .map(name -> publishedWheels.toAvoid(name, failedOn.getOrDefault(name, request.kind().targets().getFirst())))
+              .map(name ->
+                  publishedWheels.toAvoid(
+                      name, failedOn.getOrDefault(name, request.kind().targets().getFirst())))
               .filter(publishedWheels::isBuilt);
       Optional<OnlyBinary> taken = unbuildable.filter(publishedWheels::fits);
       taken.ifPresent(published::add);
@@ -79,7 +79,7 @@ record FailureSummary(
   /// mismatch.
   private static boolean isBuildProblem(Problem problem) {
     return switch (problem.innermost()) {
-      case Problem.BuildFailed _ -> true;
+      case Problem.BuildFailed _, Problem.BadArchive _ -> true;
       // Of missing files, only a missing sdist counts: its error points to a line in the user's
       // lock.
       case Problem.NotFound _ -> problem instanceof Problem.Located;

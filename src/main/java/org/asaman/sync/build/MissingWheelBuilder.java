@@ -1,5 +1,4 @@
 package org.asaman.sync.build;
-import org.asaman.formats.config.PythonName;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -7,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import java.util.stream.Collectors;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.lock.TargetResult;
 import org.asaman.engine.lockfile.BuildLock;
@@ -21,6 +19,7 @@ import org.asaman.engine.records.RecordedBuild;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.TargetPlan;
+import org.asaman.formats.config.PythonName;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Release;
@@ -35,10 +34,7 @@ import org.asaman.sync.read.SyncTarget;
 public record MissingWheelBuilder(BuildService engine, Planner planner) {
   /// Builds the missing wheels, and checks that each can be imported.
   public BuildResults run(BuildResults before) throws InterruptedException {
-    return run(
-        before,
-        (plan, target) ->
-            new TargetPlan.ToCache(plan.finished(target)));
+    return run(before, (plan, target) -> new TargetPlan.ToCache(plan.finished(target)));
   }
 
   /// Builds the missing wheels. `destinations` says whether they are cached or verified.

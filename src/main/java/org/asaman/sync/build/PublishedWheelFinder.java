@@ -1,9 +1,4 @@
 package org.asaman.sync.build;
-import org.asaman.engine.cross.BuildMethod;
-import org.asaman.engine.platform.Platform;
-import java.util.function.Predicate;
-import org.asaman.formats.requirements.ProjectName;
-import org.asaman.engine.platform.PythonTarget;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
@@ -11,13 +6,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.asaman.engine.cross.BuildMethod;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.index.Once;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.plan.Planner;
+import org.asaman.engine.platform.Platform;
+import org.asaman.engine.platform.PythonTarget;
 import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.sync.plan.PlannedWheel;
@@ -40,7 +40,8 @@ final class PublishedWheelFinder {
   private List<PlannedWheel> wheelsOf(OnlyBinary name) {
     return plan.wheels().stream()
         .filter(planned ->
-            planned.line().project().equals(Optional.of(name.name())) && planned.target().key().isCoveredBy(name))
+            planned.line().project().equals(Optional.of(name.name()))
+                && planned.target().key().isCoveredBy(name))
         .toList();
   }
 
@@ -60,25 +61,38 @@ final class PublishedWheelFinder {
                         .anyMatch(planned.target().python()::installs));
   }
 
-  /// Makes an entry for one platform or Python apply everywhere, if its wheel fits other targets too.
+  /// Makes an entry for one platform or Python apply everywhere, if its wheel fits other targets
+  /// too.
   OnlyBinary widened(OnlyBinary name) {
     List<WheelName> fitting =
         wheelsOf(name).stream()
-            .flatMap(planned -> publishedFor(planned.line()).orElse(List.of()).stream().filter(planned.target().python()::installs))
+            .flatMap(planned ->
+                publishedFor(planned.line()).orElse(List.of()).stream()
+                    .filter(planned.target().python()::installs))
             .toList();
-    Predicate<WheelName> fitsOthers = wheel -> wheel.isForAnyPlatform()
-        || plan.project().targets().stream().anyMatch(target -> !target.key().isCoveredBy(name) && target.python().mayInstall(wheel));
-    return !fitting.isEmpty() && fitting.stream().allMatch(fitsOthers) ? OnlyBinary.of(name.name()) : name;
+    Predicate<WheelName> fitsOthers =
+        wheel ->
+            wheel.isForAnyPlatform()
+                || plan.project().targets().stream()
+                    .anyMatch(target ->
+                        !target.key().isCoveredBy(name) && target.python().mayInstall(wheel));
+    return !fitting.isEmpty() && fitting.stream().allMatch(fitsOthers)
+        ? OnlyBinary.of(name.name())
+        : name;
   }
 
   /// Returns the narrowest entry of `only-binary` that avoids a build that failed for this target.
   OnlyBinary toAvoid(ProjectName name, PythonTarget failed) {
-    boolean builtElsewhere = wheelsOf(OnlyBinary.of(name)).stream().findFirst().filter(first -> !first.target().key().equals(failed)).isPresent();
-    return widened(builtElsewhere && failed.platform() == Platform.BUILDER
-        ? new OnlyBinary(name, Optional.of(failed.python()))
-        : BuildMethod.of(failed.platform()).onlyBinary(name));
+    boolean builtElsewhere =
+        wheelsOf(OnlyBinary.of(name)).stream()
+            .findFirst()
+            .filter(first -> !first.target().key().equals(failed))
+            .isPresent();
+    return widened(
+        builtElsewhere && failed.platform() == Platform.BUILDER
+            ? new OnlyBinary(name, Optional.of(failed.python()))
+            : BuildMethod.of(failed.platform()).onlyBinary(name));
   }
-
 
   /// Whether the package is known to have no published wheel for one of the locked Pythons.
   boolean lacksWheel(OnlyBinary name) {
@@ -96,7 +110,9 @@ final class PublishedWheelFinder {
     for (OnlyBinary name : added) {
       refuseIf(
           !widened(name).equals(name),
-          "the published wheel of " + name.name() + (name.python().isPresent() ? " fits other Pythons too" : " fits every platform"),
+          "the published wheel of "
+              + name.name()
+              + (name.python().isPresent() ? " fits other Pythons too" : " fits every platform"),
           "take it for all of them with --only-binary " + name.name());
       for (PlannedWheel planned : wheelsOf(name)) {
         if (planned.action() == PlannedWheel.Action.DOWNLOAD

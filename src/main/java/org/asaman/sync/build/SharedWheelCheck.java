@@ -1,24 +1,25 @@
 package org.asaman.sync.build;
-import java.util.ArrayList;
-import org.asaman.engine.plan.BuildPlan;
-import org.asaman.engine.service.BuildService;
+
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.run.Outcome;
-import java.nio.file.Path;
-import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.Planner;
+import org.asaman.engine.run.Outcome;
+import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.TargetPlan;
+import org.asaman.formats.archive.ZipArchive;
+import org.asaman.formats.config.PythonName;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.problem.Problem;
-import org.asaman.sync.read.PythonFinder;
-import org.asaman.formats.config.PythonName;
-import org.asaman.sync.plan.SyncPlan;
-import org.asaman.sync.read.SyncTarget;
-import org.asaman.engine.service.TargetPlan;
 import org.asaman.formats.wheel.WheelContents;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.PythonFinder;
+import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.WheelFile;
-import org.asaman.formats.archive.ZipArchive;
 
 /// Checks that a wheel with the stable ABI loads in each Python that shares it.
 record SharedWheelCheck(BuildService engine, Planner planner) {
@@ -29,14 +30,24 @@ record SharedWheelCheck(BuildService engine, Planner planner) {
     for (SyncTarget target : plan.project().targets()) {
       List<WheelFile> shared =
           plan.wheels(target).stream()
-              .filter(planned -> planned.action() == PlannedWheel.Action.SHARE && planned.entry().isPresent() && !results.hasFailed(planned.line()))
+              .filter(planned ->
+                  planned.action() == PlannedWheel.Action.SHARE
+                      && planned.entry().isPresent()
+                      && !results.hasFailed(planned.line()))
               .map(PlannedWheel::chosenWheel)
               .filter(wheel -> !wheel.name().isForAnyPlatform())
               .toList();
       shared.forEach(wheel -> checkModuleNames(wheel, target).ifPresent(failures::add));
       // The load test needs the target's Python, so it runs only for a new wheel or a new target.
-      boolean isNewTarget = plan.project().committedLock().flatMap(lock -> lock.find(target.key())).isEmpty();
-      List<Path> untested = shared.stream().filter(wheel -> wheel.name().tags().stream().anyMatch(tag -> tag.abi().startsWith("abi3"))).filter(wheel -> isNewTarget || !plan.project().listed().has(wheel)).map(WheelFile::file).toList();
+      boolean isNewTarget =
+          plan.project().committedLock().flatMap(lock -> lock.find(target.key())).isEmpty();
+      List<Path> untested =
+          shared.stream()
+              .filter(wheel ->
+                  wheel.name().tags().stream().anyMatch(tag -> tag.abi().startsWith("abi3")))
+              .filter(wheel -> isNewTarget || !plan.project().listed().has(wheel))
+              .map(WheelFile::file)
+              .toList();
       if (failures.isEmpty() && !untested.isEmpty()) {
         failures.addAll(load(plan, target, untested));
       }
@@ -47,22 +58,38 @@ record SharedWheelCheck(BuildService engine, Planner planner) {
   private static Optional<Outcome.Failed> checkModuleNames(WheelFile wheel, SyncTarget target) {
     String python = target.key().python();
     return ZipArchive.names(wheel.file()).orElse(List.of()).stream()
-        .filter(path -> WheelContents.needsPython315(path) && PythonName.OLDEST_FIRST.compare(python, "3.15") < 0)
+        .filter(path ->
+            WheelContents.needsPython315(path)
+                && PythonName.OLDEST_FIRST.compare(python, "3.15") < 0)
         .findFirst()
         .map(path ->
             new Outcome.Failed(
                 wheel.release().subject(),
                 Optional.of(wheel.name().name()),
-                new Problem.BadFile(wheel.fileName(), "has the module " + Printable.of(path) + ", which Python " + python + " cannot find", "run asaman sync without --locked"),
+                new Problem.BadFile(
+                    wheel.fileName(),
+                    "has the module "
+                        + Printable.of(path)
+                        + ", which Python "
+                        + python
+                        + " cannot find",
+                    "run asaman sync without --locked"),
                 Duration.ZERO));
   }
 
-  private List<Outcome.Failed> load(SyncPlan plan, SyncTarget target, List<Path> wheels) throws InterruptedException {
+  private List<Outcome.Failed> load(SyncPlan plan, SyncTarget target, List<Path> wheels)
+      throws InterruptedException {
     BuildPlan system =
         planner.toSync(
             new PythonFinder(plan.request(), planner).buildRequest(List.of(target.python())),
-            target.input(), target.lock(), List.of(), List.of());
+            target.input(),
+            target.lock(),
+            List.of(),
+            List.of());
     TargetPlan.Destination test = new TargetPlan.ToLoadTest(plan.finished(target), wheels);
-    return Outcome.failures(engine.build(new TargetPlan(system, Optional.empty(), test), planner.listener()).outcomes());
+    return Outcome.failures(
+        engine
+            .build(new TargetPlan(system, Optional.empty(), test), planner.listener())
+            .outcomes());
   }
 }

@@ -82,10 +82,15 @@ public record VerifiedFileWriter(
     List<Selected> targets = read(input, selection);
     Path path = path(targets.getFirst().file());
     VerifiedFile content = generate(targets, selection, path, ownWheels(input, plan));
-    if (output.isEmpty() && format == OutputFormat.REQUIREMENTS && syncedSelection(input).filter(stored -> !stored.equals(selection)).isPresent()) {
-      listener.warn(path + " no longer fits your settings; run asaman sync, and write a part to another file with -o");
+    if (output.isEmpty()
+        && format == OutputFormat.REQUIREMENTS
+        && syncedSelection(input).filter(stored -> !stored.equals(selection)).isPresent()) {
+      listener.warn(
+          path
+              + " no longer fits your settings; run asaman sync, and write a part to another file with -o");
     }
-    if (syncedSelection(input).isPresent()) { content = content.replacing(ProjectFiles.text(path));
+    if (syncedSelection(input).isPresent()) {
+      content = content.replacing(ProjectFiles.text(path));
     }
     OutputFormat.write(path, format.text(content, path));
     return new Generated(path, content);

@@ -1,5 +1,4 @@
 package org.asaman.sync.install;
-import org.asaman.sync.read.UvSettings;
 
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -34,6 +33,7 @@ import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.SyncTarget;
+import org.asaman.sync.read.UvSettings;
 import org.asaman.sync.read.WheelFile;
 
 /// Installs and removes packages until the virtual environment matches the sync plan.
@@ -73,7 +73,7 @@ public final class InstallStep {
     this.planned = plan.files();
     this.project = plan.project();
     target.part().requireNoConflict(project.input(), request.build().packages().selection());
-this.input = planner.files().select(request.input(), true, python.markers());
+    this.input = planner.files().select(request.input(), true, python.markers());
     this.wanted =
         WheelsToInstall.of(
             target.select(input.lines()),

@@ -1,5 +1,4 @@
 package org.asaman.sync.install;
-import org.asaman.sync.read.UvSettings;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
@@ -26,6 +25,7 @@ import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.PythonFinder;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.SyncTarget;
+import org.asaman.sync.read.UvSettings;
 
 /// The environment to install into and the packages to install, resolved before any build starts.
 ///
@@ -84,9 +84,14 @@ public record InstallTarget(
     List<RequirementLine> lines =
         part.lines(input, request.build().packages().selection(), python.markers());
     UvSettings uv = UvSettings.of(request.input(), planner.host().environment());
-    uv.warnings(input, part, request.build().packages().selection(), !environment.exists()).forEach(planner.listener()::warn);
+    uv.warnings(input, part, request.build().packages().selection(), !environment.exists())
+        .forEach(planner.listener()::warn);
     if (!input.supports(python.markers())) {
-      planner.listener().warn(request.input() + " is not locked for this system, so it may lack packages; see 'environments' in [tool.uv]");
+      planner
+          .listener()
+          .warn(
+              request.input()
+                  + " is not locked for this system, so it may lack packages; see 'environments' in [tool.uv]");
     }
     LocalPackages local = LocalPackages.of(request, part, lines, uv.installsEditable());
     local.requirePoetryIfNeeded(environment);
@@ -112,7 +117,12 @@ public record InstallTarget(
           .map(Path::of)
           .filter(path -> path.getNameCount() > 1)
           .findFirst()
-          .map(probe).or(() -> finder.uvProgram().filter(named -> pythons.stream().anyMatch(LockedInterpreter.of(named)::fits))).orElseGet(() -> finder.installed(pythons, ", or add --no-install"));
+          .map(probe)
+          .or(() ->
+              finder
+                  .uvProgram()
+                  .filter(named -> pythons.stream().anyMatch(LockedInterpreter.of(named)::fits)))
+          .orElseGet(() -> finder.installed(pythons, ", or add --no-install"));
     }
     if (!Files.exists(environment.python())) {
       throw AsamanException.badFile(

@@ -26,7 +26,8 @@ import org.asaman.sync.read.SyncRequest;
 /// @param root the project's own folder, unless the lock already lists it, as `uv.lock` does, or
 ///   `--no-install-project` excludes it
 record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
-  static LocalPackages of(SyncRequest request, InstallPart part, List<RequirementLine> lines, boolean editable) {
+  static LocalPackages of(
+      SyncRequest request, InstallPart part, List<RequirementLine> lines, boolean editable) {
     List<LocalFolder> folders = new ArrayList<>();
     for (RequirementLine line : lines) {
       if (line.target() instanceof Target.OwnProject project && !part.skips(line, request.root())) {
@@ -41,7 +42,8 @@ record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
             ? Optional.empty()
             : Optional.of(RealPath.of(request.root())),
         folders.stream()
-            .map(folder -> new LocalFolder(RealPath.of(folder.path()), editable && folder.editable()))
+            .map(folder ->
+                new LocalFolder(RealPath.of(folder.path()), editable && folder.editable()))
             .distinct()
             .toList());
   }

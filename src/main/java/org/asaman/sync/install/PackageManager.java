@@ -1,5 +1,4 @@
 package org.asaman.sync.install;
-import org.asaman.sync.read.UvSettings;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +22,7 @@ import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.read.UvSettings;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 

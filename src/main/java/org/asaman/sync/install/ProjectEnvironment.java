@@ -98,7 +98,6 @@ public record ProjectEnvironment(
         .flatMap(PythonRequest::ofEnvironment)
         .filter(python ->
             OperatingSystem.isWindows()
-                
                 || Files.isDirectory(
                     folder().resolve("lib/python" + python.minor() + "/site-packages")))
         .isPresent();

@@ -43,9 +43,11 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
       List<WheelFile> wheels,
       Interpreter python,
       Installer tool) {
-    Map<Release, List<WheelFile>> byRelease = wheels.stream().collect(Collectors.groupingBy(WheelFile::release));
+    Map<Release, List<WheelFile>> byRelease =
+        wheels.stream().collect(Collectors.groupingBy(WheelFile::release));
     // A build may add a local label to the version of its source.
-    Map<Release, List<WheelFile>> anyLocal = wheels.stream().collect(Collectors.groupingBy(wheel -> wheel.release().withoutLocal()));
+    Map<Release, List<WheelFile>> anyLocal =
+        wheels.stream().collect(Collectors.groupingBy(wheel -> wheel.release().withoutLocal()));
     WheelChoice choice = new WheelChoice(python::tags);
     List<LockedPackage> locked = lock.requested();
     Map<ProjectName, Entry> byName = new TreeMap<>();
@@ -61,7 +63,8 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
                       .map(LockedPackage::release))
               .flatMap(release ->
                   choice.best(
-                      byRelease.getOrDefault(release, anyLocal.getOrDefault(release, List.of())), WheelFile::name));
+                      byRelease.getOrDefault(release, anyLocal.getOrDefault(release, List.of())),
+                      WheelFile::name));
       if (match.isEmpty()) {
         refuseIf(
             lock.interpreter().fits(LockedInterpreter.of(python))
@@ -100,7 +103,7 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
   /// ship a prebuilt program that needs a newer glibc.
   private static String samePlatformHint(
       List<RequirementLine> missing, BuildLock lock, Interpreter python) {
-    
+
     return lock.interpreter().fits(LockedInterpreter.of(python))
             && python.tags().stream().anyMatch(tag -> tag.toString().contains("-manylinux_2_28_"))
         ? "they need a newer system, so take the published wheels with "

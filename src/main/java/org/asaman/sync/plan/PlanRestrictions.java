@@ -1,12 +1,9 @@
 package org.asaman.sync.plan;
 
 import java.util.List;
-import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.project.LfsPointer;
-import org.asaman.formats.requirements.Version;
-import org.asaman.formats.wheel.WheelContents;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.WheelFile;
@@ -67,6 +64,4 @@ public final class PlanRestrictions {
               : "name your wheelhouse with --wheels-from");
     }
   }
-
-
 }

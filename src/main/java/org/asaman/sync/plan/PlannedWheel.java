@@ -61,9 +61,11 @@ public record PlannedWheel(
     return release().orElseThrow();
   }
 
-  /// Whether a wheel of this release can be its own. A build may add a local label, as in `2+cpu`, unless another requirement locks that version.
+  /// Whether a wheel of this release can be its own. A build may add a local label, as in `2+cpu`,
+  /// unless another requirement locks that version.
   boolean accepts(Release wheel) {
-    return wheel.equals(lockedRelease()) || (wheel.isBuildOf(lockedRelease()) && !target.lock().releases().contains(wheel));
+    return wheel.equals(lockedRelease())
+        || (wheel.isBuildOf(lockedRelease()) && !target.lock().releases().contains(wheel));
   }
 
   /// Returns the wheel. Throws if it has not been built or downloaded yet.

@@ -1,5 +1,4 @@
 package org.asaman.sync.plan;
-import java.util.Comparator;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -121,7 +120,8 @@ public final class SyncPlan {
 
   private Optional<PlannedWheel> fromThisRun(PlannedWheel missing) {
     return built.getOrDefault(missing.target().key(), List.of()).stream()
-        .filter(wheel -> missing.accepts(wheel.release())).findFirst()
+        .filter(wheel -> missing.accepts(wheel.release()))
+        .findFirst()
         .map(wheel -> missing.with(PlannedWheel.Action.KEEP, Optional.of(wheel)));
   }
 
@@ -135,7 +135,8 @@ public final class SyncPlan {
         : missing.with(missing.action(), match.or(() -> candidates.stream().findFirst()));
   }
 
-  /// Fails if an installer could pick this published wheel for a Python or platform that builds the package.
+  /// Fails if an installer could pick this published wheel for a Python or platform that builds the
+  /// package.
   private void requireOnlyForItsTarget(PlannedWheel planned) {
     Optional<WheelName> name = planned.published().map(file -> WheelName.parse(file.filename()));
     for (SyncTarget other : project.targets()) {
@@ -174,7 +175,11 @@ public final class SyncPlan {
   public Map<Release, Path> finished(SyncTarget target) {
     return wheels(target).stream()
         .filter(planned -> !planned.isMissing())
-        .collect(Collectors.toMap(PlannedWheel::lockedRelease, planned -> planned.chosenWheel().file(), (first, _) -> first));
+        .collect(
+            Collectors.toMap(
+                PlannedWheel::lockedRelease,
+                planned -> planned.chosenWheel().file(),
+                (first, _) -> first));
   }
 
   /// The sorted names of the packages with this action, such as `six==1.16.0`.

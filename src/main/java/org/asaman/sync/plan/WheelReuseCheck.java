@@ -53,7 +53,9 @@ public final class WheelReuseCheck {
             planned
                 .published()
                 .map(file -> wheel.fileName().equals(file.filename()))
-                .orElseGet(() -> planned.accepts(wheel.release()) && planned.target().lock().interpreter().installs(wheel.name())))
+                .orElseGet(() ->
+                    planned.accepts(wheel.release())
+                        && planned.target().lock().interpreter().installs(wheel.name())))
         .sorted(
             Comparator.comparing((WheelFile wheel) -> !listed.has(wheel))
                 .thenComparing(wheel -> wheel.record().isEmpty()))

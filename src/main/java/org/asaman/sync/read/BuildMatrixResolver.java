@@ -1,8 +1,8 @@
 package org.asaman.sync.read;
-import java.nio.file.Files;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -59,7 +59,8 @@ record BuildMatrixResolver(
       }
       requireSupported(kind.minors());
       // The order of the Pythons may change only if no existing wheel depends on it.
-      if (!request.locked() && (request.upgrade().upgradeAll() || Files.notExists(request.lockFile()))) {
+      if (!request.locked()
+          && (request.upgrade().upgradeAll() || Files.notExists(request.lockFile()))) {
         kind = kind.oldestFirst();
       }
     }
@@ -170,7 +171,7 @@ record BuildMatrixResolver(
     if (requested.isPresent()) {
       PythonRequest python = requested.get();
       refuseIf(
-           !python.implementation().equals("cpython"),
+          !python.implementation().equals("cpython"),
           python.file()
               + " asks for "
               + python.name()

@@ -1,13 +1,12 @@
 package org.asaman.sync.read;
-import org.asaman.formats.project.InlineScript;
-import java.util.Map;
-import java.nio.file.Path;
-import org.asaman.engine.index.ToolSettings;
-import org.asaman.engine.index.UvFiles;
 
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Listener;
+import org.asaman.engine.index.ToolSettings;
+import org.asaman.engine.index.UvFiles;
 import org.asaman.engine.installer.Installer;
 import org.asaman.engine.lockfile.PackageChoice;
 import org.asaman.formats.otherlocks.InputReader;
@@ -15,6 +14,7 @@ import org.asaman.formats.otherlocks.LockDrift;
 import org.asaman.formats.otherlocks.Omissions;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
+import org.asaman.formats.project.InlineScript;
 import org.asaman.formats.requirements.Release;
 
 /// Checks that the application's lock and the settings are up to date, before a sync changes
@@ -47,29 +47,46 @@ record OutdatedInputCheck(SyncProject project, UvSettings uv, Listener listener)
 
   /// Checks that the application's lock satisfies the file that it was made from.
   private void checkInput(SyncRequest request) {
-    LockDrift drift = new LockDrift(project.input(), project.targets().getFirst().markers(), this::workspace);
+    LockDrift drift =
+        new LockDrift(project.input(), project.targets().getFirst().markers(), this::workspace);
     String manifest = drift.manifest();
     String problem;
     if (!drift.unmet().isEmpty()) {
       problem = "lacks what " + manifest + " requires of " + Wording.some(drift.unmet(), 3);
     } else if (!drift.unneeded().isEmpty()) {
-      problem = "has " + Wording.some(drift.unneeded(), 3) + ", which " + manifest + " no longer requires";
+      problem =
+          "has "
+              + Wording.some(drift.unneeded(), 3)
+              + ", which "
+              + manifest
+              + " no longer requires";
     } else if (!drift.changed().isEmpty()) {
       problem = "was made before " + manifest + " changed " + Wording.some(drift.changed(), 3);
     } else {
       if (request.locked() && drift.finds() != LockDrift.Finds.ALL) {
         listener.note(
-            "asaman cannot tell whether " + request.input()
-                + (drift.finds() == LockDrift.Finds.NOTHING ? " is up to date" : " has packages that " + manifest + " no longer requires")
+            "asaman cannot tell whether "
+                + request.input()
+                + (drift.finds() == LockDrift.Finds.NOTHING
+                    ? " is up to date"
+                    : " has packages that " + manifest + " no longer requires")
                 + "; check that with the tool that wrote it");
       }
       return;
     }
     Installer tool = request.installer();
-    String hint = tool == Installer.PIP
-        ? "write it again with the tool that made it"
-        : "run " + tool.program() + " lock" + InlineScript.ofLock(request.input()).map(script -> " --script " + script.file()).orElse("");
-    if (request.locked() || uv.requiresCurrentLock()) { throw AsamanException.outdated( request.input(), problem, List.of(), hint + ", and then asaman sync");
+    String hint =
+        tool == Installer.PIP
+            ? "write it again with the tool that made it"
+            : "run "
+                + tool.program()
+                + " lock"
+                + InlineScript.ofLock(request.input())
+                    .map(script -> " --script " + script.file())
+                    .orElse("");
+    if (request.locked() || uv.requiresCurrentLock()) {
+      throw AsamanException.outdated(
+          request.input(), problem, List.of(), hint + ", and then asaman sync");
     }
     listener.warn(request.input() + " " + problem + "; " + hint);
   }

@@ -1,5 +1,4 @@
 package org.asaman.sync.read;
-import org.asaman.formats.config.PythonName;
 
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -22,7 +21,7 @@ import org.asaman.engine.records.RecordedWheel;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.Settings;
 import org.asaman.engine.system.Repair;
-import org.asaman.formats.config.SyncTable;
+import org.asaman.formats.config.PythonName;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Attempt;
@@ -71,7 +70,11 @@ public final class ProjectReader {
     VerifiedFileIndex listed = VerifiedFileIndex.read(layout.verifiedFile(), layout.input());
     SyncProject project =
         project(request, files, targets, listed, WheelFile.readAll(request.output()));
-    new OutdatedInputCheck(project, UvSettings.of(layout.input(), planner.host().environment()), planner.listener()).run();
+    new OutdatedInputCheck(
+            project,
+            UvSettings.of(layout.input(), planner.host().environment()),
+            planner.listener())
+        .run();
     return project;
   }
 

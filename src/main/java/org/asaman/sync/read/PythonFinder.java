@@ -1,28 +1,27 @@
 package org.asaman.sync.read;
-import org.asaman.engine.system.BuildHost;
-import java.nio.file.Files;
-import org.asaman.engine.process.OperatingSystem;
-import org.asaman.formats.requirements.PortablePath;
-import org.asaman.formats.project.RealPath;
-import org.asaman.engine.process.SearchPath;
-import org.asaman.engine.process.Site;
-import org.asaman.formats.config.PythonName;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.index.Lazy;
-import org.asaman.engine.installer.Installer;
 import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.lockfile.LockedInterpreter;
 import org.asaman.engine.plan.Planner;
 import org.asaman.engine.plan.ProjectPython;
+import org.asaman.engine.process.OperatingSystem;
+import org.asaman.engine.process.SearchPath;
+import org.asaman.engine.process.Site;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.python.PythonRequest;
 import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.system.BuildHost;
+import org.asaman.formats.config.PythonName;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.RealPath;
+import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
 
@@ -57,14 +56,22 @@ public record PythonFinder(SyncRequest request, Planner planner) {
   public Optional<PythonRequest> ofUvVariable() {
     Path origin = Path.of("UV_PYTHON");
     return uvProgram()
-        .map(python -> new PythonRequest(origin, python.implementation(), python.version(), python.isFreeThreaded()))
-        .or(() -> uvPython().flatMap(name -> {
-          Optional<PythonRequest> version = PythonRequest.parse(origin, name.replaceFirst(".*[/\\\\]", ""));
-          if (version.isEmpty()) {
-            planner.listener().warn("the environment: asaman does not apply this UV_PYTHON; give it a version or a program");
-          }
-          return version;
-        }));
+        .map(python ->
+            new PythonRequest(
+                origin, python.implementation(), python.version(), python.isFreeThreaded()))
+        .or(() ->
+            uvPython()
+                .flatMap(name -> {
+                  Optional<PythonRequest> version =
+                      PythonRequest.parse(origin, name.replaceFirst(".*[/\\\\]", ""));
+                  if (version.isEmpty()) {
+                    planner
+                        .listener()
+                        .warn(
+                            "the environment: asaman does not apply this UV_PYTHON; give it a version or a program");
+                  }
+                  return version;
+                }));
   }
 
   /// The program that `UV_PYTHON` names, if it is no version. A folder stands for its `bin/python`.
@@ -72,16 +79,23 @@ public record PythonFinder(SyncRequest request, Planner planner) {
     BuildHost host = planner.host();
     return uvPython()
         .filter(name -> PythonRequest.parse(Path.of(""), name).isEmpty())
-        .flatMap(name -> SearchPath.of(host.environment()).find(name).or(() -> PortablePath.parse(name)))
-        .map(path -> Files.isDirectory(path) ? path.resolve(OperatingSystem.current().script("python")) : path)
+        .flatMap(
+            name -> SearchPath.of(host.environment()).find(name).or(() -> PortablePath.parse(name)))
+        .map(path ->
+            Files.isDirectory(path)
+                ? path.resolve(OperatingSystem.current().script("python"))
+                : path)
         .filter(Files::isRegularFile)
-        .map(program -> Interpreter.probe(RealPath.of(program).toString(), host.environment(), Site.HOST, host.files()));
+        .map(program ->
+            Interpreter.probe(
+                RealPath.of(program).toString(), host.environment(), Site.HOST, host.files()));
   }
 
   private Optional<String> uvPython() {
-    return UvSettings.of(request.input(), planner.host().environment()).python().filter(_ -> request.build().pythons().isEmpty());
+    return UvSettings.of(request.input(), planner.host().environment())
+        .python()
+        .filter(_ -> request.build().pythons().isEmpty());
   }
-
 
   Interpreter defaultPython() {
     return planner.systems().toVerify(request.build(), false).getFirst();

@@ -1,5 +1,4 @@
 package org.asaman.sync.read;
-import org.asaman.formats.config.PythonName;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +16,7 @@ import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.platform.Platform;
 import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.python.Interpreter;
-import org.asaman.formats.config.SyncTable;
+import org.asaman.formats.config.PythonName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
@@ -59,7 +58,8 @@ record RequirementSelector(
                     .map(version ->
                         actual.stream()
                             .filter(python ->
-                                python.minor().equals(PythonName.of(version).minor()) && PythonName.isValid(python.version()))
+                                python.minor().equals(PythonName.of(version).minor())
+                                    && PythonName.isValid(python.version()))
                             .filter(python ->
                                 !requirements(request, python)
                                     .lines()
@@ -87,8 +87,12 @@ record RequirementSelector(
             : machine.get();
     SpecifierSet required = files.parsed(request.input()).requiresPython().orElse(SpecifierSet.ANY);
     PythonName name = PythonName.of(version);
-    String full = version.equals(name.minor()) ? newest(version, required).orElse(name.version() + ".0") : name.version();
-    return new LockedInterpreter(system.implementation(), full, system.platform(), name.freeThreaded());
+    String full =
+        version.equals(name.minor())
+            ? newest(version, required).orElse(name.version() + ".0")
+            : name.version();
+    return new LockedInterpreter(
+        system.implementation(), full, system.platform(), name.freeThreaded());
   }
 
   static Optional<String> newest(String minor, SpecifierSet required) {

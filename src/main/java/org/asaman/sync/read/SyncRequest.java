@@ -1,5 +1,4 @@
 package org.asaman.sync.read;
-import org.asaman.formats.otherlocks.Selection;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +17,7 @@ import org.asaman.engine.request.Settings;
 import org.asaman.engine.system.Repair;
 import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.otherlocks.InstallPart;
+import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.InlineScript;
 
@@ -90,13 +90,21 @@ public record SyncRequest(
     return with(newKind, build.packages().onlyBinary(), usesTable());
   }
 
-  /// Returns a copy that builds all groups and extras of the settings, if it names only some of them. It installs those.
+  /// Returns a copy that builds all groups and extras of the settings, if it names only some of
+  /// them. It installs those.
   public SyncRequest withSelectionAsPart() {
     PackageChoice packages = build.packages();
     Selection stored = layout.storedChoice().selection();
     return stored.equals(packages.selection()) || !stored.includes(packages.selection())
         ? this
-        : new SyncRequest(layout, build.with(packages.with(stored, packages.onlyBinary())), upgrade, kind, mode, install.map(part -> part.with(packages.selection())), sources);
+        : new SyncRequest(
+            layout,
+            build.with(packages.with(stored, packages.onlyBinary())),
+            upgrade,
+            kind,
+            mode,
+            install.map(part -> part.with(packages.selection())),
+            sources);
   }
 
   /// Returns a copy whose oldest Python builds first, and whose settings say so.

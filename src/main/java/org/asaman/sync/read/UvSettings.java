@@ -1,27 +1,29 @@
 package org.asaman.sync.read;
-import java.util.function.BiConsumer;
+
+import java.nio.file.Path;
 import java.util.HashSet;
-import org.asaman.engine.plan.InputFiles;
-import org.asaman.formats.otherlocks.InputReader;
-import org.asaman.formats.otherlocks.InstallPart;
-import org.asaman.engine.installer.Installer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.nio.file.Path;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.asaman.engine.index.ToolSettings;
+import org.asaman.engine.index.UvFiles;
+import org.asaman.engine.installer.Installer;
+import org.asaman.engine.installer.UnappliedSettings;
+import org.asaman.engine.plan.InputFiles;
+import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.otherlocks.InstallPart;
+import org.asaman.formats.otherlocks.Selection;
+import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.project.RealPath;
-import org.asaman.formats.otherlocks.Selection;
-import java.util.Set;
-import java.util.stream.Stream;
 import org.asaman.formats.toml.Table;
-import org.asaman.engine.index.ToolSettings;
-import java.util.TreeMap;
-import org.asaman.engine.installer.UnappliedSettings;
-import org.asaman.engine.index.UvFiles;
 
-/// The settings of `uv sync` that choose what is installed, and where. Variables override the settings files.
+/// The settings of `uv sync` that choose what is installed, and where. Variables override the
+// settings files.
 ///
 
 /// @param files the parsed settings files; empty unless the input is a `uv.lock`
@@ -43,24 +45,29 @@ public record UvSettings(Path input, Map<String, String> variables, List<Table> 
   public static UvSettings of(Path input, Map<String, String> variables) {
     UvFiles uv = new UvFiles(ToolSettings.beside(input, variables, Map.of()));
     return new UvSettings(
-        input,
-        variables,
-        input.endsWith("uv.lock") ? uv.files(uv.own()) : List.of());
+        input, variables, input.endsWith("uv.lock") ? uv.files(uv.own()) : List.of());
   }
 
   /// Adds the variables that count like `--no-dev` and `--no-install-project`.
   ///
-/// @param named the groups on the command line, which count even if they are default groups
-public InstallPart narrow(InstallPart part, Selection named) {
+  /// @param named the groups on the command line, which count even if they are default groups
+  public InstallPart narrow(InstallPart part, Selection named) {
     Set<String> noGroups = new HashSet<>(part.noGroups());
-    text("UV_NO_GROUP").stream().flatMap(names -> Stream.of(names.split("\\s+"))).map(ProjectName::normalise).forEach(noGroups::add);
+    text("UV_NO_GROUP").stream()
+        .flatMap(names -> Stream.of(names.split("\\s+")))
+        .map(ProjectName::normalise)
+        .forEach(noGroups::add);
     if (isOn("UV_NO_DEV")) {
       noGroups.add("dev");
     }
     if (isOn("UV_NO_DEFAULT_GROUPS")) {
-      InstallPart.defaultGroups(new InputFiles(variables, Selection.TO_BUILD).parsed(input)).stream().filter(group -> !named.hasGroup(group)).forEach(noGroups::add);
+      InstallPart.defaultGroups(new InputFiles(variables, Selection.TO_BUILD).parsed(input))
+          .stream()
+          .filter(group -> !named.hasGroup(group))
+          .forEach(noGroups::add);
     }
-    return new InstallPart(part.chosen(), noGroups, part.noProject() || isOn("UV_NO_INSTALL_PROJECT"), part.members());
+    return new InstallPart(
+        part.chosen(), noGroups, part.noProject() || isOn("UV_NO_INSTALL_PROJECT"), part.members());
   }
 
   /// The value of `UV_PYTHON`.
@@ -77,15 +84,25 @@ public InstallPart narrow(InstallPart part, Selection named) {
     return !isOn("UV_NO_EDITABLE");
   }
 
-  /// Names each setting with which `uv sync` would install other packages than this run, or elsewhere.
+  /// Names each setting with which `uv sync` would install other packages than this run, or
+  /// elsewhere.
   ///
   /// @param createsEnvironment whether this run chooses the Python of a new environment
-  public List<String> warnings(InputReader.Parsed lock, InstallPart part, Selection built, boolean createsEnvironment) {
+  public List<String> warnings(
+      InputReader.Parsed lock, InstallPart part, Selection built, boolean createsEnvironment) {
     UnappliedSettings unapplied = new UnappliedSettings();
-    BiConsumer<String, String> variable = (name, instead) -> unapplied.add("the environment", name, instead);
-    UNFOLLOWED.entrySet().stream().filter(entry -> isOn(entry.getKey())).forEach(entry -> variable.accept(entry.getKey(), entry.getValue()));
+    BiConsumer<String, String> variable =
+        (name, instead) -> unapplied.add("the environment", name, instead);
+    UNFOLLOWED.entrySet().stream()
+        .filter(entry -> isOn(entry.getKey()))
+        .forEach(entry -> variable.accept(entry.getKey(), entry.getValue()));
     Stream.of("UV_PROJECT", "UV_WORKING_DIR", "UV_WORKING_DIRECTORY")
-        .filter(name -> text(name).flatMap(PortablePath::parse).filter(folder -> !RealPath.of(folder).equals(RealPath.of(input.resolveSibling("")))).isPresent())
+        .filter(name ->
+            text(name)
+                .flatMap(PortablePath::parse)
+                .filter(
+                    folder -> !RealPath.of(folder).equals(RealPath.of(input.resolveSibling(""))))
+                .isPresent())
         .forEach(name -> variable.accept(name, "go to that folder first"));
     if (isOn("UV_DEV") && !built.hasGroup("dev")) {
       variable.accept("UV_DEV", "add --group dev");
@@ -94,7 +111,8 @@ public InstallPart narrow(InstallPart part, Selection named) {
     if (createsEnvironment) {
       Stream.concat(
               Stream.of("UV_MANAGED_PYTHON", "UV_NO_MANAGED_PYTHON").filter(this::isOn),
-              Stream.of("UV_PYTHON_PREFERENCE", "UV_PYTHON_SEARCH_PATH").filter(name -> text(name).isPresent()))
+              Stream.of("UV_PYTHON_PREFERENCE", "UV_PYTHON_SEARCH_PATH")
+                  .filter(name -> text(name).isPresent()))
           .forEach(name -> variable.accept(name, ownEnvironment));
     }
     for (Table file : files) {
@@ -103,13 +121,20 @@ public InstallPart narrow(InstallPart part, Selection named) {
       }
       unapplied.find(file, "proxy-index", "name the proxy as your index");
       unapplied.find(file.at("audit"), "malware-check", "run uv audit");
-      Stream.of("upgrade", "upgrade-package").forEach(key -> unapplied.find(file, key, "run uv lock first"));
+      Stream.of("upgrade", "upgrade-package")
+          .forEach(key -> unapplied.find(file, key, "run uv lock first"));
       if (file.isBoolean("managed") && !file.isTrue("managed")) {
         unapplied.add(file.file(), "managed = false", "remove uv.lock if uv no longer keeps it");
       }
-      List<String> missing = InstallPart.defaultGroups(lock).stream().filter(group -> !built.hasGroup(group) && !part.noGroups().contains(group)).toList();
+      List<String> missing =
+          InstallPart.defaultGroups(lock).stream()
+              .filter(group -> !built.hasGroup(group) && !part.noGroups().contains(group))
+              .toList();
       if (file.has("default-groups") && !missing.isEmpty()) {
-        unapplied.add(file.file(), "default-groups", "to build them, add " + String.join(", ", missing) + " to 'groups' in your settings");
+        unapplied.add(
+            file.file(),
+            "default-groups",
+            "to build them, add " + String.join(", ", missing) + " to 'groups' in your settings");
       }
     }
     return unapplied.warnings();
@@ -129,13 +154,16 @@ public InstallPart narrow(InstallPart part, Selection named) {
 
   public boolean reinstalls(ProjectName name) {
     return files.stream()
-        .anyMatch(file -> file.isTrue("reinstall") || file.parsedAll("reinstall-package", ProjectName::of).contains(name));
+        .anyMatch(file ->
+            file.isTrue("reinstall")
+                || file.parsedAll("reinstall-package", ProjectName::of).contains(name));
   }
 
   /// This setting also counts for the locks of other tools.
   public boolean compilesBytecode() {
     return Stream.concat(
-            Stream.ofNullable(variables.get("UV_COMPILE_BYTECODE")).map(UvFiles::isOn), flags("compile-bytecode"))
+            Stream.ofNullable(variables.get("UV_COMPILE_BYTECODE")).map(UvFiles::isOn),
+            flags("compile-bytecode"))
         .findFirst()
         .orElse(false);
   }
@@ -145,7 +173,9 @@ public InstallPart narrow(InstallPart part, Selection named) {
   }
 
   private boolean isOn(String variable, String key) {
-    return Stream.concat(text(variable).map(UvFiles::isOn).stream(), flags(key)).findFirst().orElse(false);
+    return Stream.concat(text(variable).map(UvFiles::isOn).stream(), flags(key))
+        .findFirst()
+        .orElse(false);
   }
 
   private Stream<Boolean> flags(String key) {
@@ -158,6 +188,8 @@ public InstallPart narrow(InstallPart part, Selection named) {
 
   /// Returns the value of a variable, if uv wrote the input.
   private Optional<String> text(String variable) {
-    return Optional.ofNullable(variables.get(variable)).map(String::strip).filter(value -> !value.isEmpty() && Installer.of(input) == Installer.UV);
+    return Optional.ofNullable(variables.get(variable))
+        .map(String::strip)
+        .filter(value -> !value.isEmpty() && Installer.of(input) == Installer.UV);
   }
 }

@@ -85,11 +85,15 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
   }
 
   /// Whether this hash is listed under the marker of this Python and platform. Each gets only its
-  /// own wheel's hash, so that pip cannot be given a wheel that was built for another. No marker tells 3.14 from 3.14t, so those two list the hashes of both.
+  /// own wheel's hash, so that pip cannot be given a wheel that was built for another. No marker
+  /// tells 3.14 from 3.14t, so those two list the hashes of both.
   public static boolean isForTarget(
       SyncPlan plan, PythonTarget target, Release release, Hash hash) {
     Map<PythonTarget, Hash> planned = plan.hashesOf(release);
-    return Set.copyOf(planned.values()).size() < 2 || planned.entrySet().stream().anyMatch(entry -> entry.getKey().hasMarkersOf(target) && entry.getValue().equals(hash));
+    return Set.copyOf(planned.values()).size() < 2
+        || planned.entrySet().stream()
+            .anyMatch(
+                entry -> entry.getKey().hasMarkersOf(target) && entry.getValue().equals(hash));
   }
 
   /// Returns the planned wheels, with their paths in the output folder.

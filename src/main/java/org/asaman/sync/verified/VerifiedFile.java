@@ -1,4 +1,5 @@
 package org.asaman.sync.verified;
+
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import java.nio.file.Path;
@@ -82,7 +83,10 @@ public record VerifiedFile(
             .toList();
     List<String> conditions =
         IntStream.range(0, files.size())
-            .mapToObj(index -> varying.stream().map(name -> name + " == '" + markers.apply(index).get(name) + "'").collect(Collectors.joining(" and ")))
+            .mapToObj(index ->
+                varying.stream()
+                    .map(name -> name + " == '" + markers.apply(index).get(name) + "'")
+                    .collect(Collectors.joining(" and ")))
             .toList();
     for (Line line : files.stream().flatMap(file -> file.lines.stream()).toList()) {
       List<Integer> containing =
@@ -97,7 +101,9 @@ public record VerifiedFile(
       List<String> fitting = containing.stream().map(conditions::get).toList();
       refuseIf(
           conditions.stream().filter(fitting::contains).count() > containing.size(),
-          "the standard and the free-threaded Python have different versions of " + line.release().name() + ", and no marker tells them apart",
+          "the standard and the free-threaded Python have different versions of "
+              + line.release().name()
+              + ", and no marker tells them apart",
           "pin its version, or run asaman sync --upgrade");
       String condition = fitting.stream().distinct().collect(Collectors.joining(" or "));
       Marker marker =

@@ -151,12 +151,16 @@ record TrustedRevision(
   }
 
   /// Whether the verified file may still list the wheels of all platforms on one line. It may not
-  /// once the trusted revision has a separate line for each. A free-threaded Python shares its line, but no older version wrote one.
+  /// once the trusted revision has a separate line for each. A free-threaded Python shares its
+  /// line, but no older version wrote one.
   boolean allowsOlderForm() {
     return lock.isEmpty()
         || listed.text().isEmpty()
         || (lock.get().all().stream().noneMatch(target -> target.interpreter().freeThreaded())
- && OutputFormat.REQUIREMENTS.listed(project.request().verifiedFile(), listed.text()).stream().anyMatch(entry -> entry.hashes().size() > 1));
+            && OutputFormat.REQUIREMENTS
+                .listed(project.request().verifiedFile(), listed.text())
+                .stream()
+                .anyMatch(entry -> entry.hashes().size() > 1));
   }
 
   /// Whether the revision's verified file names this wheel, as built with the same pins.

@@ -1,12 +1,12 @@
 package org.asaman.sync.write;
-import org.asaman.formats.config.Config;
-import org.asaman.formats.config.ConfigReader;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.file.Path;
 import java.util.List;
 import org.asaman.engine.store.WholeFile;
+import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.toml.TomlEdit;
 import org.asaman.sync.log.SyncChange;

@@ -252,7 +252,7 @@ final class FirstSyncTest {
 
     assertThat(sync().err())
         .startsWith(
-            "1 package: keeping 0, building 1 (1 compiled)\nnote: compiling orjson may take minutes")
+            "1 package: keeping 0, building 1 (1 compiled)\nnote: compiling orjson may take minutes, once for the whole team")
         .contains("\n  --only-binary orjson\n");
   }
 

@@ -21,7 +21,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// honest files. `-Dseed=N` and `-Dcases=N` choose the random cases.
 ///
 /// Two targets and partly upgraded locks need conda-forge, so `test_released_platforms.py` and
-/// `test_hermetic_upgrade.py` have those parts. `test_sync_conflicts.py` has the part for conflicting extras and uv's variables.
+/// `test_hermetic_upgrade.py` have those parts. `test_sync_conflicts.py` has the part for
+/// conflicting extras and uv's variables.
 final class VerifyWheelsPropertyTest {
   /// Commits a change on a branch that `main` then merges without taking it. That commit becomes
   /// the merge base, though the tip of `main` never had its files.

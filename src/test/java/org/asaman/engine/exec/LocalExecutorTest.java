@@ -129,6 +129,17 @@ final class LocalExecutorTest {
     assertThat(result.output("out/made").map(o -> text(o.digest()))).contains("made\n");
   }
 
+  @Test
+  void aBuildThatPrintsOutlivesTheLimitOfSilence() throws Exception {
+    TimeLimit limit = new TimeLimit(Duration.ofSeconds(4), Duration.ofMinutes(5));
+    String script = "for step in $(seq 25); do echo $step; sleep 0.2; done; sleep 200";
+
+    ActionResult result = execute(SandboxChoice.NONE, script, limit, Conditions.USUAL, "");
+
+    assertThat(result.exitCode()).isEqualTo(Executor.TIMED_OUT);
+    assertThat(text(result.log())).contains("25\n");
+  }
+
   @ParameterizedTest
   @EnumSource
   void nothingOutlivesItsTime(SandboxChoice choice) throws Exception {
@@ -397,6 +408,12 @@ final class LocalExecutorTest {
 
   private ActionResult execute(
       SandboxChoice choice, String script, Duration timeout, Conditions conditions, String input)
+      throws Exception {
+    return execute(choice, script, TimeLimit.of(timeout), conditions, input);
+  }
+
+  private ActionResult execute(
+      SandboxChoice choice, String script, TimeLimit timeout, Conditions conditions, String input)
       throws Exception {
     Optional<Path> bwrap =
         Stream.of(System.getenv("PATH").split(":"))

@@ -1,5 +1,4 @@
 package org.asaman.engine.frontend;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +11,7 @@ import org.asaman.formats.requirements.Release;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class LogExplanationTest {
 
@@ -241,35 +241,43 @@ final class LogExplanationTest {
   }
 
   @ParameterizedTest
-  @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-      FileNotFoundError: [Errno 2] No such file or directory: 'requirements.txt'                    | requirements.txt
-      FileNotFoundError: [Errno 2] No such file or directory: '/tmp/pip-wheel-build/a-1/VERSION'    | VERSION
-      OSError: Readme file does not exist: README.md                                                | README.md
-      ValueError: 'fast/core.pyx' doesn't match any files                                           | fast/core.pyx
-      cc1: fatal error: src/speed.c: No such file or directory                                      | src/speed.c
-      ../meson.build:3:0: ERROR: File core.c does not exist.                                        | core.c
-      """)
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          FileNotFoundError: [Errno 2] No such file or directory: 'requirements.txt'                    | requirements.txt
+          FileNotFoundError: [Errno 2] No such file or directory: '/tmp/pip-wheel-build/a-1/VERSION'    | VERSION
+          OSError: Readme file does not exist: README.md                                                | README.md
+          ValueError: 'fast/core.pyx' doesn't match any files                                           | fast/core.pyx
+          cc1: fatal error: src/speed.c: No such file or directory                                      | src/speed.c
+          ../meson.build:3:0: ERROR: File core.c does not exist.                                        | core.c
+          """)
   void aFileThatTheSdistLacksNeedsTheSettingSources(String line, String file) {
     assertThat(hint(line)).contains("lacks " + file + ";", "the setting 'sources'");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {
-    "  File \"<frozen os>\", line 709, in __getitem__\nKeyError: 'ORACLE_HOME'",
-    "    raise KeyError(key) from None\nKeyError: 'ORACLE_HOME'",
-    "RuntimeError: please set the environment variable ORACLE_HOME",
-    "error: Set ORACLE_HOME to the folder of the client",
-    "OSError: ORACLE_HOME environment variable is not set.",
-    "help: set ORACLE_HOME=1 to go on"
-  })
+  @ValueSource(
+      strings = {
+        "  File \"<frozen os>\", line 709, in __getitem__\nKeyError: 'ORACLE_HOME'",
+        "    raise KeyError(key) from None\nKeyError: 'ORACLE_HOME'",
+        "RuntimeError: please set the environment variable ORACLE_HOME",
+        "error: Set ORACLE_HOME to the folder of the client",
+        "OSError: ORACLE_HOME environment variable is not set.",
+        "help: set ORACLE_HOME=1 to go on"
+      })
   void aVariableThatTheBuildAsksForNeedsTheSettingEnvironment(String log) {
     assertThat(hint(log)).contains("set ORACLE_HOME with the setting 'environment'");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"KeyError: 'NAME'", "FileNotFoundError: [Errno 2] No such file or directory: '/etc/hosts.conf'"})
+  @ValueSource(
+      strings = {
+        "KeyError: 'NAME'",
+        "FileNotFoundError: [Errno 2] No such file or directory: '/etc/hosts.conf'"
+      })
   void otherKeysAndFilesGetNoHint(String log) {
     assertThat(hint(log)).isEmpty();
   }
-
 }

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.asaman.engine.exec.TimeLimit;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.BundledLibraries;
 import org.asaman.engine.lockfile.LockFile;
@@ -91,7 +92,7 @@ final class PlannerTest {
                 folder,
                 1,
                 Optional.empty(),
-                Duration.ofMinutes(1),
+                TimeLimit.of(Duration.ofMinutes(1)),
                 false,
                 true,
                 BuildDeps.BINARY,

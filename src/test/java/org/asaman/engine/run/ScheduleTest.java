@@ -111,9 +111,9 @@ final class ScheduleTest {
   }
 
   private static Schedule released(List<Set<Integer>> before, ToLongFunction<Integer> effort) {
-    Schedule schedule = new Schedule(before);
+    Schedule schedule = new Schedule(before, 1);
     for (int task = 0; task < before.size(); task++) {
-      schedule.release(task, effort.applyAsLong(task));
+      schedule.release(task, effort.applyAsLong(task), false);
     }
     return schedule;
   }
@@ -121,17 +121,39 @@ final class ScheduleTest {
   @Test
   void aTaskThatIsNotReadyKeepsNoOtherWaiting() throws InterruptedException {
     List<Integer> order = new CopyOnWriteArrayList<>();
-    Schedule schedule = new Schedule(List.of(Set.of(), Set.of(2), Set.of()));
-    schedule.release(1, 0);
+    Schedule schedule = new Schedule(List.of(Set.of(), Set.of(2), Set.of()), 1);
+    schedule.release(1, 0, false);
     schedule.skip(2);
 
     schedule.run(
         1,
         task -> {
           order.add(task);
-          schedule.release(0, 9);
+          schedule.release(0, 9, false);
         });
 
     assertThat(order).containsExactly(1, 0);
+  }
+
+  @Test
+  void tasksThatUseAllProcessorsTakeTurnsWhileOthersRun() throws InterruptedException {
+    Schedule schedule = new Schedule(Collections.nCopies(3, Set.of()), 1);
+    schedule.release(0, 9, true);
+    schedule.release(1, 8, true);
+    schedule.release(2, 0, false);
+    CountDownLatch narrowEnded = new CountDownLatch(1);
+    List<Integer> order = new CopyOnWriteArrayList<>();
+
+    schedule.run(
+        3,
+        task -> {
+          if (task == 0) {
+            narrowEnded.await();
+          }
+          order.add(task);
+          narrowEnded.countDown();
+        });
+
+    assertThat(order).containsExactly(2, 0, 1);
   }
 }

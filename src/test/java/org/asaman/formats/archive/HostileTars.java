@@ -91,8 +91,10 @@ final class HostileTars {
     String twice = "appears more than once";
     String alike = "only in case or Unicode form";
     return List.of(
-        tar("same file twice", tar().file(A).file(A), A, twice),
-        tar("same file with a dot", tar().file(A).file("./" + A), A, twice),
+        tar("other bytes", tar().file(A, "1").file(A, "2"), A, twice),
+        tar("other bytes in the last copy", tar().file(A, "1").file(A, "1").file(A, "2"), A, twice),
+        tar("another mode", tar().file(A).file(A, header -> header[106] = '1'), A, twice),
+        tar("same file with a dot", tar().file(A, "1").file("./" + A), A, twice),
         tar("same folder twice", tar().folder("p-1/").folder("p-1"), "p-1", twice),
         tar("file, then folder", tar().file(A).folder(A), A, twice),
         tar("folder, then file", tar().folder(A).file(A), A, twice),
@@ -107,8 +109,8 @@ final class HostileTars {
         tar("hard link to itself", tar().file(A).hardLink(A, A), A, twice),
         tar("implied folder, then file", tar().file("p-1/a/b").file(A), A, twice),
         tar("implied folder, then link", tar().file("p-1/a/b").symlink(A, "c"), A, twice),
-        tar("same by PAX", tar().file(A).pax("path", A).file("x"), A, twice),
-        tar("same by prefix", tar().file(A).file("a", with(345, "p-1")), A, twice),
+        tar("same by PAX", tar().file(A, "1").pax("path", A).file("x"), A, twice),
+        tar("same by prefix", tar().file(A, "1").file("a", with(345, "p-1")), A, twice),
         tar("same but for case", tar().file(A).file("p-1/A"), "p-1/A", alike),
         tar("folder same but for case", tar().file("p-1/d/x").file("p-1/D/y"), "p-1/D/y", alike),
         tar(

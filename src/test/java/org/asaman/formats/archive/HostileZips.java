@@ -90,7 +90,7 @@ final class HostileZips {
     String twice = "appears more than once";
     String alike = "only in case or Unicode form";
     return List.of(
-        zip("same file twice", zip().file(A).file(A), A, twice),
+        zip("other content in the last copy", zip().file(A).file(A).add(entry(A, "x")), A, twice),
         zip("same file twice with other content", zip().file(A).add(entry(A, "x")), A, twice),
         zip("same folder twice", zip().add(folder("p-1/"), folder("p-1/")), "p-1", twice),
         zip("file, then folder", zip().file(A).add(folder("p-1/a/")), A, twice),

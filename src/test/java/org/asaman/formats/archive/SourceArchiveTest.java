@@ -56,11 +56,27 @@ class SourceArchiveTest {
   }
 
   @Test
+  void anEqualCopyOfAFileIsGivenOnce() throws IOException {
+    assertThat(read(tar().file("p-1/a", "1").file("p-1/b", "2").file("p-1/a", "1")))
+        .containsExactly("p-1/a = 1", "p-1/b = 2");
+  }
+
+  @Test
+  void aZipMayRepeatAFileAsASourceButNotAsAWheel() throws IOException {
+    byte[] bytes = ZipBuilder.zip().file("p-1/a").file("p-1/a").build();
+    Path file = Files.write(folder.resolve("p-1.zip"), bytes);
+
+    assertThat(RecordingSink.read(file)).hasSize(1);
+    assertThatThrownBy(() -> ZipArchive.open(file, Limits.DEFAULT))
+        .hasMessageContaining("more than once");
+  }
+
+  @Test
   void onlyFilesOrFoldersMayDifferInCaseAlone() throws IOException {
     assertThatCode(() -> readTwins(tar().file("p-1/a").file("p-1/A"))).doesNotThrowAnyException();
     assertThatCode(() -> readTwins(tar().file("p-1/a/b").file("p-1/A/b").file("p-1/A/B/c")))
         .doesNotThrowAnyException();
-    assertThatThrownBy(() -> readTwins(tar().file("p-1/a").file("p-1/A").file("p-1/A")))
+    assertThatThrownBy(() -> readTwins(tar().file("p-1/a").file("p-1/A").file("p-1/A", "other")))
         .hasMessageContaining("more than once");
     assertThatThrownBy(() -> readTwins(tar().symlink("p-1/a/x", "b").file("p-1/A/x/c")))
         .hasMessageContaining("only in case");

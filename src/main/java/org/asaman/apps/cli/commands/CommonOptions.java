@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import org.asaman.apps.cli.terminal.Help;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.exec.SandboxChoice;
+import org.asaman.engine.exec.TimeLimit;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.IndexChoice;
@@ -124,8 +125,9 @@ public final class CommonOptions {
       names = "--timeout",
       paramLabel = "SECONDS",
       order = Help.BUILD,
-      description = "Stop a build that takes longer (default: ${DEFAULT-VALUE}).")
-  long timeout = 3600;
+      description =
+          "Stop a build that takes longer (default: after an hour without output, or 12 hours).")
+  Optional<Long> timeout = Optional.empty();
 
   @Option(
       names = "--find-links",
@@ -178,10 +180,11 @@ public final class CommonOptions {
         "builds run in a root on Linux only",
         "leave --root out on " + system);
     refuseIf(jobs < 1, "--jobs " + jobs + " is too few", "use 1 or more");
-    refuseIf(timeout < 1, "--timeout " + timeout + " is too short", "use 1 second or more");
+    long seconds = timeout.orElse(1L);
+    refuseIf(seconds < 1, "--timeout " + seconds + " is too short", "use 1 second or more");
     refuseIf(
-        timeout > LONGEST_TIMEOUT,
-        "--timeout " + timeout + " is too long",
+        seconds > LONGEST_TIMEOUT,
+        "--timeout " + seconds + " is too long",
         "use " + LONGEST_TIMEOUT + " or less");
     refuseIf(
         root.isPresent() && sandbox == SandboxChoice.NONE,
@@ -264,7 +267,7 @@ public final class CommonOptions {
             output,
             jobs,
             asOf,
-            Duration.ofSeconds(timeout),
+            timeout.map(Duration::ofSeconds).map(TimeLimit::of).orElse(TimeLimit.DEFAULT),
             raw,
             !what.noIsolation,
             what.buildDeps,

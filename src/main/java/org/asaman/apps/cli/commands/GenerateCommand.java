@@ -1,8 +1,4 @@
 package org.asaman.apps.cli.commands;
-import org.asaman.engine.plan.InputFiles;
-import org.asaman.formats.otherlocks.InstallPart;
-import org.asaman.formats.otherlocks.Selection;
-import java.util.Set;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
@@ -11,13 +7,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.Progress;
 import org.asaman.engine.event.Listener;
+import org.asaman.engine.plan.InputFiles;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.store.Owners;
+import org.asaman.formats.otherlocks.InstallPart;
+import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
@@ -128,7 +128,8 @@ public final class GenerateCommand extends ProgramCommand {
         "asaman-generate takes one requirements file, except with --check",
         "name one of them");
     report(
-        generate().write(requirements.getFirst(), stored -> selection(requirements.getFirst(), stored)),
+        generate()
+            .write(requirements.getFirst(), stored -> selection(requirements.getFirst(), stored)),
         "");
     return ExitCode.OK;
   }
@@ -159,11 +160,7 @@ public final class GenerateCommand extends ProgramCommand {
       try {
         report(
             generate()
-                .check(
-                    input,
-                    stored -> selection(input, stored),
-                    withoutWheels,
-                    command(input)),
+                .check(input, stored -> selection(input, stored), withoutWheels, command(input)),
             withoutWheels ? "up to date, hashes not checked: " : "up to date: ");
       } catch (AsamanException e) {
         problems.add(e.problem());
@@ -175,7 +172,8 @@ public final class GenerateCommand extends ProgramCommand {
   private Selection selection(Path input, Selection stored) {
     Selection named = selection.over(stored, requirements);
     return noDev
-        ? InstallPart.of(true, false, Set.of()).selection(new InputFiles(console.environment(), named).parsed(input), named)
+        ? InstallPart.of(true, false, Set.of())
+            .selection(new InputFiles(console.environment(), named).parsed(input), named)
         : named;
   }
 

@@ -1,5 +1,4 @@
 package org.asaman.apps.cli.commands;
-import org.asaman.formats.config.PythonName;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -18,6 +17,7 @@ import org.asaman.engine.request.OutputLayout;
 import org.asaman.engine.request.ServerChoice;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.system.Repair;
+import org.asaman.formats.config.PythonName;
 import org.asaman.formats.otherlocks.InstallPart;
 import org.asaman.proof.evidence.BillOfMaterials;
 import org.asaman.proof.evidence.Part;

@@ -22,6 +22,7 @@ import org.asaman.apps.serve.Wheels;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
+import org.asaman.engine.exec.TimeLimit;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.request.BuildRequest;
@@ -106,6 +107,9 @@ final class ServeRun implements Jobs {
                 .with(VerifySwitch.REPOSITORY, options.repository)
                 .with(VerifySwitch.STRICT, options.policy == ServePolicy.STRICT));
     options.machineCode.check(policy);
+    // A server builds what strangers ask for, so output earns a build no more time.
+    options.common.timeout =
+        options.common.timeout.or(() -> Optional.of(TimeLimit.DEFAULT.silent().toSeconds()));
     this.listed = verifier(ServerChoice.NONE).builds();
 
     this.selector =

@@ -1,5 +1,4 @@
 package org.asaman.apps.cli.commands;
-import org.asaman.sync.read.UvSettings;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
@@ -10,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.ChangeText;
@@ -20,8 +18,6 @@ import org.asaman.apps.cli.terminal.Progress;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.Lazy;
-import org.asaman.engine.index.UvFiles;
-import org.asaman.engine.installer.Installer;
 import org.asaman.engine.lockfile.LockKind;
 import org.asaman.engine.request.BuildDeps;
 import org.asaman.engine.request.OutputLayout;
@@ -34,6 +30,7 @@ import org.asaman.sync.SyncPreview;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.read.UvSettings;
 import org.asaman.sync.read.WheelSources;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -64,7 +61,10 @@ public final class SyncCommand extends ProgramCommand {
 
   @Mixin OneRequirement named = new OneRequirement();
 
-  @Option(names = "--locked", description = "Fail if a committed file would change. --group and --extra then install a part of what is built.")
+  @Option(
+      names = "--locked",
+      description =
+          "Fail if a committed file would change. --group and --extra then install a part of what is built.")
   boolean locked;
 
   @Option(
@@ -200,8 +200,6 @@ public final class SyncCommand extends ProgramCommand {
     return InstallPart.of(noDev, noProject, Set.copyOf(CommonOptions.projects(members)));
   }
 
-
-
   private ProjectLayout find() {
     upgrade.moveFilesTo(named);
     return named.layout();
@@ -213,18 +211,27 @@ public final class SyncCommand extends ProgramCommand {
     sources.toolchain = toolchain;
     sources.packages = packages;
     packages.stored = Optional.of(layout.storedChoice());
-    SyncRequest request = new SyncRequest(layout, common.request(
-            sources,
-            output.orElseGet(layout::output),
-            false,
-            OutputLayout.WHEELS,
-            repair.repair(),
-            remote.choice(console.environment())),
-        upgrade.choice(buildDeps, List.of(), List.of()),
-        LockKind.PLAIN,
-        locked ? SyncRequest.Mode.LOCKED : fix ? SyncRequest.Mode.FIX : SyncRequest.Mode.DEFAULT,
-        noInstall ? Optional.empty() : Optional.of(UvSettings.of(layout.input(), console.environment()).narrow(part(), packages.selection.of(List.of(layout.input()), false))),
-        new WheelSources(wheelhouses.stream().map(SyncCommand::wheelhouse).toList(), !noBuild));
+    SyncRequest request =
+        new SyncRequest(
+            layout,
+            common.request(
+                sources,
+                output.orElseGet(layout::output),
+                false,
+                OutputLayout.WHEELS,
+                repair.repair(),
+                remote.choice(console.environment())),
+            upgrade.choice(buildDeps, List.of(), List.of()),
+            LockKind.PLAIN,
+            locked
+                ? SyncRequest.Mode.LOCKED
+                : fix ? SyncRequest.Mode.FIX : SyncRequest.Mode.DEFAULT,
+            noInstall
+                ? Optional.empty()
+                : Optional.of(
+                    UvSettings.of(layout.input(), console.environment())
+                        .narrow(part(), packages.selection.of(List.of(layout.input()), false))),
+            new WheelSources(wheelhouses.stream().map(SyncCommand::wheelhouse).toList(), !noBuild));
     return locked ? request.withSelectionAsPart() : request;
   }
 

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -16,7 +15,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Event.Outcome;
-import org.asaman.formats.problem.Wording;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jline.utils.AttributedString;
@@ -24,15 +22,12 @@ import org.jline.utils.AttributedStringBuilder;
 import org.jline.utils.AttributedStyle;
 import org.jline.utils.Display;
 
-/// Progress on a terminal: a row for each running build with its phase, and a total with elapsed
-/// and remaining time.
+/// Progress on a terminal: a row for each running build with its phase, and a total with the
+/// elapsed time.
 ///
 /// What is done scrolls up as plain lines; only the rows below are drawn anew, ten times a second.
 final class LiveProgress implements Progress {
   private static final String SPINNER = "⠋⠙⠹⠸⠼⠴⠦⠧⠇⠏";
-
-  /// A running subject: its phase, and when it began (nanoseconds).
-  private record Row(String phase, long began) {}
 
   private final Terminal terminal;
   private final Display display;
@@ -41,7 +36,7 @@ final class LiveProgress implements Progress {
   private final ScheduledExecutorService clock =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("display").factory());
-  private final Map<String, Row> rows = new LinkedHashMap<>();
+  private final RunningWork work = new RunningWork(System::nanoTime);
   private final Map<Outcome, Integer> ended = new EnumMap<>(Outcome.class);
   private final long began = System.nanoTime();
   private int planned;
@@ -49,9 +44,6 @@ final class LiveProgress implements Progress {
 
   /// What becomes of subjects in this run, but for the exceptions.
   private Outcome usual = Outcome.BUILT;
-
-  /// How long that took, all of them together.
-  private long usualNanos;
 
   LiveProgress(Terminal terminal, boolean colours, boolean verbose) {
     this.terminal = terminal;
@@ -96,29 +88,19 @@ final class LiveProgress implements Progress {
   }
 
   private synchronized void take(Event event, boolean shown) {
-    long now = System.nanoTime();
+    work.on(event);
     AttributedStyle style = AttributedStyle.DEFAULT;
     switch (event) {
       case Event.Planned plan -> {
         planned = plan.subjects();
         ended.clear();
-        usualNanos = 0;
       }
-      case Event.Download(String file, long received, long size) ->
-          rows.merge(
-              file,
-              new Row(received / 1_000_000 + " of " + Wording.megabytes(size), now),
-              (before, next) -> new Row(next.phase(), before.began()));
-      case Event.Phase(String subject, String phase) ->
-          rows.merge(subject, new Row(phase, now), (before, _) -> new Row(phase, before.began()));
-      case Event.Waiting waiting -> rows.remove(waiting.subject());
-      case Event.Finished(String subject, Outcome outcome, _) -> {
-        Row row = rows.remove(subject);
+      case Event.Finished(_, Outcome outcome, _) -> {
         ended.merge(outcome, 1, Integer::sum);
         switch (outcome) {
           case BUILT, LOCKED, FETCHED, REPRODUCIBLE -> {
             usual = outcome;
-            usualNanos += row == null ? 0 : now - row.began();
+
             style = style.foreground(AttributedStyle.GREEN);
           }
           case CACHED -> style = style.foreground(AttributedStyle.CYAN);
@@ -134,9 +116,13 @@ final class LiveProgress implements Progress {
         stage = what;
         planned = 0;
         ended.clear();
-        rows.clear();
       }
-      case Event.Note _,
+      case Event.Download _,
+          Event.Phase _,
+          Event.Step _,
+          Event.Expected _,
+          Event.Waiting _,
+          Event.Note _,
           Event.Overview _,
           Event.LongBuild _,
           Event.Detail _,
@@ -175,23 +161,21 @@ final class LiveProgress implements Progress {
     int height = terminal.getHeight() > 1 ? terminal.getHeight() : 24;
     display.resize(height, width);
     List<AttributedString> lines = new ArrayList<>();
-    rows.entrySet().stream()
-        .limit(height - 2)
-        .forEach(row -> lines.add(row(row.getKey(), row.getValue())));
+    work.rows().stream().limit(height - 2).forEach(row -> lines.add(row(row)));
     lines.add(new AttributedString(total()));
     lines.replaceAll(line -> line.columnSubSequence(0, width - 1));
     display.update(lines, -1);
     terminal.flush();
   }
 
-  private AttributedString row(String subject, Row row) {
-    Duration time = Duration.ofNanos(System.nanoTime() - row.began());
+  private AttributedString row(RunningWork.Row row) {
+    Duration time = row.time();
     char spinner = SPINNER.charAt((int) (time.toMillis() / 100 % SPINNER.length()));
     return new AttributedStringBuilder()
-        .append(String.format("%s %-40.40s ", spinner, Console.printable(subject)))
+        .append(String.format("%s %-32.32s ", spinner, Console.printable(row.subject)))
         .styled(
             colours ? AttributedStyle.DEFAULT.faint() : AttributedStyle.DEFAULT,
-            String.format("%-12s %6s", row.phase(), time(time.toNanos())))
+            String.format("%-16s %6s%s", row.phase(), time(time.toNanos()), row.estimate()))
         .toAttributedString();
   }
 
@@ -211,17 +195,11 @@ final class LiveProgress implements Progress {
             .filter(one -> one.getValue() > 0)
             .map(one -> one.getValue() + " " + one.getKey() + ", ")
             .collect(Collectors.joining());
-    String line =
-        (stage.isEmpty() ? "" : Console.printable(stage) + "  ")
-            + (planned == 0 ? "" : all + "/" + Math.max(all, planned) + "  ")
-            + counts
-            + "elapsed "
-            + time(System.nanoTime() - began);
-    if (usualNanos == 0 || all >= planned) {
-      return line;
-    }
-    long left = usualNanos / done * (planned - all) / Math.max(1, rows.size());
-    return line + ", about " + time(left) + " left";
+    return (stage.isEmpty() ? "" : Console.printable(stage) + "  ")
+        + (planned == 0 ? "" : all + "/" + Math.max(all, planned) + "  ")
+        + counts
+        + "elapsed "
+        + time(System.nanoTime() - began);
   }
 
   static String time(long nanos) {

@@ -27,15 +27,9 @@ public interface Progress extends Listener, AutoCloseable {
         .orElseGet(() -> plain(console, verbose));
   }
 
-  /// Progress where there is no terminal: a line for each thing that is done; with `verbose` also
-  /// for each phase.
+  /// Progress for output that is no terminal.
   static Progress plain(Console console, boolean verbose) {
-    return event -> {
-      String line = line(event, verbose);
-      if (!line.isEmpty()) {
-        console.note(line);
-      }
-    };
+    return new PlainProgress(console, verbose);
   }
 
   /// The one-line form of an event that stays on the screen; empty for those that only move a row.
@@ -45,6 +39,8 @@ public interface Progress extends Listener, AutoCloseable {
           Event.Provisional _,
           Event.Waiting _,
           Event.Stage _,
+          Event.Step _,
+          Event.Expected _,
           Event.LongBuild _ ->
           "";
       case Event.Overview(String text) -> text;

@@ -1,5 +1,4 @@
 package org.asaman.proof.check.rebuild;
-import org.asaman.formats.config.PythonName;
 
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +10,7 @@ import org.asaman.engine.request.Settings;
 import org.asaman.engine.system.Repair;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.formats.config.PythonName;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.recipe.HermeticBuild;
 
@@ -42,7 +42,10 @@ final class HermeticRelease {
     }
     // uv ignores a sign and zeros before a number.
     String python = pinned.spec().python();
-    String abis = (PythonName.of(python).freeThreaded() ? "abi3t" : "abi3") + "|none|cp3\\+?0*" + python.substring("3.".length());
+    String abis =
+        (PythonName.of(python).freeThreaded() ? "abi3t" : "abi3")
+            + "|none|cp3\\+?0*"
+            + python.substring("3.".length());
     String platforms = pinned.spec().platform().tags() + (hasMachineCode ? "|any" : "");
     if (wheel.tags().stream()
         .noneMatch(tag -> tag.abi().matches(abis) && tag.platform().matches(platforms))) {

@@ -1,0 +1,66 @@
+package org.asaman.apps.cli.terminal;
+
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.asaman.engine.event.Event;
+
+/// Progress where there is no terminal: a line for each thing that is done, and one each minute for
+/// each long build. With `verbose`, each phase gets a line too.
+final class PlainProgress implements Progress {
+  private static final Duration INTERVAL = Duration.ofMinutes(1);
+
+  private final Console console;
+  private final boolean verbose;
+  private final RunningWork work = new RunningWork(System::nanoTime);
+  private final ScheduledExecutorService clock =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().daemon().name("progress").factory());
+
+  PlainProgress(Console console, boolean verbose) {
+    this.console = console;
+    this.verbose = verbose;
+    var _ =
+        clock.scheduleAtFixedRate(
+            this::report, INTERVAL.toSeconds(), INTERVAL.toSeconds(), TimeUnit.SECONDS);
+  }
+
+  @Override
+  public synchronized void on(Event event) {
+    work.on(event);
+    String line = Progress.line(event, verbose);
+    if (!line.isEmpty()) {
+      console.note(line);
+    }
+  }
+
+  @Override
+  public synchronized void count(Event event) {
+    if (event instanceof Event.Finished || event instanceof Event.Download) {
+      work.on(event);
+    } else {
+      on(event);
+    }
+  }
+
+  private synchronized void report() {
+    for (RunningWork.Row row : work.rows()) {
+      if (row.time().compareTo(INTERVAL.dividedBy(2)) > 0) {
+        console.note(
+            "running "
+                + row.subject
+                + "  "
+                + row.phase()
+                + ", "
+                + LiveProgress.time(row.time().toNanos())
+                + row.estimate());
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    clock.shutdownNow();
+  }
+}
