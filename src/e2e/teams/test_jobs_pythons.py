@@ -44,15 +44,15 @@ def test_a_sync_installs_machine_code_that_works_and_verifies(shared, project, a
 @pytest.mark.heavy
 def test_the_standard_and_the_free_threaded_python_share_a_project(shared, project, asaman):
     with_pythons(shared, project, "3.14", "3.14t")
-    project.write({"requirements.txt": example("markupsafe", "six")})
-    asaman("sync --no-install --python 3.14t --python 3.14", "3 wheels for Python 3.14, 3.14t: ")
+    project.write({"requirements.txt": "markupsafe==3.0.4\nsix==1.17.0\n"})
+    asaman("sync --no-install --no-hash --python 3.14t --python 3.14", "3 wheels for Python 3.14, 3.14t: ")
     project.run("asaman-generate --check")
     for version in ("3.14", "3.14t"):
         project.run(f"rm -rf .venv; asaman sync --locked --python {version}; uv venv --seed --python {version} pip{version}")
         project.run(f"pip{version}/bin/pip install --no-index --find-links wheels --require-hashes -r verified-requirements.txt")
         for environment in (".venv", f"pip{version}"):
             project.run([f"{environment}/bin/python{version}", "-c", ESCAPE])
-    asaman("sync --locked --python 3.14", "has Python 3.14t, and the wheels are for 3.14", code=1)
+    asaman("sync --locked --python 3.14", "has Python 3.14t, and the wheels are for 3.14", code=2)
 
     standard, threaded = (project.one(f"wheels/*-{abi}-many*.whl") for abi in ("cp314", "cp314t"))
     project.commit()

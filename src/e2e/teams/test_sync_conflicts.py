@@ -49,7 +49,7 @@ def app(shared, project, index, versions):
     with contextlib.ExitStack() as servers:
         indexes = {extra: servers.enter_context(Index(html=True)) for extra in versions}
         for extra, version in versions.items():
-            indexes[extra].publish(release("tensor", version, ""))
+            indexes[extra].publish(release("tensor", version, "base" * (extra == "cpu")))
         settings = PYPROJECT.format(**{extra: server.url for extra, server in indexes.items()})
         if "+" not in versions["gpu"]:  # That release is on the main index.
             index.publish(release("tensor", versions["gpu"], ""))
@@ -78,12 +78,21 @@ def test_each_machine_installs_its_extra(app, asaman, versions):
 @pytest.mark.parametrize("versions", [{"cpu": "2+cpu", "gpu": "2"}], indirect=True)
 def test_a_local_version_never_stands_for_the_plain_one(app, asaman):
     asaman("sync --no-install --extra gpu")
+    asaman("sync --locked --extra cpu", "run asaman sync --no-install --group=dev --extra=cpu --extra=gpu,", code=1)
     for option, origin in {"": "ours", "--only-binary tensor": "published"}.items():
         asaman(f"sync --no-install --extra cpu --extra gpu {option}")
         asaman("sync --locked --extra gpu --no-dev")
         assert installed(app) == {"base-1": "ours", "tensor-2": origin}
+    app.run("rm wheels/tensor-2-*; asaman-generate --extra gpu -o ../part.txt; grep -F 'tensor===2 ' ../part.txt; ! grep cpu ../part.txt")
+    app.run("asaman-generate --extra gpu -w wheels -o ../part.txt", "wheel of tensor==2: not found", code=1)
+    app.run("sed -i 's/index = \"cpu\"/index = \"gpu\"/' pyproject.toml; asaman sync --locked --no-install", "changed sources", code=1)
     app.run("sed -i 's/extra = \"cpu\" }, { extra/group = \"dev\" }, { extra/' pyproject.toml")
     asaman("sync --locked --no-install", "changed conflicts", code=1)
+
+
+@pytest.mark.parametrize("versions", [{"cpu": "2+same", "gpu": "2+same"}], indirect=True)
+def test_one_version_with_two_sources_is_refused(app, asaman):
+    asaman("sync --extra cpu --extra gpu", "also comes from another index, with other files", code=2)
 
 
 def test_verify_fails_or_each_machine_gets_the_honest_files(app, asaman, pytestconfig):

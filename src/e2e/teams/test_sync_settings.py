@@ -55,6 +55,13 @@ def test_a_named_group_counts_without_the_default_groups(app):
     assert "lint-2" in installed(app)
 
 
+def test_locked_installs_a_named_group_beside_the_default_ones(app, asaman):
+    declare(app, "uv", [], ["base==1"])
+    app.run("uv add --no-sync --group docs web==2; uv add --no-sync --group more extra==1; asaman sync --no-install --all-groups")
+    asaman("sync --locked --group docs")
+    assert installed(app) == ours("app-1", "base-1", "web-2")
+
+
 def test_uv_python_may_name_a_program_without_a_version(app):
     declare(app, "uv", ["web==2"])
     app.run("uv venv ../other; UV_PYTHON=../other asaman sync; UV_PYTHON=../other uv sync --check")

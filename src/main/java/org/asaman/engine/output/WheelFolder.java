@@ -117,6 +117,13 @@ public record WheelFolder(
     return part;
   }
 
+  /// The same folder without the wheels of some releases, which are not opened.
+  public WheelFolder without(Predicate<Release> unwanted) {
+    NavigableMap<Release, List<Supplier<Checked>>> rest = new TreeMap<>(byRelease);
+    rest.keySet().removeIf(unwanted);
+    return new WheelFolder(place, hint, rest, passedOver, fetched);
+  }
+
   public void add(Release release, Supplier<Checked> wheel) {
     byRelease.computeIfAbsent(release, _ -> new ArrayList<>()).add(wheel);
   }

@@ -246,6 +246,28 @@ public final class InputFiles {
     // Groups, extras and members that exclude each other may need different versions.
     if (!lock || !(selection.isOpen() || parsed(path).hasConflicts())) {
       problems.addAll(twice(lines));
+    } else {
+      problems.addAll(fromTwoIndexes(lines));
+    }
+    return problems;
+  }
+
+  /// One version with different files, whose wheels would have one name.
+  private static List<Problem> fromTwoIndexes(List<RequirementLine> lines) {
+    Map<String, RequirementLine> first = new HashMap<>();
+    List<Problem> problems = new ArrayList<>();
+    for (RequirementLine line : lines) {
+      RequirementLine other = first.putIfAbsent(line.target().toString(), line);
+      if (other != null
+          && !other.index().equals(line.index())
+          && !other.hashes().equals(line.hashes())) {
+        problems.add(
+            line.origin()
+                .problem(
+                    line.target()
+                        + " also comes from another index, with other files, and both wheels would have one name",
+                    "take it from one index, or sync only one of those extras or groups"));
+      }
     }
     return problems;
   }

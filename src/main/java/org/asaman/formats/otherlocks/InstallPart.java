@@ -119,7 +119,7 @@ public record InstallPart(
 
   /// Its groups and extras, out of `all` that are built.
   public Selection selection(InputReader.Parsed input, Selection all) {
-    Selection selection = chosen.orElse(all);
+    Selection selection = chosen.map(named -> withDefaultGroups(named, input, all)).orElse(all);
     if (input.lock().isEmpty()) {
       return selection;
     }
@@ -143,6 +143,14 @@ public record InstallPart(
         selection.extras(),
         false,
         selection.allExtras());
+  }
+
+  /// As in uv, a named group comes in addition to the default groups.
+  private static Selection withDefaultGroups(
+      Selection named, InputReader.Parsed input, Selection all) {
+    return named.groups().isEmpty()
+        ? named
+        : named.plus(new Selection(false, all.groupsOf(defaultGroups(input)), Set.of()));
   }
 
   /// Throws if it has extras or groups that the project declares to conflict.

@@ -73,6 +73,16 @@ public record Selection(
     return allGroups || allExtras;
   }
 
+  /// The groups and extras of both.
+  public Selection plus(Selection other) {
+    return new Selection(
+        installed,
+        normalised(Stream.concat(groups.stream(), other.groups.stream())),
+        normalised(Stream.concat(extras.stream(), other.extras.stream())),
+        allGroups || other.allGroups,
+        allExtras || other.allExtras);
+  }
+
   /// Whether it has all groups and extras of the other one.
   public boolean includes(Selection other) {
     return (allGroups || !other.allGroups)

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -37,7 +38,9 @@ record UvLockSettings(UvLock lock, Map<String, String> markers) {
     checks.put("requires-python", hasSamePythons());
     checks.put("workspace", workspace.stream().allMatch(this::hasMember));
     checks.put("conflicts", hasConflicts(uv.tableLists("conflicts")));
-    checks.put("sources", uv.has("no-sources") || uv.has("no-sources-package") || hasSources(uv));
+    checks.put(
+        "sources",
+        uv.has("no-sources") || uv.has("no-sources-package") || (hasSources(uv) && hasIndexes(uv)));
     checks.put("environments", uv.has("environments") || !lock.root().has("supported-markers"));
     checks.put(
         "resolution",
@@ -55,7 +58,10 @@ record UvLockSettings(UvLock lock, Map<String, String> markers) {
               .equals(
                   Set.copyOf(lock.root().at("manifest").parsedAll("excludes", ProjectName::of))));
     }
-    return checks.keySet().stream().filter(key -> !checks.get(key)).toList();
+    return checks.entrySet().stream()
+        .filter(check -> !check.getValue())
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   /// uv rewrites the specifiers, so this compares the minor versions that they allow.
@@ -128,19 +134,50 @@ record UvLockSettings(UvLock lock, Map<String, String> markers) {
               .flatMap(key -> source.textIfAny(key).stream())
               .allMatch(reference -> address.contains("=" + reference + "#"));
     }
-    // The lock has no logins, and rewrites the paths of local indexes.
     return source.has("marker")
-        || uv.tables("index").stream()
-            .filter(index ->
-                source.has("index") && index.textIfAny("name").equals(source.textIfAny("index")))
-            .map(index -> index.text("url"))
-            .filter(url -> url.matches("https?://[^@$]*"))
-            .allMatch(url ->
-                locked
-                    .textIfAny("registry")
-                    .orElse("")
-                    .replaceFirst("/$", "")
-                    .equalsIgnoreCase(url.replaceFirst("/$", "")));
+        || address(source, uv)
+            .map(url -> url.equals(plain(locked.textIfAny("registry").orElse(""))))
+            .orElse(true);
+  }
+
+  /// Whether each index that a requirement was pinned to is still among its sources.
+  private boolean hasIndexes(Table uv) {
+    Table sources = uv.tableOrEmpty("sources");
+    return lock.projects().size() > 1
+        || lock.projects().stream()
+            .map(project -> project.at("metadata"))
+            .flatMap(metadata ->
+                Stream.concat(
+                    metadata.tables("requires-dist").stream(),
+                    metadata.at("requires-dev").keys().stream()
+                        .flatMap(group -> metadata.at("requires-dev").tables(group).stream())))
+            .filter(need -> need.has("index"))
+            .allMatch(need ->
+                DeclaredProject.spellings(sources, need.text("name")).stream()
+                    .flatMap(name ->
+                        sources.isTable(name)
+                            ? Stream.of(sources.table(name))
+                            : sources.tables(name).stream())
+                    .anyMatch(source ->
+                        source.has("index")
+                            && address(source, uv)
+                                .map(plain(need.text("index"))::equals)
+                                .orElse(true)));
+  }
+
+  /// The address of the index that a source names. Empty if the lock spells it differently, as with
+  /// a login or a path.
+  private static Optional<String> address(Table source, Table uv) {
+    return uv.tables("index").stream()
+        .filter(index ->
+            source.has("index") && index.textIfAny("name").equals(source.textIfAny("index")))
+        .map(index -> plain(index.text("url")))
+        .filter(url -> url.matches("https?://[^@$]*"))
+        .findFirst();
+  }
+
+  private static String plain(String url) {
+    return url.toLowerCase(Locale.ROOT).replaceFirst(":(80|443)/", "/").replaceFirst("/$", "");
   }
 
   /// A source counts only for a direct dependency.

@@ -173,6 +173,6 @@ final class BuildAnnouncer implements Listener {
     return times.isEmpty()
         ? "minutes"
         : (times.size() < names.size() ? "more than " : "about ")
-            + Wording.count((int) minutes, "minute");
+            + Wording.count(minutes, "minute");
   }
 }

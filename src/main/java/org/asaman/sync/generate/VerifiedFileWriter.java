@@ -26,6 +26,7 @@ import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.config.TrustConfig;
 import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.otherlocks.Omissions;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -71,7 +72,8 @@ public record VerifiedFileWriter(
   private record Selected(
       RequirementsFile file,
       Supplier<Map<String, String>> markers,
-      Optional<PythonTarget> target) {}
+      Optional<PythonTarget> target,
+      Omissions omissions) {}
 
   /// Writes the verified file for a lock or requirements file.
   ///
@@ -81,15 +83,27 @@ public record VerifiedFileWriter(
     Optional<SyncPlan> plan = plan(input);
     List<Selected> targets = read(input, selection);
     Path path = path(targets.getFirst().file());
-    VerifiedFile content = generate(targets, selection, path, ownWheels(input, plan));
-    if (output.isEmpty()
-        && format == OutputFormat.REQUIREMENTS
-        && syncedSelection(input).filter(stored -> !stored.equals(selection)).isPresent()) {
+    // A part takes its hashes from the verified file, which `verify wheels` proves.
+    boolean fromVerified =
+        isPart(input, selection)
+            && format == OutputFormat.REQUIREMENTS
+            && wheels.isEmpty()
+            && quorum.isEmpty();
+    VerifiedFile content =
+        generate(
+            targets,
+            selection,
+            path,
+            fromVerified
+                ? listed(
+                    new VerifiedFileCheck(format.beside(input), format, "asaman sync"), targets)
+                : ownWheels(input, plan));
+    if (fromVerified && output.isEmpty()) {
       listener.warn(
           path
               + " no longer fits your settings; run asaman sync, and write a part to another file with -o");
     }
-    if (syncedSelection(input).isPresent()) {
+    if (syncedSelection(input).isPresent() && (!fromVerified || output.isEmpty())) {
       content = content.replacing(ProjectFiles.text(path));
     }
     OutputFormat.write(path, format.text(content, path));
@@ -113,10 +127,7 @@ public record VerifiedFileWriter(
     Path path = path(targets.getFirst().file());
     VerifiedFileCheck file = new VerifiedFileCheck(path, format, command);
     Owners.require(path, input);
-    Function<Selected, WheelFolder> listed =
-        target ->
-            file.listedWheels(
-                marker -> targets.size() == 1 || marker.evaluate(target.markers().get(), Map.of()));
+    Function<Selected, WheelFolder> listed = listed(file, targets);
     VerifiedFile content =
         generate(targets, selection, path, withoutWheels ? listed : ownWheels(input, plan));
     Supplier<VerifiedFile> olderForm =
@@ -128,6 +139,13 @@ public record VerifiedFileWriter(
                 withoutWheels ? listed : ownWheels(input, Optional.empty()));
     String _ = file.check(format.text(content, path), () -> format.text(olderForm.get(), path));
     return new Generated(path, content);
+  }
+
+  private static Function<Selected, WheelFolder> listed(
+      VerifiedFileCheck file, List<Selected> targets) {
+    return target ->
+        file.listedWheels(
+            marker -> targets.size() == 1 || marker.evaluate(target.markers().get(), Map.of()));
   }
 
   /// Returns which wheel belongs to which Python and platform. Empty for a project that has one
@@ -190,7 +208,7 @@ public record VerifiedFileWriter(
         new InputReader(variables, markers, selection).readWithOmissions(input, problems);
     AsamanException.throwIfAny(problems);
     requirements.omissions().notes(input).forEach(listener::note);
-    return new Selected(requirements.file(), markers, target);
+    return new Selected(requirements.file(), markers, target, requirements.omissions());
   }
 
   /// The dependency groups and extras that `asaman sync` uses for this lock or requirements file.
@@ -198,6 +216,12 @@ public record VerifiedFileWriter(
     return Optional.of(PackageChoice.of(input))
         .filter(PackageChoice::synced)
         .map(PackageChoice::selection);
+  }
+
+  private static boolean isPart(Path input, Selection selection) {
+    return syncedSelection(input)
+        .filter(stored -> !stored.equals(selection) && stored.includes(selection))
+        .isPresent();
   }
 
   /// Returns a function that lists the folder's wheels for one Python and platform.
@@ -239,13 +263,28 @@ public record VerifiedFileWriter(
         .forEach(name -> listener.warn("--skip " + name + ": no line has this project"));
     List<VerifiedFile> files = new ArrayList<>();
     for (Selected target : targets) {
+      // The wheel of 2+cpu must not stand for the version 2 of another extra.
+      WheelFolder folder =
+          folders
+              .apply(target)
+              .without(release ->
+                  !release.equals(release.withoutLocal()) && target.omissions().has(release));
       files.add(
-          new VerifiedFileGenerator(folders.apply(target), skipped, target.markers(), listener)
+          new VerifiedFileGenerator(folder, skipped, target.markers(), listener)
               .generate(target.file(), path));
       new WheelProvenanceCheck(target.file(), variables, target.markers(), listener)
           .require(files.getLast(), quorum.map(count -> builders(target.file().path(), count)));
     }
-    return VerifiedFile.join(files, index -> targets.get(index).markers().get(), selection);
+    VerifiedFile joined =
+        VerifiedFile.join(files, index -> targets.get(index).markers().get(), selection);
+    Path input = targets.getFirst().file().path();
+    return isPart(input, selection)
+        ? joined.beside(
+            lock(input).content().get().stream()
+                .flatMap(pins -> pins.all().stream())
+                .flatMap(target -> target.releases().stream())
+                .toList())
+        : joined;
   }
 
   private Witnesses builders(Path input, int count) {

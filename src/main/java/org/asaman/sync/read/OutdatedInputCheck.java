@@ -12,6 +12,7 @@ import org.asaman.engine.lockfile.PackageChoice;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.otherlocks.LockDrift;
 import org.asaman.formats.otherlocks.Omissions;
+import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.project.InlineScript;
@@ -102,6 +103,17 @@ record OutdatedInputCheck(SyncProject project, UvSettings uv, Listener listener)
     SettingsUpdate update = SettingsUpdate.of(project, request);
     if (update.edits().isEmpty()) {
       return;
+    }
+    Selection stored = request.layout().storedChoice().selection();
+    Selection named = request.build().packages().selection();
+    if (request.locked() && project.input().hasConflicts() && !stored.includes(named)) {
+      throw AsamanException.outdated(
+          update.file(),
+          "lacks a group or an extra that you named",
+          List.of(),
+          "run asaman sync --no-install "
+              + String.join(" ", stored.plus(named).options())
+              + ", and commit what it changes");
     }
     if (request.locked()
         && (request.layout().hasTable()

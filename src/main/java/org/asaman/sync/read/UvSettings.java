@@ -23,9 +23,8 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.Table;
 
 /// The settings of `uv sync` that choose what is installed, and where. Variables override the
-// settings files.
+/// settings files.
 ///
-
 /// @param files the parsed settings files; empty unless the input is a `uv.lock`
 public record UvSettings(Path input, Map<String, String> variables, List<Table> files) {
   private static final String PARTS = "use --no-install-project or --package";

@@ -3,6 +3,7 @@ package org.asaman.sync.verified;
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,12 +44,14 @@ public record VerifiedFile(
   /// A requirement that is pinned to one version, with the wheels of that version.
   ///
   /// @param published whether any of the wheels is a published one that asaman did not build
+  /// @param exact whether the pin has `===`, which no local version meets
   public record Line(
       Release release,
       SortedSet<String> extras,
       Optional<Marker> marker,
       List<WheelFolder.Checked> wheels,
-      boolean published) {
+      boolean published,
+      boolean exact) {
     SortedSet<Hash> hashes() {
       return wheels.stream()
           .map(WheelFolder.Checked::hash)
@@ -57,7 +60,10 @@ public record VerifiedFile(
 
     /// Renders the requirement like pip-compile, with one hash per line.
     String toText() {
-      SpecifierSet pin = SpecifierSet.pinnedTo(release.version());
+      SpecifierSet pin =
+          exact
+              ? SpecifierSet.parse("===" + release.version())
+              : SpecifierSet.pinnedTo(release.version());
       return new Requirement(release.name(), extras, pin, Optional.empty(), Optional.empty())
           + marker.map(marker -> " ; " + marker).orElse("")
           + hashes().stream().map(hash -> " \\\n    --hash=" + hash).collect(Collectors.joining())
@@ -113,9 +119,34 @@ public record VerifiedFile(
                   .orElse(condition));
       lines.add(
           new Line(
-              line.release(), line.extras(), Optional.of(marker), line.wheels(), line.published()));
+              line.release(),
+              line.extras(),
+              Optional.of(marker),
+              line.wheels(),
+              line.published(),
+              line.exact()));
     }
     return new VerifiedFile(files.getFirst().options, lines, selection, Optional.empty(), false);
+  }
+
+  /// Returns a copy for a folder or index that also has these releases. For `==2`, pip would pick
+  /// `2+cpu` there.
+  public VerifiedFile beside(Collection<Release> others) {
+    SortedSet<Line> pinned = new TreeSet<>(ORDER);
+    for (Line line : lines) {
+      boolean exact =
+          others.stream()
+              .anyMatch(other -> !other.equals(line.release()) && other.isBuildOf(line.release()));
+      pinned.add(
+          new Line(
+              line.release(),
+              line.extras(),
+              line.marker(),
+              line.wheels(),
+              line.published(),
+              exact));
+    }
+    return new VerifiedFile(options, pinned, selection, notes, bySync);
   }
 
   /// Returns a copy that keeps the header and `# wheel:` comments of the file that it replaces.

@@ -131,7 +131,7 @@ public record VerifiedFileGenerator(
         found.stream().map(wheel -> isPublished(wheel, line)).reduce(false, Boolean::logicalOr);
     return Optional.of(
         new VerifiedFile.Line(
-            release, line.target().extras(), line.target().marker(), found, published));
+            release, line.target().extras(), line.target().marker(), found, published, false));
   }
 
   /// Whether a wheel was downloaded from an index, as opposed to built by asaman.
