@@ -227,6 +227,7 @@ public final class LockDrift {
               project -> {
                 if (!member.has("metadata")) {
                   compareDependencies(member, project, lock);
+                  finds = member.has("dependencies") ? Finds.NOTHING : finds;
                   return;
                 }
                 Set<UvNeed> then = UvNeed.locked(member, markers);

@@ -66,9 +66,12 @@ record UvLockSettings(UvLock lock, Map<String, String> markers) {
 
   /// uv rewrites the specifiers, so this compares the minor versions that they allow.
   private boolean hasSamePythons() {
-    Optional<SpecifierSet> declared =
+    List<DeclaredProject> members =
         lock.memberFolders().values().stream()
             .flatMap(folder -> DeclaredProject.beside(folder.resolve("uv.lock")).stream())
+            .toList();
+    Optional<SpecifierSet> declared =
+        members.stream()
             .flatMap(member ->
                 member
                     .root()
@@ -76,7 +79,9 @@ record UvLockSettings(UvLock lock, Map<String, String> markers) {
                     .parsedIfAny("requires-python", SpecifierSet::parse)
                     .stream())
             .reduce(SpecifierSet::and);
+    // An early layer of an image may have only the root's pyproject.toml.
     return declared.isEmpty()
+        || members.size() < lock.projects().size()
         || lock.requiresPython().isEmpty()
         || IntStream.rangeClosed(0, HIGHEST_MINOR)
             .mapToObj(minor -> Version.parse("3." + minor + ".99"))
