@@ -8,6 +8,7 @@ from environments import installed, ours, release, team
 from harness import seed
 from harness.index import Index
 
+LOCAL, MIXED = {"cpu": "2+cpu", "gpu": "2+gpu"}, {"cpu": "2+cpu", "gpu": "2"}
 PYPROJECT = """[project]
 name = "app"
 version = "1"
@@ -40,7 +41,7 @@ VARIABLES = [{}, {"UV_NO_DEV": 1}, {"UV_NO_GROUP": "dev"}, {"UV_NO_DEFAULT_GROUP
 
 @pytest.fixture
 def versions(request):
-    return getattr(request, "param", {"cpu": "2+cpu", "gpu": "2+gpu"})
+    return getattr(request, "param", LOCAL)
 
 
 @pytest.fixture
@@ -58,7 +59,7 @@ def app(shared, project, index, versions):
         yield app
 
 
-@pytest.mark.parametrize("versions", [{"cpu": "2+cpu", "gpu": "2+gpu"}, {"cpu": "2+cpu", "gpu": "2"}], ids=["local", "plain"], indirect=True)
+@pytest.mark.parametrize("versions", [LOCAL, pytest.param(MIXED, marks=pytest.mark.heavy)], ids=["local", "mixed"], indirect=True)
 def test_each_machine_installs_its_extra(app, asaman, versions):
     asaman("sync --extra cpu --extra gpu", "--extra cpu and --extra gpu conflict", "asaman sync --locked --extra cpu", code=2)
     assert not (app / ".venv").exists()
@@ -75,7 +76,8 @@ def test_each_machine_installs_its_extra(app, asaman, versions):
     assert app.run("git status --porcelain") == ""
 
 
-@pytest.mark.parametrize("versions", [{"cpu": "2+cpu", "gpu": "2"}], indirect=True)
+@pytest.mark.heavy
+@pytest.mark.parametrize("versions", [MIXED], indirect=True)
 def test_a_local_version_never_stands_for_the_plain_one(app, asaman):
     asaman("sync --no-install --extra gpu")
     asaman("sync --locked --extra cpu", "run asaman sync --no-install --group=dev --extra=cpu --extra=gpu,", code=1)

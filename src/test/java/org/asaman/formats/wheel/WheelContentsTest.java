@@ -19,7 +19,16 @@ final class WheelContentsTest {
     WheelContents ours = WheelContents.of(List.of("stable.abi3-x86_64-linux-gnu.so"));
 
     assertThat(ours.lacks(WheelContents.of(List.of("stable.abi3.so")))).isEmpty();
-    assertThat(WheelContents.namesPlatformAfterAbi3("stable.abi3-x86_64-linux-gnu.so")).isTrue();
-    assertThat(WheelContents.namesPlatformAfterAbi3("stable.abi3.so")).isFalse();
+    assertThat(WheelContents.needsPython315("stable.abi3-x86_64-linux-gnu.so")).isTrue();
+    assertThat(WheelContents.needsPython315("stable.abi3.so")).isFalse();
+  }
+
+  @Test
+  void theMarkersOfHeaderFoldersAreNoModules() {
+    WheelContents published =
+        WheelContents.of(List.of("lxml/includes/libxml/__init__.py", "lxml/html/__init__.py"));
+
+    assertThat(WheelContents.of(List.of()).lacks(published))
+        .containsExactly("lxml/html/__init__.py");
   }
 }
