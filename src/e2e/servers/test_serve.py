@@ -45,6 +45,13 @@ def query(database, statement):
         return connection.execute(statement).fetchall()
 
 
+def is_working(port):
+    """A server that is still starting may reset a connection."""
+    with contextlib.suppress(ConnectionResetError):
+        return "running" in get(f"http://127.0.0.1:{port}/api/queue")
+    return False
+
+
 @contextlib.contextmanager
 def serve(folder, options="", port=None, until=""):
     """Yields the address once the server has printed `until`. It is ended as a service manager does it."""
@@ -72,7 +79,7 @@ def url(workspace, venv):
     workspace.run(f"uv pip compile -q --python {venv} --no-deps --generate-hashes - -o requirements.txt", input=pins)
     port = free_port()
     with workspace.start(f"exec asaman serve --port {port} --data data --log log.json -r requirements.txt", port):
-        wait_for(lambda: "running" in get(f"http://127.0.0.1:{port}/api/queue"))
+        wait_for(lambda: is_working(port))
     assert query(workspace / "data/asaman.db", "select 1 from wheel where state = 'running' and worker <> ''")
     with serve(workspace, "-r requirements.txt", port, until="pip install -i") as address:
         shutil.copytree(workspace / "data", workspace / "copy", ignore=shutil.ignore_patterns("asaman.db*"))
