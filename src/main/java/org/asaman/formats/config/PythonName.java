@@ -18,7 +18,8 @@ public record PythonName(String version, boolean freeThreaded) {
   private static final Pattern PROGRAM = Pattern.compile("(?:python)?(3\\.\\d{1,2}(?:\\.\\d+)?t?)");
 
   public static PythonName of(String name) {
-    return new PythonName(name.replaceFirst("t$", ""), name.endsWith("t"));
+    boolean freeThreaded = name.endsWith("t");
+    return new PythonName(freeThreaded ? name.substring(0, name.length() - 1) : name, freeThreaded);
   }
 
   /// Whether the settings accept this name.

@@ -57,10 +57,11 @@ record SharedWheelCheck(BuildService engine, Planner planner) {
 
   private static Optional<Outcome.Failed> checkModuleNames(WheelFile wheel, SyncTarget target) {
     String python = target.key().python();
+    if (PythonName.OLDEST_FIRST.compare(python, "3.15") >= 0) {
+      return Optional.empty();
+    }
     return ZipArchive.names(wheel.file()).orElse(List.of()).stream()
-        .filter(path ->
-            WheelContents.needsPython315(path)
-                && PythonName.OLDEST_FIRST.compare(python, "3.15") < 0)
+        .filter(WheelContents::needsPython315)
         .findFirst()
         .map(path ->
             new Outcome.Failed(

@@ -96,8 +96,9 @@ record RequirementSelector(
   }
 
   static Optional<String> newest(String minor, SpecifierSet required) {
+    String language = PythonName.of(minor).version();
     return IntStream.rangeClosed(0, NEWEST_PATCH)
-        .mapToObj(age -> PythonName.of(minor).version() + "." + (NEWEST_PATCH - age))
+        .mapToObj(age -> language + "." + (NEWEST_PATCH - age))
         .filter(version -> required.contains(Version.parse(version)))
         .findFirst();
   }

@@ -125,16 +125,18 @@ public record UvSettings(Path input, Map<String, String> variables, List<Table> 
       if (file.isBoolean("managed") && !file.isTrue("managed")) {
         unapplied.add(file.file(), "managed = false", "remove uv.lock if uv no longer keeps it");
       }
-      List<String> missing =
-          InstallPart.defaultGroups(lock).stream()
-              .filter(group -> !built.hasGroup(group) && !part.noGroups().contains(group))
-              .toList();
-      if (file.has("default-groups") && !missing.isEmpty()) {
-        unapplied.add(
-            file.file(),
-            "default-groups",
-            "to build them, add " + String.join(", ", missing) + " to 'groups' in your settings");
-      }
+    }
+    List<Table> naming = files.stream().filter(file -> file.has("default-groups")).toList();
+    List<String> missing =
+        naming.isEmpty()
+            ? List.of()
+            : InstallPart.defaultGroups(lock).stream()
+                .filter(group -> !built.hasGroup(group) && !part.noGroups().contains(group))
+                .toList();
+    if (!missing.isEmpty()) {
+      String instead =
+          "to build them, add " + String.join(", ", missing) + " to 'groups' in your settings";
+      naming.forEach(file -> unapplied.add(file.file(), "default-groups", instead));
     }
     return unapplied.warnings();
   }
