@@ -31,7 +31,8 @@ VARYING = {
     r"-> [\d.]+ in ": "-> NEWEST in ",
     # A table shortens the file name by what the other columns need.
     r"\S+(whl|gz)(?= +[0-9a-f]{12} )": "FILE",
-    # The README builds the same application as the guide.
+    # The README builds some of the guide's packages, and the two share a cache.
+    r"\b(\d+) built, (\d+) cached\b": lambda counts: f"{int(counts[1]) + int(counts[2])} built",
     r"\bcached(?=$|[,;])": "built",
 }
 
