@@ -12,6 +12,8 @@ from setuptools.command.build_ext import build_ext
 
 class Build(build_ext):
     def run(self):
+        assert os.environ.get("JEMALLOC_SYS_WITH_LG_PAGE") == {"aarch64": "16"}.get(platform.machine())
+        assert "-O2" not in sysconfig.get_config_var("CFLAGS")
         open("probe.c", "w").write("int main(void) { return (char) -1 < 0; }")
         subprocess.run("cc probe.c -o probe", shell=True, check=True)
         facts = [platform.machine(), subprocess.getoutput("uname -m"), sysconfig.get_platform()]

@@ -31,6 +31,8 @@ HARDENED = """
 #error
 #endif
 #include <yaml.h>
+#include <zlib.h>
+int starts(void) { z_stream stream = {0}; return inflateInit(&stream) == Z_OK && inflateEnd(&stream) == Z_OK; }
 int major(void) { return *yaml_get_version_string(); }
 """
 WRAPPED = b"an archive for Meson"
@@ -57,7 +59,8 @@ def built(workspace, shared):
     """A build of five packages has failed for three. The file `log` has what it printed."""
     built = workspace.at("built", XDG_CACHE_HOME=shared.conda_cache)
     script = "echo 'void _start(void) {}' | cc -static -nostdlib -xc - -o out/good/static\n"
-    script += "cc -O2 -march=native -shared -fPIC a.c -o out/good/libown.so -lyaml -Wl,--no-as-needed -lreadline"
+    script += "python -c 'import sysconfig; print(sysconfig.get_config_var(\"CFLAGS\"))' > out/good/flags\n"
+    script += "cc -O2 -march=native -shared -fPIC -I/usr/include/zlib-ng a.c -o out/good/libown.so -lyaml -lz-ng -Wl,--no-as-needed -lreadline"
     built.write(shell_sdist("Good.One", script, {"a.c": HARDENED, "out/good/__init__.py": LOAD.format("__path__[0] + '/libown.so'")}))
     built.write(shell_sdist("opens", "", {"a.c": "#include <yaml.h>", "out/opens/__init__.py": LOAD.format("__path__[0] + '/libyaml-0.so.2'")}))
     built.write(shell_sdist("borrows", "", {"out/borrows.py": LOAD.format("'libssl.so.3'")}))
@@ -69,7 +72,7 @@ def built(workspace, shared):
         built.write(shell_sdist("wraps", "cp -r subprojects/packagecache out", {"meson.build": ""} | wraps))
         pins = "".join(f"./{file} --hash=sha256:{digest}\n" for file, digest in sorted(hashes(built, "*.tar.gz").items()))
         imports = "".join(f"[packages.{name}]\nimports = ['{name}']\n" for name in ("borrows", "opens"))
-        built.write({"requirements.txt": pins, "asaman.toml": "[packages.good-one]\nbuild-tag = '7'\n" + imports})
+        built.write({"requirements.txt": pins, "asaman.toml": "[packages.good-one]\nbuild-tag = '7'\nlibraries = ['zlib-ng']\n" + imports})
         yield built.write({"log": built.run(f"asaman build {HERMETIC}", code=1)})
 
 
@@ -92,6 +95,13 @@ def test_a_header_brings_its_library_which_the_wheel_lists_with_its_licence(buil
     assert "MIT" in str(yaml["licenses"])
 
 
+def test_extensions_are_optimized_like_published_ones_and_can_use_zlib_ng(built):
+    good = built.one("wheels/good_one-*.whl")
+    assert set(re.findall(rb"-O\d", members(good)["good/flags"])) == {b"-O3"}
+    assert b"zng_inflateEnd" in members(good)["good/libown.so"]
+    assert "licenses/bundled/zlib-ng/" in names_in(good)
+
+
 def test_meson_gets_the_archives_that_can_be_had(built):
     assert "part.zip" in names_in(built.one("wheels/wraps-*.whl"))
     assert "spare.zip is not pinned" in built.read("log")
@@ -107,7 +117,7 @@ def test_the_advice_gives_wheels_that_work_and_a_lock_that_takes_no_other_archiv
     opens = project.one("wheels/opens-*.whl")
     assert "licenses/bundled/yaml/" in names_in(opens)
     installed = project.at("installed").write(members(built.one("wheels/good_one-*.whl")) | members(opens))
-    installed.run(["/usr/bin/python3", "-c", "import good, opens; assert good.library.major() == 48"])
+    installed.run(["/usr/bin/python3", "-c", "import good, opens; assert good.library.major() == 48 and good.library.starts()"])
     asaman("verify wheels/opens-*.whl wheels/wraps-*.whl --strict")
 
     project.write({"requirements.build.toml": project.read("requirements.build.toml").replace('"part.zip ', '"other.zip ')})

@@ -27,6 +27,7 @@ import org.asaman.engine.store.Store;
 import org.asaman.engine.system.BuildHost;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.engine.toolchain.PackagePins;
+import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.resource.Resource;
 import tools.jackson.databind.json.JsonMapper;
@@ -65,7 +66,7 @@ public final class BuildActions {
             settings.epoch(),
             String.valueOf(python.getParent()),
             system.variables(),
-            system.compilers().isPresent());
+            system.toolchain().map(PinnedToolchain::spec));
     this.timeout = settings.timeout();
     this.runner = runner(interpreter.platform());
     this.salt =

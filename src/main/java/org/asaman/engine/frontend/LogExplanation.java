@@ -8,6 +8,7 @@ import java.util.regex.Matcher;
 /// one.
 public record LogExplanation(List<String> lines, Hint hint) {
 
+  private static final String CARGO_BAR = "    Building [";
   private static final int LINES = 12;
 
   /// As much as is looked at: what a build prints must not make the patterns run for hours.
@@ -23,7 +24,7 @@ public record LogExplanation(List<String> lines, Hint hint) {
             .lines()
             .map(line -> line.substring(0, Math.min(line.length(), WIDTH)))
             .map(line -> line.replaceAll("\u001b\\[[0-9;?]*[ -/]*[@-~]", "").stripTrailing())
-            .filter(line -> !line.isEmpty())
+            .filter(line -> !line.isEmpty() && !line.startsWith(CARGO_BAR))
             .toList();
     List<LogExplanation> followed = new ArrayList<>();
     for (LogCause cause : LogCause.ALL) {

@@ -92,7 +92,8 @@ record CondaRequirements(SourcePackage source, SourceNeeds needs, Map<String, St
     Stream<CondaRequest> listed =
         Stream.of(
                 // Locks with the first rules have no defaults, but may have these libraries.
-                release.flatMap(one -> BuildRules.SECOND.defaults().of(one).libraries()),
+                release.flatMap(
+                    one -> BuildRules.SECOND.defaults(Platform.BUILDER).of(one).libraries()),
                 KnownNeeds.CRATE.of(needs::locksCrate),
                 KnownNeeds.WORD.of(needs::calls))
             .flatMap(Optional::stream)

@@ -6,21 +6,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.asaman.engine.cross.BuildMethod;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.store.Store;
+import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.engine.toolchain.CondaForge;
 import org.asaman.engine.toolchain.CondaPackage;
 import org.asaman.engine.toolchain.CondaRequest;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.engine.toolchain.Solution;
+import org.asaman.engine.toolchain.ToolchainSpec;
+import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.Version;
 
 /// Chooses what the hermetic build of one package gets. No other package has a say in it.
 ///
@@ -55,6 +61,7 @@ public record PinChooser(
     if (tools.isEmpty()) {
       return PackagePins.NONE;
     }
+    mentionNewerDefaults(source);
     List<CondaPackage> chosen = choose(wanted, tools, libraries).packages();
     for (CondaPackage one : chosen) {
       if (wanted.leftOut().contains(one.name())) {
@@ -139,16 +146,60 @@ public record PinChooser(
     try {
       return channel.resolve(shared, requests, refresh);
     } catch (AsamanException e) {
-      throw e.problem() instanceof Problem.NotFound missing
-          ? new AsamanException(
-              new Problem.NotFound(
-                  source.subject()
-                      + ": "
-                      + shared.spec().method().failure("its compilers and libraries"),
-                  missing.where(),
-                  correction(source)),
-              e)
-          : e;
+      if (!(e.problem() instanceof Problem.NotFound missing)) {
+        throw e;
+      }
+      throw new AsamanException(
+          missingOwnVersion(source, requests)
+              .orElseGet(() ->
+                  new Problem.NotFound(
+                      source.subject()
+                          + ": "
+                          + shared.spec().method().failure("its compilers and libraries"),
+                      missing.where(),
+                      correction(source))),
+          e);
+    }
+  }
+
+  /// A package such as pyarrow needs a library of its own version, which may reach the channel
+  /// later.
+  private Optional<Problem> missingOwnVersion(SourcePackage source, Set<CondaRequest> requests) {
+    Version version = source.release().version().withoutLocal();
+    BuildMethod method = shared.spec().method();
+    for (CondaRequest request : requests) {
+      String library = PackageConfig.libraryName(request.requirement());
+      if (!request.requirement().equals(library + "==" + version)) {
+        continue;
+      }
+      List<Version> offered = channel.versions(library, shared.spec().platform());
+      if (!offered.contains(version)) {
+        String takeWheel = SdistFinder.takeWheel(method.onlyBinary(source.name()).toString());
+        return Optional.of(
+            new Problem.BuildFailed(
+                source.subject(),
+                method.failure("needs " + library + " " + version + ", which conda-forge lacks"),
+                List.of(),
+                "",
+                offered.isEmpty()
+                    ? takeWheel
+                    : "its newest is %s, so lock that version of %s, or %s"
+                        .formatted(offered.getLast(), source.name(), takeWheel)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Names what the newest build rules would change for a package that joins an older lock.
+  private void mentionNewerDefaults(SourcePackage source) {
+    ToolchainSpec spec = shared.spec();
+    if (spec.rules() != BuildRules.FIRST && !source.isOwnProject()) {
+      spec.with(BuildRules.NEWEST).defaults().reasons(source.release()).stream()
+          .filter(reason -> !spec.defaults().reasons(source.release()).contains(reason))
+          .forEach(reason ->
+              listener.note(
+                  "%s: newer build rules have a default for it. %s To take them and rebuild all wheels, use --upgrade"
+                      .formatted(source.subject(), reason)));
     }
   }
 

@@ -88,6 +88,7 @@ public record LoadAction(Store store, TargetSystem system, BuildActions actions)
       Toolchains tools) {
     Map<String, Object> request = new TreeMap<>();
     request.put("imports", imports);
+    request.put("host", RunWheels.host(wheel.release()));
     request.put("copied", wheel.copied());
     request.put("lacks-dependencies", !dependencies.absent().isEmpty());
     request.put("every-linux", wheel.selfContained() ? EVERY_LINUX : "");

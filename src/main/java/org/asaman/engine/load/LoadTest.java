@@ -14,6 +14,7 @@ import org.asaman.engine.frontend.Backend;
 import org.asaman.engine.frontend.BuildLogs;
 import org.asaman.engine.frontend.Hint;
 import org.asaman.engine.index.SdistFinder;
+import org.asaman.engine.platform.Platform;
 import org.asaman.engine.platform.SystemPackages;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.store.Store;
@@ -64,7 +65,7 @@ public record LoadTest(
     SourcePackage source = wheel.source();
     Optional<List<String>> imports =
         BuildRules.NEWEST
-            .defaults()
+            .defaults(Platform.BUILDER)
             .under(source.config(), source.installer(), source.release())
             .wheel()
             .imports();
@@ -221,7 +222,7 @@ public record LoadTest(
     return configs.stream()
         .map(config ->
             BuildRules.NEWEST
-                .defaults()
+                .defaults(Platform.BUILDER)
                 .under(
                     config.of(release.name(), release.version()), InstallerSettings.NONE, release))
         .flatMap(config -> config.wheel().imports().stream())
@@ -302,7 +303,7 @@ public record LoadTest(
             : new Event.Warning(
                 text
                     + "; check that it works for you"
-                    + system.rules().defaults().reasons(release).stream()
+                    + system.rules().defaults(Platform.BUILDER).reasons(release).stream()
                         .findFirst()
                         .map(". "::concat)
                         .orElse("")));

@@ -5,6 +5,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -21,6 +22,10 @@ import org.asaman.formats.wheel.WheelMetadata;
 
 /// The wheels that a run has so far. A load test installs no others.
 public final class RunWheels {
+  /// These plug-ins load only after their host, though they do not require it.
+  private static final Map<String, String> HOSTS =
+      Map.of("psycopg-c", "psycopg", "psycopg-binary", "psycopg");
+
   private final Map<Release, Digest> wheels = new ConcurrentSkipListMap<>();
   private final Store store;
   private final Map<String, String> markers;
@@ -34,6 +39,11 @@ public final class RunWheels {
   public record Dependencies(
       SortedMap<ProjectName, Digest> present, SortedSet<ProjectName> absent) {}
 
+  /// The package that must be imported first. Its module has its name.
+  static Optional<String> host(Release release) {
+    return Optional.ofNullable(HOSTS.get(release.name().value()));
+  }
+
   public void add(Release release, Digest wheel) {
     wheels.put(release, wheel);
   }
@@ -46,6 +56,7 @@ public final class RunWheels {
     Dependencies found = new Dependencies(new TreeMap<>(), new TreeSet<>());
     Set<Requirement> seen = new HashSet<>();
     Deque<Requirement> open = new ArrayDeque<>(requirements(wheel, Set.of()));
+    host(release).map(Requirement::parse).ifPresent(open::add);
     while (!open.isEmpty()) {
       Requirement one = open.remove();
       if (seen.add(one)) {

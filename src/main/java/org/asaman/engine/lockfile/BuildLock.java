@@ -23,6 +23,8 @@ import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.engine.toolchain.ToolchainSpec;
+import org.asaman.formats.config.PackageDefaults;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -144,6 +146,10 @@ public record BuildLock(
 
   public BuildRules rules() {
     return toolchain.map(pinned -> pinned.spec().rules()).orElse(BuildRules.FIRST);
+  }
+
+  public PackageDefaults defaults() {
+    return toolchain.map(PinnedToolchain::spec).orElse(ToolchainSpec.DEFAULT).defaults();
   }
 
   /// Says so if a lock that is not hermetic was made with another release of this Python.

@@ -139,8 +139,7 @@ public final class LockWriter {
     arrayIfAny("switches", locked.pins().switches());
     linesIfAny("wraps", locked.pins().wraps(), TomlText::string);
     if (!locked.settings().isEmpty()) {
-      lock.rules()
-          .defaults()
+      lock.defaults()
           .reasons(locked.release())
           .forEach(reason -> text.append("# With asaman's defaults. " + reason + "\n"));
       lines("settings", locked.settings(), TomlText::string);

@@ -5,7 +5,9 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import org.asaman.engine.builder.BuiltWheel;
 import org.asaman.engine.environment.WheelChoice;
 import org.asaman.engine.event.Event;
@@ -80,21 +82,39 @@ public final class ReducedWheels {
       listener.warn(wheel.subject() + ": " + what + "; " + advice(wheel, lacks));
     }
     List<String> libraries = published.librariesNotIn(paths);
-    if (!libraries.isEmpty()) {
-      listener.note(
-          wheel.subject()
-              + ": only the published wheel bundles "
-              + Wording.some(libraries, 3 * MOST_SHOWN)
-              + (system.bundlesLibraries()
-                  ? "; if you miss a feature, set 'libraries' in " + wheel.source().settingsTable()
-                  : "; this one does without them, or takes them from your system"));
-    }
+    libraries.stream()
+        .collect(
+            Collectors.groupingBy(
+                library -> libraryAdvice(wheel, paths, library), TreeMap::new, Collectors.toList()))
+        .forEach((advice, names) ->
+            listener.note(
+                "%s: only the published wheel bundles %s; %s"
+                    .formatted(wheel.subject(), Wording.some(names, 3 * MOST_SHOWN), advice)));
     return new WheelChecks(Optional.of(lacks), libraries, wheel.copied(), Optional.empty());
   }
 
+  /// The setting `libraries` helps only where the package itself would link a library that its
+  /// build did not have.
+  private String libraryAdvice(BuiltWheel wheel, List<String> paths, String library) {
+    if (!system.bundlesLibraries()) {
+      return "this one does without them, or takes them from your system";
+    }
+    if (library.startsWith("libbrotli") && new PublishedFiles(paths).hasLibrary("libfreetype.so")) {
+      return "conda-forge's FreeType is built without them, so if you need WOFF2 fonts, "
+          + takeWheel(wheel);
+    }
+    List<String> pinned = List.copyOf(system.libraries(wheel.source().pins()).pinned().keySet());
+    return new PublishedFiles(pinned).hasLibrary(library + ".so")
+        ? "this build had them and did not use them, so if you miss a feature, " + takeWheel(wheel)
+        : "if you miss a feature, set 'libraries' in " + wheel.source().settingsTable();
+  }
+
+  private String takeWheel(BuiltWheel wheel) {
+    return SdistFinder.takeWheel(system.method().onlyBinary(wheel.release().name()).toString());
+  }
+
   private String advice(BuiltWheel wheel, List<String> lacks) {
-    String published =
-        SdistFinder.takeWheel(system.method().onlyBinary(wheel.release().name()).toString());
+    String published = takeWheel(wheel);
     if (lacks.stream().anyMatch(WheelContents::isExtension)) {
       return "its build probably missed a library, a compiler or a switch; "
           + system.packageNames().moduleHint(wheel.source().settingsTable())

@@ -219,10 +219,7 @@ public record LockStatus(
     Release release = entry.release();
 
     List<String> now =
-        lock.rules()
-            .defaults()
-            .under(input.config().of(release, line), entry.installer(), release)
-            .facts();
+        lock.defaults().under(input.config().of(release, line), entry.installer(), release).facts();
     if (!entry.settings().equals(now)) {
       add(
           Reason.SETTINGS,

@@ -329,7 +329,7 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
     TargetSystem here = systems.forCondaClient(request);
     List<InputReader.Parsed> parsed = request.requirements().stream().map(files::parsed).toList();
     files.requireSound(request);
-    if (wanted.spec().rules() != BuildRules.NEWEST) {
+    if (wanted.spec().rules() == BuildRules.FIRST) {
       listener.note(
           "this lock keeps its wheels by asaman's older build rules; for hardened wheels with their licences and asaman's defaults, run asaman lock "
               + Stream.concat(request.requirements().stream(), request.projects().stream())

@@ -153,18 +153,20 @@ public record ExpectedInputs(
     return isOfProject()
         ? named
         : locked
-            .map(one -> one.lock().rules())
-            .orElseGet(() -> rules(recorded))
-            .defaults()
+            .map(pins -> pins.lock().defaults())
+            .orElseGet(() -> toolchain(recorded).orElse(ToolchainSpec.DEFAULT).defaults())
             .under(named, settings(), wheel.release());
   }
 
   static BuildRules rules(BuildRecord.Inputs recorded) {
+    return toolchain(recorded).map(ToolchainSpec::rules).orElse(BuildRules.FIRST);
+  }
+
+  static Optional<ToolchainSpec> toolchain(BuildRecord.Inputs recorded) {
     // A rebuild refuses a record whose toolchain is malformed.
     return recorded
         .pinnedToolchain()
-        .flatMap(pinned -> Attempt.parse(() -> ToolchainSpec.parse(pinned.spec()).rules()))
-        .orElse(BuildRules.FIRST);
+        .flatMap(pinned -> Attempt.parse(() -> ToolchainSpec.parse(pinned.spec())));
   }
 
   /// The installer's settings. The lock decides, if there is one.

@@ -284,7 +284,6 @@ public final class RecordComparison {
   }
 
   private void variables() {
-    boolean hermetic = isHermetic(recorded);
     // The build folder has the version as the sdist spells it, which the backend may not.
     Release release =
         new Release(
@@ -301,10 +300,7 @@ public final class RecordComparison {
         new TreeMap<>(recorded.root().isPresent() ? recorded.environment() : Map.of());
     SortedMap<String, String> variables =
         new BuildVariables(
-                recorded.sourceDateEpoch(),
-                "",
-                ofRoot,
-                recorded.pinnedToolchain().isPresent() && !hermetic)
+                recorded.sourceDateEpoch(), "", ofRoot, ExpectedInputs.toolchain(recorded))
             .environment(
                 release,
                 GitSource.isArchive(recorded.sdist().filename()),

@@ -74,7 +74,7 @@ final class Hermetic implements TargetSystem {
         plain.isOwnProject()
             ? plain
             : plain.with(
-                rules().defaults().under(plain.config(), plain.installer(), plain.release()));
+                shared.spec().defaults().under(plain.config(), plain.installer(), plain.release()));
     return source.with(
         locked.orElseGet(() ->
             new PinChooser(store, channel, shared, index, python.markers(), refresh, listener)

@@ -1,8 +1,13 @@
 package org.asaman.engine.toolchain;
 
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.index.Lazy;
+import org.asaman.engine.platform.Platform;
 import org.asaman.formats.config.PackageDefaults;
 import org.asaman.formats.resource.Resource;
 
@@ -10,18 +15,27 @@ import org.asaman.formats.resource.Resource;
 /// and a released one never changes.
 public enum BuildRules {
   /// That of locks in format 1.0, and of builds that are not hermetic.
-  FIRST(() -> ""),
+  FIRST,
   /// Adds defaults, hardening, a fixed processor, Meson's downloads, normalized names and all that
   /// `shipping.py` does.
-  SECOND(() -> Resource.text(BuildRules.class, "defaults.toml"));
+  SECOND("defaults.toml"),
+  /// Adds more defaults, `-O3` in Python's flags, a header for zlib-ng, and [#variables].
+  THIRD("defaults.toml", "defaults-3.toml");
 
-  public static final BuildRules NEWEST = SECOND;
+  public static final BuildRules NEWEST = THIRD;
 
-  @SuppressWarnings("ImmutableEnumChecker") // it is read once, when a build needs it
-  private final Supplier<PackageDefaults> defaults;
+  @SuppressWarnings("ImmutableEnumChecker") // they are read once, when a build needs them
+  private final Map<Platform, Supplier<PackageDefaults>> defaults = new EnumMap<>(Platform.class);
 
-  BuildRules(Supplier<String> toml) {
-    defaults = new Lazy<>(() -> new PackageDefaults(toml.get()));
+  BuildRules(String... files) {
+    for (Platform platform : Platform.values()) {
+      defaults.put(
+          platform,
+          new Lazy<>(() ->
+              new PackageDefaults(
+                  Stream.of(files).map(file -> Resource.text(BuildRules.class, file)).toList(),
+                  platform.toString())));
+    }
   }
 
   public static BuildRules parse(String number) {
@@ -76,8 +90,28 @@ public enum BuildRules {
     return this == FIRST;
   }
 
-  public PackageDefaults defaults() {
-    return defaults.get();
+  /// Whether extension modules are optimized as in the manylinux images, and may use zlib-ng.
+  public boolean matchesPublishedSpeed() {
+    return compareTo(THIRD) >= 0;
+  }
+
+  /// The environment variables that each build for a platform gets.
+  public Map<String, String> variables(Platform platform) {
+    Map<String, String> variables = new HashMap<>();
+    if (compareTo(THIRD) >= 0) {
+      // Without a terminal, Cargo would not print the number of its steps.
+      variables.put("CARGO_TERM_PROGRESS_WHEN", "always");
+      variables.put("CARGO_TERM_PROGRESS_WIDTH", "80");
+      if (platform == Platform.LINUX_AARCH64) {
+        // jemalloc aborts on larger pages than it was built for, and Arm's have up to 64 KiB.
+        variables.put("JEMALLOC_SYS_WITH_LG_PAGE", "16");
+      }
+    }
+    return variables;
+  }
+
+  public PackageDefaults defaults(Platform platform) {
+    return Objects.requireNonNull(defaults.get(platform)).get();
   }
 
   @Override
@@ -85,6 +119,7 @@ public enum BuildRules {
     return switch (this) {
       case FIRST -> "1";
       case SECOND -> "2";
+      case THIRD -> "3";
     };
   }
 }

@@ -92,6 +92,20 @@ public final class CondaForge {
                 .toList());
   }
 
+  /// The same for any package of a platform.
+  public List<Version> versions(String name, Platform platform) {
+    return ask(
+        Rattler.Task.VERSIONS,
+        on(platform, List.of(name)),
+        today(),
+        false,
+        lines ->
+            lines.stream()
+                .flatMap(line -> Version.tryParse(line.substring(line.indexOf(' ') + 1)).stream())
+                .sorted()
+                .toList());
+  }
+
   /// Chooses the packages, and downloads none. The cache keeps the choice.
   public PinnedToolchain resolve(ToolchainSpec spec) {
     return solve(spec, items -> items, false);

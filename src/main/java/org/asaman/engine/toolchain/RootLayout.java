@@ -44,6 +44,7 @@ record RootLayout(Store store) {
         + (spec.rules().configuresCompilers()
             ? text(spec, "hardening.specs") + text(spec, "rustc.sh")
             : "")
+        + (spec.rules().matchesPublishedSpeed() ? text(spec, "zlib.h") : "")
         + spec.method().additions();
   }
 
@@ -86,6 +87,12 @@ record RootLayout(Store store) {
     if (spec.rules().configuresCompilers()) {
       configureCompilers(merged, spec, added);
     }
+    if (spec.rules().matchesPublishedSpeed()) {
+      optimizeExtensions(merged, spec, added);
+      if (folders.file(merged, "include/zlib-ng.h").isPresent()) {
+        added.file("usr/include/zlib-ng/zlib.h", store.putText(text(spec, "zlib.h")), false);
+      }
+    }
     LINKS.forEach(added::symlink);
     // GCC and the linker look only in the sysroot.
     for (String folder : List.of("include", "lib")) {
@@ -121,6 +128,23 @@ record RootLayout(Store store) {
           added.file("usr/bin/rustc.real", rustc, true);
           added.file("usr/bin/rustc", store.putText(text(spec, "rustc.sh")), true);
         });
+  }
+
+  /// setuptools compiles with Python's own flags. conda-forge's have `-O2`, where the Pythons that
+  /// build published wheels have `-O3`.
+  private void optimizeExtensions(Digest usr, ToolchainSpec spec, Tree added) {
+    Folders folders = new Folders(store);
+    String library = "lib/python" + spec.python();
+    if (folders.at(usr, library).orElse(null) instanceof Node.Folder(Digest modules)) {
+      for (String name : folders.read(modules).keySet()) {
+        if (name.matches("_sysconfigdata.*\\.py")) {
+          folders
+              .file(modules, name)
+              .map(file -> store.putText(store.readText(file).replace("-O2", "-O3")))
+              .ifPresent(file -> added.file("usr/" + library + "/" + name, file, false));
+        }
+      }
+    }
   }
 
   private String libraries(SequencedMap<CondaPackage, Digest> packages) {

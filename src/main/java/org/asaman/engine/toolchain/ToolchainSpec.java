@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.cross.BuildMethod;
 import org.asaman.engine.platform.Platform;
 import org.asaman.engine.platform.PythonTarget;
+import org.asaman.formats.config.PackageDefaults;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.requirements.ProjectName;
 
@@ -144,6 +145,11 @@ public record ToolchainSpec(
 
   public BuildMethod method() {
     return BuildMethod.of(platform);
+  }
+
+  /// The settings that its build rules bring for its platform.
+  public PackageDefaults defaults() {
+    return rules.defaults(platform);
   }
 
   /// What a hermetic toolchain builds for.

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -126,6 +127,22 @@ public record PackageConfig(
         network,
         libraries.map(
             all -> all.stream().filter(text -> !named.contains(libraryName(text))).toList()),
+        wheel,
+        file);
+  }
+
+  PackageConfig withLibraries(UnaryOperator<String> change) {
+    return new PackageConfig(
+        buildRequires,
+        extraBuildRequires,
+        environment,
+        configSettings,
+        patches,
+        sources,
+        directory,
+        timeout,
+        network,
+        libraries.map(all -> all.stream().map(change).toList()),
         wheel,
         file);
   }

@@ -1,9 +1,9 @@
 package org.asaman.formats.config;
 
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.Table;
@@ -11,36 +11,66 @@ import org.asaman.formats.toml.Table;
 /// The settings that asaman brings for packages that need them. They have the form of the user's
 /// own, each with a reason.
 public final class PackageDefaults {
-  private final Map<Config.Entry, String> reasons = new LinkedHashMap<>();
+  private static final String KEYS =
+      "reason platform together environment config-settings libraries " + WheelSettings.KEYS;
 
-  public PackageDefaults(String toml) {
-    Table packages = Table.parse("asaman's defaults", toml, "").tableOrEmpty("packages");
+  /// @param together whether its other settings are wrong without its `config-settings`
+  private record Default(Config.Entry entry, String reason, boolean together) {}
+
+  private final List<Default> defaults = new ArrayList<>();
+
+  /// @param texts TOML files, of which a later one adds to the earlier ones
+  /// @param platform the one that the wheels are for
+  public PackageDefaults(List<String> texts, String platform) {
     ConfigReader reader = new ConfigReader(Path.of(""));
-    for (String key : packages.keys()) {
-      reasons.put(
-          reader.entry(
-              packages, key, "reason environment config-settings libraries " + WheelSettings.KEYS),
-          packages.table(key).text("reason"));
+    for (String text : texts) {
+      Table packages = Table.parse("asaman's defaults", text, "").tableOrEmpty("packages");
+      for (String key : packages.keys()) {
+        Table table = packages.table(key);
+        if (!table.has("platform") || table.text("platform").equals(platform)) {
+          defaults.add(
+              new Default(
+                  reader.entry(packages, key, KEYS),
+                  table.text("reason"),
+                  table.isTrue("together")));
+        }
+      }
     }
   }
 
   public PackageConfig of(Release release) {
-    return entries(release)
-        .map(Config.Entry::settings)
-        .reduce(PackageConfig.NONE, PackageConfig::with);
+    return joined(applying(release), release);
   }
 
   /// The defaults of a release, with the user's settings over them.
   public PackageConfig under(PackageConfig user, InstallerSettings installer, Release release) {
-    return of(release).without(user, installer).with(user);
+    List<String> replaced =
+        Stream.concat(
+                user.configSettings().keySet().stream(),
+                installer.configSettings().keySet().stream())
+            .toList();
+    Stream<Default> whole =
+        applying(release)
+            .filter(row ->
+                !row.together()
+                    || Collections.disjoint(
+                        row.entry().settings().configSettings().keySet(), replaced));
+    return joined(whole, release).without(user, installer).with(user);
   }
 
   public List<String> reasons(Release release) {
-    return entries(release).map(reasons::get).toList();
+    return applying(release).map(Default::reason).toList();
   }
 
-  private Stream<Config.Entry> entries(Release release) {
-    return reasons.keySet().stream()
-        .filter(entry -> entry.appliesTo(release.name(), release.version()));
+  private Stream<Default> applying(Release release) {
+    return defaults.stream()
+        .filter(row -> row.entry().appliesTo(release.name(), release.version()));
+  }
+
+  private static PackageConfig joined(Stream<Default> rows, Release release) {
+    String version = release.version().withoutLocal().toString();
+    return rows.map(row -> row.entry().settings())
+        .reduce(PackageConfig.NONE, PackageConfig::with)
+        .withLibraries(library -> library.replace("VERSION", version));
   }
 }

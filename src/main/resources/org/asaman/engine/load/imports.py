@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import ctypes
 import ctypes.util
 import fnmatch
@@ -126,6 +127,9 @@ def main() -> None:
     vars(ctypes).update(_dlopen=watched_open)
     vars(ctypes.util).update(find_library=watched_find)
     sys.meta_path.insert(0, Watcher)
+    if REQUEST["host"]:
+        with contextlib.suppress(ImportError):  # the wheel's own import then reports that its host is missing
+            importlib.import_module(REQUEST["host"])
     failed: dict[str, tuple[str, str]] = {}
     for module in modules:
         write("begins", module)

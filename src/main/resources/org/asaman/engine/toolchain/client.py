@@ -173,7 +173,22 @@ async def choose(channel: Channel, requests: list[str]) -> set[str]:
         if not bound:  # the solver may only have preferred something else
             await add(f"{name} =={newest}")
     answer |= {"behind " + ";".join(one) for one in await held_back(channel, wanted, specs, chosen)}
-    return answer | {f"package {line(one)}" for one in chosen.values()}
+    records = [record if "icu" in map(name_in, named) else await without_icu(channel, record) for record in chosen.values()]
+    return answer | {f"package {line(record)}" for record in records}
+
+
+async def without_icu(channel: Channel, record: Any) -> Any:
+    """The same version of a library without ICU and its 35 MB, if the channel has that. Both builds have one ABI, so either's headers fit."""
+    others = {spec for spec in record.depends if name_in(spec) != "icu"}
+    if len(others) == len(set(record.depends)):
+        return record
+    twins = [twin for twin in await builds(channel, record.name.normalized)
+             if twin.version == record.version and twin.build_number >= record.build_number and set(twin.depends) == others]
+    return max(twins, key=lambda twin: twin.build_number, default=record)
+
+
+def lacks_icu(record: Any) -> bool:
+    return "icu" in map(name_in, record.constrains)
 
 
 async def held_back(channel: Channel, wanted: list[str], specs: list[str], chosen: dict[str, Any]) -> list[tuple[str, ...]]:
@@ -204,7 +219,8 @@ def holder(record: Any, specs: list[str], chosen: dict[str, Any]) -> tuple[str, 
 
 
 def exactly(record: Any) -> str:
-    return f"{record.name.normalized} =={record.version} {record.build}"
+    """The other pins may ask for the build with ICU that `without_icu` has replaced."""
+    return f"{record.name.normalized} =={record.version}" + ("" if lacks_icu(record) else f" {record.build}")
 
 
 async def move(channel: Channel, name: str, free: list[str], specs: list[str], chosen: dict[str, Any]) -> dict[str, Any]:
@@ -238,6 +254,10 @@ async def upgrade(channel: Channel, requests: list[str]) -> set[str]:
     chosen = old
     for index, name in enumerate(moving):
         chosen = await move(channel, name, moving[index:], specs, chosen)
+    for name, record in chosen.items():
+        if name in old and lacks_icu(old[name]):
+            same = record.version == old[name].version and name not in moving
+            chosen[name] = old[name] if same else await without_icu(channel, record)
     changed = {line(record) for name, record in chosen.items() if name not in left_out} - set(map(line, old.values()))
     answer = {f"package {text}" for text in changed}
     fixed = {name: record for name, record in chosen.items() if NEVER_MOVED.fullmatch(name)}

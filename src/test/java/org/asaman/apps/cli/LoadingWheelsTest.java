@@ -59,6 +59,8 @@ final class LoadingWheelsTest {
             "import ctypes.util; ctypes.util.find_library(\"gone\"); raise OSError(1)",
             ""),
         "not-tried .*OSError: 1");
+    expected.put(module("psycopg_c", "", "import sys; sys.modules[\"psycopg\"]", ""), "loads ");
+    expected.put(module("psycopg", "", "", ""), "loads ");
     expected.put(module("chosen", crash, "", ""), "loads ");
     expected.put(module("skipped", crash, "", ""), "not-tried .*names no module");
     expected.put(

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
@@ -63,7 +64,8 @@ final class PinChooserTest {
   private final List<String> said = new ArrayList<>();
   private Optional<Instant> cutoff = Optional.empty();
 
-  /// Name, version, requirements, and one file with its text.
+  /// Name, version, requirements, one file with its text, and perhaps a constraint, which makes it
+  /// a second build.
   private static final String LIBRARIES =
       """
       python|3.11||
@@ -81,6 +83,15 @@ final class PinChooserTest {
       maps|1.0|store;libstore|
       store|1.0|libtwo|lib/libstore.so=old
       libstore|2.0||lib/libstore.so=new
+      icu|1.0||
+      libtext|1.0|libone;icu|
+      libtext|1.0|libone||icu <0.0a0
+      libtext-devel|1.0|icu;libtext 1.0 0_cp311|
+      libtext|1.1|libone;icu|
+      libtext|1.1|libone||icu <0.0a0
+      libtext-devel|1.1|icu;libtext 1.1 0_cp311|
+      libone|1.1||
+      libarrow|0.9||
       """;
 
   @BeforeAll
@@ -93,7 +104,8 @@ final class PinChooserTest {
     for (String line : (LIBRARIES + empty.replace(" ", "|1.0||\n")).lines().toList()) {
       String[] row = line.split("\\|", -1);
       String[] file = (row[3].isEmpty() ? "nothing=" : row[3]).split("=", 2);
-      Path archive = linux.resolve(row[0] + "-" + row[1] + "-0_cp311.tar.bz2");
+      String build = row.length > 4 ? "lean" : "0_cp311";
+      Path archive = linux.resolve(row[0] + "-" + row[1] + "-" + build + ".tar.bz2");
       try (var tar =
           new TarArchiveOutputStream(
               new BZip2CompressorOutputStream(Files.newOutputStream(archive)))) {
@@ -104,29 +116,31 @@ final class PinChooserTest {
         tar.write(file[1].getBytes(UTF_8));
         tar.closeArchiveEntry();
       }
-      packages.put(
-          archive.getFileName().toString(),
-          Map.of(
-              "timestamp",
-              row[1].equals("1.0") || row[0].startsWith("gxx")
-                  ? 1_600_000_000_000L
-                  : 1_700_000_000_000L,
-              "name",
-              row[0],
-              "version",
-              row[1],
-              "build",
-              "0_cp311",
-              "build_number",
-              0,
-              "subdir",
-              "linux-64",
-              "size",
-              Files.size(archive),
-              "sha256",
-              Digest.ofFile(archive).hash(),
-              "depends",
-              row[2].isEmpty() ? List.of() : List.of(row[2].split(";", -1))));
+      Map<String, Object> entry =
+          new TreeMap<>(
+              Map.of(
+                  "timestamp",
+                  row[1].equals("1.0") || row[0].startsWith("gxx")
+                      ? 1_600_000_000_000L
+                      : 1_700_000_000_000L,
+                  "name",
+                  row[0],
+                  "version",
+                  row[1],
+                  "build",
+                  build,
+                  "build_number",
+                  0,
+                  "subdir",
+                  "linux-64",
+                  "size",
+                  Files.size(archive),
+                  "sha256",
+                  Digest.ofFile(archive).hash(),
+                  "depends",
+                  row[2].isEmpty() ? List.of() : List.of(row[2].split(";", -1))));
+      entry.put("constrains", List.of(row).subList(4, row.length));
+      packages.put(archive.getFileName().toString(), entry);
     }
     JsonMapper.shared().writeValue(linux.resolve("repodata.json"), Map.of("packages", packages));
     Files.writeString(
@@ -228,6 +242,48 @@ final class PinChooserTest {
       assertThat(channel.upgrade(root, bound, library).heldBack())
           .containsExactly(new Solution.HeldBack("libxml", "1.1", "", "", true));
     }
+  }
+
+  private static List<String> files(Solution solution) {
+    return solution.packages().stream().map(CondaPackage::fileName).toList();
+  }
+
+  @Test
+  void takesALibraryWithoutIcuAndKeepsThatThroughUpgrades() throws IOException {
+    try (Store store = Store.open(scratch.resolve("store"))) {
+      CondaForge channel = channel(store);
+      PinnedToolchain shared = channel.resolve(ToolchainSpec.parse("python=3.11,rules=3"));
+      Function<String, Solution> choose =
+          names ->
+              channel.resolve(
+                  shared,
+                  Stream.of(names.split(" ")).map(CondaRequest.Kind.NAMED::of).toList(),
+                  false);
+      Solution old = choose.apply("libtext=1.0 libone=1.0");
+      PinnedToolchain root = new PinnedToolchain(shared.spec(), old.packages());
+      Function<String, Solution> upgrade =
+          name ->
+              channel.upgrade(
+                  root,
+                  List.of(),
+                  root.packages().stream().filter(pin -> pin.name().equals(name)).toList());
+
+      assertThat(files(old))
+          .contains("libtext-1.0-lean.tar.bz2", "libtext-devel-1.0-0_cp311.tar.bz2");
+      assertThat(files(choose.apply("libtext icu"))).contains("libtext-1.1-0_cp311.tar.bz2");
+      assertThat(files(upgrade.apply("libone"))).containsExactly("libone-1.1-0_cp311.tar.bz2");
+      assertThat(files(upgrade.apply("libtext")))
+          .containsExactlyInAnyOrder(
+              "libtext-1.1-lean.tar.bz2", "libtext-devel-1.1-0_cp311.tar.bz2");
+    }
+  }
+
+  @Test
+  void namesTheNewestVersionOfALibraryThatMustHaveThePackagesOwn() {
+    assertThatThrownBy(() -> pins("plain", "a.c", "", "libraries = ['libarrow==1.0']"))
+        .hasMessageContaining("needs libarrow 1.0, which conda-forge lacks")
+        .hasMessageContaining("its newest is 0.9, so lock that version of plain, or")
+        .hasMessageContaining("--only-binary plain");
   }
 
   private PackageIndex index(Store store, String options) throws IOException {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.asaman.engine.platform.Platform;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.PackageConfig;
@@ -16,6 +17,7 @@ import org.asaman.formats.resource.Resource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class BuildRulesTest {
@@ -25,20 +27,20 @@ final class BuildRulesTest {
     Release release = Release.parse(text);
     Files.writeString(folder.resolve("asaman.toml"), "[packages." + release.name() + "]\n" + own);
     return rules
-        .defaults()
+        .defaults(Platform.BUILDER)
         .under(
             Owners.settings(folder.resolve("r.txt")).of(release.name(), release.version()),
             InstallerSettings.NONE,
             release);
   }
 
-  @Test
-  void theDefaultsOfARevisionNeverChange() throws IOException {
-    String values =
-        Resource.text(BuildRules.class, "defaults.toml").replaceAll("(?m)^(#.*|)\n", "");
+  @ParameterizedTest
+  @CsvSource({"defaults.toml, 9bad719e8d6a7d96", "defaults-3.toml, 6b1e6a4ec9d7b732"})
+  void theDefaultsOfARevisionNeverChange(String file, String hash) throws IOException {
+    String values = Resource.text(BuildRules.class, file).replaceAll("(?m)^(#.*|)\n", "");
     assertThat(Digest.ofUtf8(values).hash())
         .as("users' locks rely on these; add a revision")
-        .startsWith("9bad719e8d6a7d96");
+        .startsWith(hash);
     assertThat(settings(BuildRules.FIRST, "pyodbc==5", "").facts()).isEmpty();
   }
 
@@ -55,6 +57,39 @@ final class BuildRulesTest {
         .containsExactly("libraries []");
     assertThat(settings(BuildRules.SECOND, "lxml==6", "libraries = ['libxml2=2.15']").libraries())
         .contains(List.of("libxslt", "libxml2=2.15"));
+  }
+
+  @Test
+  void theThirdRulesAddToTheSecond() throws IOException {
+    assertThat(settings(BuildRules.THIRD, "pillow==13", "").libraries().orElseThrow())
+        .contains("libavif", "zlib-ng");
+    assertThat(settings(BuildRules.SECOND, "pillow==13", "").libraries().orElseThrow())
+        .doesNotContain("zlib-ng");
+    assertThat(settings(BuildRules.THIRD, "pyarrow==25.0.1+own", "").libraries().orElseThrow())
+        .contains("libarrow==25.0.1", "libparquet==25.0.1");
+  }
+
+  @Test
+  void numpyGetsTheWideBlasOnlyWithTheOptionsThatUseIt() throws IOException {
+    assertThat(settings(BuildRules.THIRD, "numpy==2.6", "").libraries())
+        .contains(List.of("openblas-ilp64", "!openblas"));
+    assertThat(
+            settings(BuildRules.THIRD, "numpy==2.6", "config-settings.setup-args = '-Da=b'")
+                .facts())
+        .containsExactly("config-settings setup-args = [\"-Da=b\"]");
+    assertThat(
+            BuildRules.THIRD
+                .defaults(Platform.LINUX_AARCH64)
+                .of(Release.parse("numpy==2.6"))
+                .facts())
+        .isEmpty();
+  }
+
+  @Test
+  void olderRulesAddNoVariable() {
+    assertThat(BuildRules.SECOND.variables(Platform.LINUX_AARCH64)).isEmpty();
+    assertThat(BuildRules.THIRD.variables(Platform.LINUX_X86_64))
+        .containsOnlyKeys("CARGO_TERM_PROGRESS_WHEN", "CARGO_TERM_PROGRESS_WIDTH");
   }
 
   @Test
