@@ -35,7 +35,6 @@ final class CargoTexts {
   }
 
   private AsamanException refuse(String path, String what) {
-    return AsamanException.badFile(
-        shown + ": " + path, what, "tell the maintainers of the package");
+    return AsamanException.badArchive(shown, path, what);
   }
 }

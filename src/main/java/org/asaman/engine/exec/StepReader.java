@@ -5,8 +5,8 @@ import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Finds the steps of Ninja, Cargo, CMake and make in a log. A build writes its own log, so this
-/// takes only numbers from it.
+/// Finds the steps of Ninja, Cargo, CMake, make and setuptools in a log. A build writes its own
+/// log, so this takes only numbers from it.
 final class StepReader {
   /// A line is searched only this far.
   private static final int START = 120;
@@ -17,19 +17,21 @@ final class StepReader {
           "\\[ *+(\\d{1,7})/(\\d{1,7})] .*| *+Building \\[[ =>]*+] (\\d{1,7})/(\\d{1,7})\\b.*",
           Pattern.DOTALL);
   private static final Pattern SHARE = Pattern.compile("\\[ *+(\\d{1,3})%] .*", Pattern.DOTALL);
-  private static final Pattern CRATE =
-      Pattern.compile(" ++Compiling [\\w-]++ v\\d.*", Pattern.DOTALL);
+  private static final Pattern COMPILATION =
+      Pattern.compile(
+          " ++(Compiling [\\w-]++ v\\d|(CC|CXX|FC) ).*|(libtool: compile: ++)?(\\S*[/-])?(cc|gcc|clang|(c|g|clang)\\+\\+|gfortran) .*",
+          Pattern.DOTALL);
+  private static final Pattern COLOUR = Pattern.compile("\\e\\[[\\d;]*+[mK]");
 
   private final StringBuilder line = new StringBuilder();
-  private int crates;
-  private boolean cargoCounts;
+  private int compilations;
   private volatile Optional<StepCount> latest = Optional.empty();
 
   void read(byte[] bytes, int length) {
     for (int i = 0; i < length; i++) {
       if (bytes[i] == '\n' || bytes[i] == '\r') {
-        if (!line.isEmpty() && (line.charAt(0) == '[' || line.charAt(0) == ' ')) {
-          readLine();
+        if (!line.isEmpty()) {
+          readLine(COLOUR.matcher(line).replaceAll(""));
         }
         line.setLength(0);
       } else if (line.length() < START) {
@@ -42,19 +44,22 @@ final class StepReader {
     return latest;
   }
 
-  private void readLine() {
-    Matcher count = COUNT.matcher(line);
-    Matcher share = SHARE.matcher(line);
+  private void readLine(String text) {
+    Matcher count = COUNT.matcher(text);
+    Matcher share = SHARE.matcher(text);
     if (count.matches()) {
       int first = count.group(1) == null ? 3 : 1;
-      cargoCounts |= first == 3;
       keep(Integer.parseInt(count.group(first)), Integer.parseInt(count.group(first + 1)));
     } else if (share.matches()) {
       keep(Integer.parseInt(share.group(1)), PERCENT);
-    } else if (!cargoCounts && CRATE.matcher(line).matches()) {
-      // Without a terminal, Cargo names each crate, but not their number.
-      latest = Optional.of(new StepCount(++crates, OptionalInt.empty()));
+    } else if (!hasStepsLeft() && COMPILATION.matcher(text).matches()) {
+      // Plain make and setuptools print each compilation, but no total. So may Cargo.
+      latest = Optional.of(new StepCount(++compilations, OptionalInt.empty()));
     }
+  }
+
+  private boolean hasStepsLeft() {
+    return latest.filter(step -> step.done() < step.total().orElse(0)).isPresent();
   }
 
   private void keep(int done, int total) {

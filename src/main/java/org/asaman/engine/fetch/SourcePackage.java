@@ -178,7 +178,7 @@ public record SourcePackage(
 
   /// Whether its build probably starts a compiler for each processor.
   public boolean compilesInParallel() {
-    return looksLong()
+    return sdist.digest().size() > LARGE
         || !cargo.manifests().isEmpty()
         || buildSystem.requires().stream()
             .anyMatch(text -> text.matches("(?is)(meson|ninja|cmake|scikit[-_]build).*"));

@@ -29,7 +29,7 @@ record Advisor(
     SystemPackages system,
     Map<ProjectName, SpecifierSet> locked) {
   /// With setuptools, CFLAGS replaces these options of Python.
-  private static final String USUAL_FLAGS = "-O2 -fwrapv -DNDEBUG";
+  private static final String USUAL_FLAGS = "-O3 -fwrapv -DNDEBUG";
 
   private static final String PRETEND_VERSION = "SETUPTOOLS_SCM_PRETEND_VERSION";
 

@@ -27,7 +27,6 @@ import org.asaman.engine.store.Store;
 import org.asaman.engine.system.BuildHost;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.engine.toolchain.PackagePins;
-import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.resource.Resource;
 import tools.jackson.databind.json.JsonMapper;
@@ -66,7 +65,8 @@ public final class BuildActions {
             settings.epoch(),
             String.valueOf(python.getParent()),
             system.variables(),
-            system.toolchain().map(PinnedToolchain::spec));
+            system.compilers().isPresent(),
+            system.toolchain().map(pinned -> pinned.spec().variables()).orElse(Map.of()));
     this.timeout = settings.timeout();
     this.runner = runner(interpreter.platform());
     this.salt =

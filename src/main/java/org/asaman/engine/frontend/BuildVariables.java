@@ -3,7 +3,6 @@ package org.asaman.engine.frontend;
 import java.io.File;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -11,18 +10,18 @@ import org.asaman.engine.exec.Toolchains;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.toolchain.InstalledToolchain;
-import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.formats.requirements.Release;
 
 /// What is the same in every build: its path, and its environment variables.
 ///
 /// @param interpreterFolder where the interpreter's programs are, for PATH
-/// @param toolchain the pinned one, if there is any
+/// @param ofRules the variables that the build rules add
 public record BuildVariables(
     long epoch,
     String interpreterFolder,
     SortedMap<String, String> root,
-    Optional<ToolchainSpec> toolchain) {
+    boolean pinnedToolchain,
+    Map<String, String> ofRules) {
   /// Below it each build has a folder of its own, the same on every machine.
   static final String FOLDER = "tmp/pip-wheel-build";
 
@@ -93,8 +92,8 @@ public record BuildVariables(
     variables.put("CARGO_INCREMENTAL", "0");
     variables.put("CARGO_NET_OFFLINE", "true");
     variables.put("CONST_RANDOM_SEED", "0");
-    toolchain.ifPresent(spec -> variables.putAll(spec.rules().variables(spec.platform())));
-    if (hasCompilerFolder()) {
+    variables.putAll(ofRules);
+    if (pinnedToolchain) {
       variables.put("CC", "gcc");
       variables.put("CXX", "g++");
     }
@@ -117,7 +116,7 @@ public record BuildVariables(
   public SortedMap<String, String> usual(Release release, BuildVariant variant) {
     String work = "/" + workingDirectory(release, BuildVariant.NONE);
     String compilers =
-        hasCompilerFolder()
+        pinnedToolchain
             ? InstalledToolchain.programs(workingDirectory(release, variant)) + ":"
             : "";
     SortedMap<String, String> variables = new TreeMap<>(root);
@@ -138,11 +137,6 @@ public record BuildVariables(
             Map.entry("PYTHONUNBUFFERED", "1")));
 
     return variables;
-  }
-
-  /// The compilers of a hermetic build lie in its root instead.
-  private boolean hasCompilerFolder() {
-    return toolchain.filter(spec -> !spec.isHermetic()).isPresent();
   }
 
   /// The interpreter's own programs come first, unless the root has chosen their place.

@@ -132,7 +132,14 @@ public final class PackageCrates {
     Vendored known = vendored.get(order);
     if (known == null) {
       listener.on(new Event.Phase(source.subject(), "crates"));
-      known = crates.apply(source).vendor(order);
+      try {
+        known = crates.apply(source).vendor(order);
+      } catch (AsamanException e) {
+        // The user cannot edit a file of Cargo's inside an sdist, so the sdist counts as refused.
+        throw e.problem() instanceof Problem.BadPlace place && !source.isOwnProject()
+            ? AsamanException.badArchive(place.file() + ":" + place.line(), "", place.what())
+            : e;
+      }
       vendored.put(order, known);
     }
     return known;

@@ -135,10 +135,8 @@ public record MesonWraps(Sources sources, SourcePackage source, boolean anyHost)
             wraps::put),
         sources.store());
     if (wraps.size() > MOST) {
-      throw AsamanException.badFile(
-          source.subject(),
-          "has more than " + MOST + " .wrap files",
-          "remove some with the setting 'patches'");
+      throw AsamanException.badArchive(
+          source.sdist().fileName(), "", "has more than " + MOST + " .wrap files");
     }
     List<Download> downloads = new ArrayList<>();
     wraps.forEach((path, text) -> {

@@ -178,7 +178,13 @@ public record PinChooser(
         return Optional.of(
             new Problem.BuildFailed(
                 source.subject(),
-                method.failure("needs " + library + " " + version + ", which conda-forge lacks"),
+                method.failure(
+                    "needs "
+                        + library
+                        + " "
+                        + version
+                        + ", which conda-forge lacks"
+                        + channel.cutoffPhrase()),
                 List.of(),
                 "",
                 offered.isEmpty()

@@ -1,6 +1,7 @@
 package org.asaman.engine.rebuild;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -148,7 +149,7 @@ public record Rebuilds(
         variant.conditions().processors() == 1 ? Runtime.getRuntime().availableProcessors() : 1;
     Duration enough =
         Duration.ofSeconds(slower * (seconds == 0 ? 600 : Math.max(120, 10 * seconds)));
-    return enough.compareTo(action.timeout()) < 0 ? enough : action.timeout();
+    return Collections.min(List.of(enough, action.limit().total()));
   }
 
   /// Builds a wheel again on other machines, whatever they have built before; nothing is remembered

@@ -300,7 +300,11 @@ public final class RecordComparison {
         new TreeMap<>(recorded.root().isPresent() ? recorded.environment() : Map.of());
     SortedMap<String, String> variables =
         new BuildVariables(
-                recorded.sourceDateEpoch(), "", ofRoot, ExpectedInputs.toolchain(recorded))
+                recorded.sourceDateEpoch(),
+                "",
+                ofRoot,
+                recorded.pinnedToolchain().isPresent() && !isHermetic(recorded),
+                ExpectedInputs.toolchain(recorded).map(ToolchainSpec::variables).orElse(Map.of()))
             .environment(
                 release,
                 GitSource.isArchive(recorded.sdist().filename()),

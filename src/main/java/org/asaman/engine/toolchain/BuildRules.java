@@ -19,7 +19,8 @@ public enum BuildRules {
   /// Adds defaults, hardening, a fixed processor, Meson's downloads, normalized names and all that
   /// `shipping.py` does.
   SECOND("defaults.toml"),
-  /// Adds more defaults, `-O3` in Python's flags, a header for zlib-ng, and [#variables].
+  /// Adds more defaults, `-O3` in Python's flags, the usual names of zlib-ng and the 64-bit
+  /// OpenBLAS, libraries without ICU, and [#variables].
   THIRD("defaults.toml", "defaults-3.toml");
 
   public static final BuildRules NEWEST = THIRD;
@@ -90,13 +91,18 @@ public enum BuildRules {
     return this == FIRST;
   }
 
-  /// Whether extension modules are optimized as in the manylinux images, and may use zlib-ng.
-  public boolean matchesPublishedSpeed() {
+  /// Whether extension modules are optimized as in the manylinux images, and find their libraries.
+  boolean optimizesExtensions() {
+    return compareTo(THIRD) >= 0;
+  }
+
+  /// Whether new pins prefer the variant of a library that does not need ICU.
+  boolean avoidsIcu() {
     return compareTo(THIRD) >= 0;
   }
 
   /// The environment variables that each build for a platform gets.
-  public Map<String, String> variables(Platform platform) {
+  Map<String, String> variables(Platform platform) {
     Map<String, String> variables = new HashMap<>();
     if (compareTo(THIRD) >= 0) {
       // Without a terminal, Cargo would not print the number of its steps.

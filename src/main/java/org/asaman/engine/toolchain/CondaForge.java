@@ -92,11 +92,11 @@ public final class CondaForge {
                 .toList());
   }
 
-  /// The same for any package of a platform.
+  /// The versions of a package within the user's cutoff, oldest first.
   public List<Version> versions(String name, Platform platform) {
     return ask(
         Rattler.Task.VERSIONS,
-        on(platform, List.of(name)),
+        on(platform, withCutoff(List.of(name), List.of())),
         today(),
         false,
         lines ->
@@ -114,6 +114,14 @@ public final class CondaForge {
   /// The same within the user's cutoff. With `refresh` it ignores an earlier choice.
   public PinnedToolchain resolve(ToolchainSpec spec, boolean refresh) {
     return solve(spec, items -> withCutoff(items, List.of()), refresh);
+  }
+
+  /// Names the user's cutoff after a statement of what the channel lacks. Empty without a cutoff.
+  public String cutoffPhrase() {
+    return cutoff
+        .get()
+        .map(moment -> " before " + moment + ", the limit of your cooldown or --exclude-newer")
+        .orElse("");
   }
 
   /// What a lock already pins stays allowed, however new it is.
@@ -166,7 +174,10 @@ public final class CondaForge {
                       .map(CondaRequest.Kind.SHARED::of),
                   requests.stream().flatMap(request -> request.on(side, method)))
               .map(CondaRequest::toString)
-              .toList();
+              .collect(Collectors.toCollection(ArrayList::new));
+      if (shared.spec().rules().avoidsIcu()) {
+        items.add("avoid icu");
+      }
       found.addAll(
           ask(
               Rattler.Task.CHOOSE,
@@ -469,13 +480,7 @@ public final class CondaForge {
       if (e.problem() instanceof Problem.NotFound(String what, String where, String hint, _)
           && items.stream().anyMatch(item -> item.startsWith(BEFORE))) {
         throw new AsamanException(
-            new Problem.NotFound(
-                what,
-                where
-                    + " before "
-                    + cutoff.get().orElseThrow()
-                    + ", the limit of your cooldown or --exclude-newer",
-                "allow a later date, or " + hint),
+            new Problem.NotFound(what, where + cutoffPhrase(), "allow a later date, or " + hint),
             e);
       }
       throw e;

@@ -44,7 +44,9 @@ record RootLayout(Store store) {
         + (spec.rules().configuresCompilers()
             ? text(spec, "hardening.specs") + text(spec, "rustc.sh")
             : "")
-        + (spec.rules().matchesPublishedSpeed() ? text(spec, "zlib.h") : "")
+        + (spec.rules().optimizesExtensions()
+            ? text(spec, "zlib.h") + text(spec, "openblas64.ld")
+            : "")
         + spec.method().additions();
   }
 
@@ -87,11 +89,9 @@ record RootLayout(Store store) {
     if (spec.rules().configuresCompilers()) {
       configureCompilers(merged, spec, added);
     }
-    if (spec.rules().matchesPublishedSpeed()) {
+    if (spec.rules().optimizesExtensions()) {
       optimizeExtensions(merged, spec, added);
-      if (folders.file(merged, "include/zlib-ng.h").isPresent()) {
-        added.file("usr/include/zlib-ng/zlib.h", store.putText(text(spec, "zlib.h")), false);
-      }
+      addUsualNames(merged, spec, added);
     }
     LINKS.forEach(added::symlink);
     // GCC and the linker look only in the sysroot.
@@ -144,6 +144,17 @@ record RootLayout(Store store) {
               .ifPresent(file -> added.file("usr/" + library + "/" + name, file, false));
         }
       }
+    }
+  }
+
+  /// Offers two libraries under the names that builds look for.
+  private void addUsualNames(Digest usr, ToolchainSpec spec, Tree added) {
+    Folders folders = new Folders(store);
+    if (folders.at(usr, "include/zlib-ng.h").isPresent()) {
+      added.file("usr/include/zlib-ng/zlib.h", store.putText(text(spec, "zlib.h")), false);
+    }
+    if (folders.at(usr, "lib/libopenblas64_.so").isPresent()) {
+      added.file("usr/lib/libopenblas64.so", store.putText(text(spec, "openblas64.ld")), false);
     }
   }
 

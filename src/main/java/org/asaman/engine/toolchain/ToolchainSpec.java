@@ -152,6 +152,11 @@ public record ToolchainSpec(
     return rules.defaults(platform);
   }
 
+  /// The environment variables that its build rules give to each build.
+  public Map<String, String> variables() {
+    return rules.variables(platform);
+  }
+
   /// What a hermetic toolchain builds for.
   public PythonTarget target() {
     return new PythonTarget(python(), platform);

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.Table;
@@ -14,8 +15,24 @@ public final class PackageDefaults {
   private static final String KEYS =
       "reason platform together environment config-settings libraries " + WheelSettings.KEYS;
 
-  /// @param together whether its other settings are wrong without its `config-settings`
-  private record Default(Config.Entry entry, String reason, boolean together) {}
+  /// @param together whether its libraries and its other settings work only with each other
+  private record Default(Config.Entry entry, String reason, boolean together) {
+    /// Whether the user replaces its `config-settings`, or decides against its libraries.
+    boolean isContradicted(PackageConfig user, InstallerSettings installer) {
+      Set<String> keys = entry.settings().configSettings().keySet();
+      return !Collections.disjoint(keys, user.configSettings().keySet())
+          || !Collections.disjoint(keys, installer.configSettings().keySet())
+          || user.libraries()
+              .filter(libraries ->
+                  libraries.isEmpty() || libraries.stream().anyMatch(this::hasOpposite))
+              .isPresent();
+    }
+
+    private boolean hasOpposite(String library) {
+      String opposite = (library.startsWith("!") ? "" : "!") + PackageConfig.libraryName(library);
+      return entry.settings().libraries().orElse(List.of()).contains(opposite);
+    }
+  }
 
   private final List<Default> defaults = new ArrayList<>();
 
@@ -44,18 +61,9 @@ public final class PackageDefaults {
 
   /// The defaults of a release, with the user's settings over them.
   public PackageConfig under(PackageConfig user, InstallerSettings installer, Release release) {
-    List<String> replaced =
-        Stream.concat(
-                user.configSettings().keySet().stream(),
-                installer.configSettings().keySet().stream())
-            .toList();
-    Stream<Default> whole =
-        applying(release)
-            .filter(row ->
-                !row.together()
-                    || Collections.disjoint(
-                        row.entry().settings().configSettings().keySet(), replaced));
-    return joined(whole, release).without(user, installer).with(user);
+    Stream<Default> rows =
+        applying(release).filter(row -> !row.together() || !row.isContradicted(user, installer));
+    return joined(rows, release).without(user, installer).with(user);
   }
 
   public List<String> reasons(Release release) {

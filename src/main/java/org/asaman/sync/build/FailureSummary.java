@@ -79,7 +79,7 @@ record FailureSummary(
   /// mismatch.
   private static boolean isBuildProblem(Problem problem) {
     return switch (problem.innermost()) {
-      case Problem.BuildFailed _, Problem.BadArchive _ -> true;
+      case Problem.BuildFailed _, Problem.BadArchive _, Problem.BadWheel _ -> true;
       // Of missing files, only a missing sdist counts: its error points to a line in the user's
       // lock.
       case Problem.NotFound _ -> problem instanceof Problem.Located;

@@ -1,4 +1,4 @@
-"""Repairs a wheel by the second build rules. It wraps `repair.py` and `portable.py`, which alone decide the bytes of older locks.
+"""Repairs a wheel by the build rules from the second on. It wraps `repair.py` and `portable.py`, which alone decide the bytes of older locks.
 
 Before auditwheel, it adds the files of the setting `include`, and gives machine code a platform tag.
 After auditwheel, it adds the licences of all that the wheel took from conda-forge.
@@ -18,7 +18,7 @@ import tempfile
 import zipfile
 from collections.abc import Iterator
 from pathlib import Path
-from typing import Any
+from typing import Any, BinaryIO
 
 base: Any = importlib.import_module("repair")
 portable: Any = importlib.import_module("portable")
@@ -56,6 +56,24 @@ def owners() -> dict[Path, str]:
 @functools.cache
 def about(package: str) -> Any:
     return json.loads((INFO / package / "index.json").read_text())
+
+
+@functools.cache
+def parsed_library(path: Path) -> Any:
+    """Parses the headers of a pinned library once. auditwheel would do that again for each module that needs it."""
+    elf = portable.elffile.ELFFile(path.open("rb"))
+    segments = list(elf.iter_segments())
+    for segment in segments:
+        if segment["p_type"] == "PT_DYNAMIC":
+            segment.iter_tags = list(segment.iter_tags()).copy
+    elf.iter_segments = segments.copy
+    return elf
+
+
+def parsed_file(file: BinaryIO) -> Any:
+    """The files of a wheel change during its repair, and those of the root do not."""
+    path = Path(file.name).resolve()
+    return parsed_library(path) if path.is_relative_to(PREFIX) else portable.elffile.ELFFile(file)
 
 
 def files_in(path: Path) -> list[Path]:
@@ -251,4 +269,6 @@ def repair(request: Any, out: str) -> Any:
 if __name__ == "__main__":
     vars(base).update(look=look, repair=repair, check=check, is_strippable=is_strippable, prepared=portable.prepare)
     portable.keep_relative_paths = find_own_libraries
+    vars(portable.lddtree).update(ELFFile=parsed_file, _get_platform=functools.lru_cache(1024)(portable.lddtree._get_platform))
+    os.environ["AUDITWHEEL_ZIP_COMPRESSION_LEVEL"] = "1"  # asaman compresses the wheel again
     base.main()

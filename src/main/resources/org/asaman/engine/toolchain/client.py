@@ -173,8 +173,9 @@ async def choose(channel: Channel, requests: list[str]) -> set[str]:
         if not bound:  # the solver may only have preferred something else
             await add(f"{name} =={newest}")
     answer |= {"behind " + ";".join(one) for one in await held_back(channel, wanted, specs, chosen)}
-    records = [record if "icu" in map(name_in, named) else await without_icu(channel, record) for record in chosen.values()]
-    return answer | {f"package {line(record)}" for record in records}
+    if "avoid icu" in requests and "icu" not in map(name_in, named):
+        chosen = {name: await without_icu(channel, record) for name, record in chosen.items()}
+    return answer | {f"package {line(record)}" for record in chosen.values()}
 
 
 async def without_icu(channel: Channel, record: Any) -> Any:
@@ -256,8 +257,9 @@ async def upgrade(channel: Channel, requests: list[str]) -> set[str]:
         chosen = await move(channel, name, moving[index:], specs, chosen)
     for name, record in chosen.items():
         if name in old and lacks_icu(old[name]):
-            same = record.version == old[name].version and name not in moving
-            chosen[name] = old[name] if same else await without_icu(channel, record)
+            fits = not any(excludes(spec, other) for spec in old[name].depends for other in chosen.values())
+            stays = fits and record.version == old[name].version and name not in moving
+            chosen[name] = old[name] if stays else await without_icu(channel, record)
     changed = {line(record) for name, record in chosen.items() if name not in left_out} - set(map(line, old.values()))
     answer = {f"package {text}" for text in changed}
     fixed = {name: record for name, record in chosen.items() if NEVER_MOVED.fullmatch(name)}

@@ -205,6 +205,28 @@ final class FirstSyncTest {
   }
 
   @Test
+  void eachRefusedSdistLeadsToThePublishedWheel() {
+    world.wheel("maturin", "1.0");
+    SdistBuilder broken =
+        new SdistBuilder("broken", "1.0").file("Cargo.toml", "").file("Cargo.lock", "[");
+    SdistBuilder large =
+        new SdistBuilder("large", "1.0")
+            .file("Cargo.toml", "")
+            .file("Cargo.lock", "#".repeat(1 << 21));
+    SdistBuilder outside = new SdistBuilder("outside", "1.0").file("../../module.py", "");
+    require(
+        pin(
+            "broken",
+            world.sdist(broken, "broken", "1.0", "maturin"),
+            world.wheel("broken", "1.0")),
+        pin("large", world.sdist(large, "large", "1.0", "maturin"), world.wheel("large", "1.0")),
+        pin("outside", world.sdist(outside, "outside", "1.0"), world.wheel("outside", "1.0")));
+
+    ends(1, sync(), "Cargo.lock:1", "larger than 1 MiB", "--only-binary broken,large,outside");
+    ends(0, sync("--only-binary", "broken,large,outside"), "3 downloaded");
+  }
+
+  @Test
   void aWrongHashGetsNoPublishedWheel() {
     Path wheel = world.wheel("demo", "1.0");
     Path sdist = world.sdist("demo", "1.0");

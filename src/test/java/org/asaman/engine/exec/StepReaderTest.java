@@ -17,6 +17,9 @@ final class StepReaderTest {
           [ 45%] Building CXX object a.o                                  | 45  | 100
           x~    Building [====>   ] 57/120: pyo3~   Compiling pyo3 v0.1.0 | 57  | 120
           x~   Compiling libc v0.2.1~   Compiling pyo3 v0.1.0             | 2   |
+          [1/1] Cythonizing~gcc -c a.c~  CXX  b.o~/bin/x-g++ -c c.cc~acc x | 3  |
+          [ 45%] Building a.o~/usr/bin/c++ -c a.cc                        | 45  | 100
+          x~\033[1m    Building\033[0m [=>  ] 7/12: pyo3                  | 7   | 12
           [1/2] a~[9/3] too far~[0/0] b~a [2/2] quoted~[99999999999/1] c  | 1   | 2
           """)
   void findsTheLastStepAlsoInPieces(String log, int done, Integer total) {

@@ -73,7 +73,7 @@ final class AdviceTest {
           ld: cannot find -lsnappy: No such file or directory | libraries = ["snappy"]
           a.c:(.text+0x1d): undefined reference to `libiconv_open' | -liconv
           demo.so has the undefined symbol libiconv | -liconv
-          a.c:3:5: error: implicit declaration of function 'f' [-Wimplicit-function-declaration] | CFLAGS = "-O2 -fwrapv -DNDEBUG -fpermissive"
+          a.c:3:5: error: implicit declaration of function 'f' [-Wimplicit-function-declaration] | CFLAGS = "-O3 -fwrapv -DNDEBUG -fpermissive"
           ld: b.o:(.bss+0x0): multiple definition of `x'; a.o:(.bss+0x0): first defined here | -fcommon
           ModuleNotFoundError: No module named 'django' | extra-build-requires = ["django==5.2"]
           ModuleNotFoundError: No module named 'slugify' | extra-build-requires = ["python-slugify"]

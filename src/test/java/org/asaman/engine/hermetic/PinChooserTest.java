@@ -271,6 +271,10 @@ final class PinChooserTest {
       assertThat(files(old))
           .contains("libtext-1.0-lean.tar.bz2", "libtext-devel-1.0-0_cp311.tar.bz2");
       assertThat(files(choose.apply("libtext icu"))).contains("libtext-1.1-0_cp311.tar.bz2");
+      PinnedToolchain second = channel.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
+      assertThat(
+              files(channel.resolve(second, List.of(CondaRequest.Kind.NAMED.of("libtext")), false)))
+          .contains("libtext-1.1-0_cp311.tar.bz2");
       assertThat(files(upgrade.apply("libone"))).containsExactly("libone-1.1-0_cp311.tar.bz2");
       assertThat(files(upgrade.apply("libtext")))
           .containsExactlyInAnyOrder(

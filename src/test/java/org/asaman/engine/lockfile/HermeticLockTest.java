@@ -75,8 +75,8 @@ public class HermeticLockTest {
     assertThat(lock.project().buildRequirements()).containsExactly(Release.parse("tool==1"));
     assertThat(LockReader.readProject(LockWriter.portable(lock)).first()).isEqualTo(lock);
     Map.of(
-            text.replace("rules = 2", "rules = 3"),
-            "not 3; upgrade asaman",
+            text.replace("rules = 2", "rules = 4"),
+            "not 4; upgrade asaman",
             text.replace("a.zip", "../a.zip"),
             "must have the form",
             text + text.substring(text.indexOf("[[targets]]")),

@@ -35,7 +35,7 @@ final class BuildRulesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"defaults.toml, 9bad719e8d6a7d96", "defaults-3.toml, 6b1e6a4ec9d7b732"})
+  @CsvSource({"defaults.toml, 9bad719e8d6a7d96", "defaults-3.toml, b3da51b4e194ad3a"})
   void theDefaultsOfARevisionNeverChange(String file, String hash) throws IOException {
     String values = Resource.text(BuildRules.class, file).replaceAll("(?m)^(#.*|)\n", "");
     assertThat(Digest.ofUtf8(values).hash())
@@ -83,6 +83,21 @@ final class BuildRulesTest {
                 .of(Release.parse("numpy==2.6"))
                 .facts())
         .isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          numpy==2.6 | ["openblas=0.3"]
+          numpy==2.6 | ["!openblas-ilp64"]
+          pillow==13 | ["!zlib-ng"]
+          pillow==13 | []
+          """)
+  void theOptionsForALibraryGoWithThatLibrary(String release, String libraries) throws IOException {
+    assertThat(settings(BuildRules.THIRD, release, "libraries = " + libraries).facts())
+        .isEqualTo(settings(BuildRules.SECOND, release, "libraries = " + libraries).facts());
   }
 
   @Test
