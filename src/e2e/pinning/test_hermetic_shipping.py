@@ -102,6 +102,21 @@ def test_extensions_are_optimized_like_published_ones_and_can_use_zlib_ng(built)
     assert "licenses/bundled/zlib-ng/" in names_in(good)
 
 
+@pytest.mark.heavy
+def test_a_wide_blas_has_its_usual_name_and_each_missing_library_gets_a_hint_that_helps(shared, project, asaman):
+    project.env["XDG_CACHE_HOME"] = shared.conda_cache
+    code = 'char *openblas_get_config64_(void); int is_wide(void) { return !!__builtin_strstr(openblas_get_config64_(), "USE64BITINT"); }'
+    files = {"a.c": code, "out/maths/__init__.py": LOAD.format("__path__[0] + '/libown.so'") + "; assert library.is_wide()"}
+    offered = shell_sdist("maths", "cc -shared -fPIC a.c -o out/maths/libown.so -lopenblas64 -Wl,--no-as-needed -lfreetype", files)
+    bundled = {f"maths.libs/lib{name}-1a2b3c4d.so.1": "" for name in ("scipy_openblas64_", "brotlidec", "yaml", "other")}
+    project.at("offered").write(offered | wheel("maths", "1.0", {"maths/__init__.py": ""} | bundled))
+    project.write({"requirements.txt": "maths==1.0\n", "asaman.toml": "[packages.maths]\nlibraries = ['openblas-ilp64', 'freetype', 'yaml']\n"})
+    hints = ["libbrotlidec; conda-forge's FreeType", "libyaml; this build had them", "libother; if you miss a feature, set 'libraries'"]
+    log = asaman(f"build {HERMETIC} --no-hash --find-links offered", *(f"bundles {hint}" for hint in hints))
+    assert "scipy_openblas" not in log
+    assert "not tried" not in log
+
+
 def test_meson_gets_the_archives_that_can_be_had(built):
     assert "part.zip" in names_in(built.one("wheels/wraps-*.whl"))
     assert "spare.zip is not pinned" in built.read("log")

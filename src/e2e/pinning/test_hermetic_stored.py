@@ -1,7 +1,6 @@
 """Hermetic locks from earlier releases give the same bytes, and hold no pin without a reason."""
 
 import re
-import shutil
 
 import pytest
 from frozen_samples import FROZEN, LOCK, RELEASED, assert_frozen
@@ -45,7 +44,9 @@ def test_a_released_hermetic_release_still_matches(lock, asaman):
     asaman("verify release/*.whl --find-links release --require match --strict")
 
 
-def test_a_lock_with_the_second_build_rules_gives_the_bytes_of_these_rules(lock, project, asaman):
-    shutil.copy(FROZEN / "second-rules.toml", lock)
+@pytest.mark.parametrize("rules", [2, 3])
+def test_a_lock_gives_the_bytes_of_its_build_rules(lock, project, asaman, rules):
+    """This module is so small that the third rules give it the bytes of the second."""
+    lock.write_text((FROZEN / "second-rules.toml").read_text().replace("build-rules = 2", f"build-rules = {rules}"))
     asaman("build --locked")
     project.run(["sha256sum", "-c", FROZEN / "second-rules.sha256"])

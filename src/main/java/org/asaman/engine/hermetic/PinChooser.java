@@ -204,7 +204,7 @@ public record PinChooser(
           .filter(reason -> !spec.defaults().reasons(source.release()).contains(reason))
           .forEach(reason ->
               listener.note(
-                  "%s: newer build rules have a default for it. %s To take them and rebuild all wheels, use --upgrade"
+                  "%s: newer build rules have a default for it. %s asaman lock --upgrade takes those rules, and renews all pins and wheels"
                       .formatted(source.subject(), reason)));
     }
   }

@@ -42,7 +42,7 @@ public record PublishedFiles(List<String> paths) {
   /// Builders vary names: `libpng16` is `libpng`, and `libscipy_openblas64_` is `libopenblasp`.
   private static boolean isSame(String one, String other) {
     return Stream.of(one, other)
-            .map(name -> name.replaceAll("scipy_|(?<=openblas)p|_x86_64$|_r$|[0-9_]+$", ""))
+            .map(name -> name.replaceAll("scipy_|(?<=openblas)(64_)?p|_x86_64$|_r$|[0-9_]+$", ""))
             .distinct()
             .count()
         == 1;

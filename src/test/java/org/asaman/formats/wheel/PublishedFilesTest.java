@@ -25,5 +25,6 @@ final class PublishedFilesTest {
                     "a.libs/libopenblasp-r0-0a0b0c0d.3.34.so",
                     "a.libs/libldap-0a0b0c0d.so.2")))
         .containsExactly("libbrotlidec");
+    assertThat(published.hasLibrary("libopenblas64_p-r0-0a0b0c0d.3.33.so")).isTrue();
   }
 }
