@@ -4,21 +4,20 @@
 Each package is a project of its own in FOLDER, whose dependencies are taken as published. The steps, in their order:
   build     `asaman sync`, after `asaman lock` has filled the cache with the toolchain and the build tools
   jobs      the jobs of large_jobs.py with the built and the published wheel, in turn
-  rebuild   `asaman verify wheels`, at another path and with an empty cache
-  uv        uv builds the package with this machine's compilers, and with its build tools in the cache
-  together  one `asaman sync` of all the packages, with the cache's toolchains but none of its wheels
+  uv        uv builds the package with this machine's compilers. Its cache keeps only the build tools of an earlier run
+  rebuild   one `asaman sync` of all the packages together, at another path and with an empty cache
 It needs python3.14 and uv on PATH. Each step prints a row for each package, and its output goes to FOLDER/NAME.log.
 """
 
 import argparse
 import contextlib
+import hashlib
 import json
 import os
 import re
 import shutil
 import subprocess
 import threading
-import time
 import zipfile
 from collections.abc import Callable
 from pathlib import Path
@@ -68,17 +67,18 @@ def timed(project: Path, script: str) -> str:
     return f"{result} | {figures.wall / 60:.1f} min | {figures.cpu / 60:.1f} min of CPU | {watch.count} compilers | {watch.megabytes} MB"
 
 
-def sync(project: Path, pins: list[str], options: str = "") -> str:
+def new_project(project: Path, pins: list[str]) -> str:
+    """Returns the options that take all other packages as published."""
     shutil.rmtree(project, ignore_errors=True)
     shell(project, f"printf '%s\\n' {' '.join(pins)} | uv pip compile -q --generate-hashes --python python3.14 - -o requirements.txt")
     locked = re.findall(r"(?m)^([\w.-]+)==", (project / "requirements.txt").read_text())
-    published = " ".join(f"--only-binary {name}" for name in locked if name not in map(name_of, pins))
-    shell(project, f"{ASAMAN} lock requirements.txt --hermetic --python 3.14 {published}; rm requirements.build.toml")
-    return timed(project, f"{ASAMAN} sync --python 3.14 --no-install {published} {options}")
+    return " ".join(f"--only-binary {name}" for name in locked if name not in map(name_of, pins))
 
 
 def build(project: Path, pin: str) -> str:
-    return sync(project, [pin])
+    options = new_project(project, [pin])
+    shell(project, f"{ASAMAN} lock requirements.txt --hermetic --python 3.14 {options}; rm requirements.build.toml")
+    return timed(project, f"{ASAMAN} sync --python 3.14 --no-install {options}")
 
 
 def wheel_in(folder: Path, pin: str) -> Path:
@@ -113,11 +113,13 @@ def jobs(project: Path, pin: str) -> str:
     ])
 
 
-def rebuild(project: Path, _: str) -> str:
-    copy = project.with_name(project.name + "-rebuild")
-    shutil.rmtree(copy, ignore_errors=True)
-    shutil.copytree(project, copy)
-    return timed(copy, f"trap 'rm -rf ../empty-cache' EXIT; {ASAMAN} verify wheels --cache-dir ../empty-cache")
+def rebuild(folder: Path, pins: list[str]) -> None:
+    project = folder / "rebuild"
+    options = new_project(project, pins)
+    print(f"| all | rebuild | {timed(project, f'{ASAMAN} sync --python 3.14 --no-install --cache-dir cache --jobs 8 {options}')} |")
+    for pin in pins:
+        first, second = (hashlib.sha256(wheel_in(path / "wheels", pin).read_bytes()).hexdigest() for path in (folder / name_of(pin), project))
+        print(f"| {pin} | rebuild | {'same' if first == second else 'differs'} | {second[:12]} |")
 
 
 def uv(project: Path, pin: str) -> str:
@@ -126,22 +128,21 @@ def uv(project: Path, pin: str) -> str:
     return timed(trial, f"uv pip install --python venv --no-deps --no-binary {name_of(pin)} {pin}")
 
 
-STEPS: dict[str, Callable[[Path, str], str]] = {step.__name__: step for step in (build, jobs, rebuild, uv)}
+STEPS: dict[str, Callable[[Path, str], str]] = {step.__name__: step for step in (build, jobs, uv)}
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("folder", type=Path)
-    parser.add_argument("step", choices=[*STEPS, "together"])
+    parser.add_argument("step", choices=[*STEPS, "rebuild"])
     parser.add_argument("packages", nargs="*", help="names in large.txt, or NAME==VERSION; default: all of large.txt")
     options = parser.parse_args()
     folder = options.folder.resolve()
     listed = {name_of(pin): pin for pin in (BENCH / "large.txt").read_text().splitlines() if not pin.startswith("#")}
     pins = [listed.get(package, package) for package in options.packages or listed]
     os.environ |= {"XDG_CACHE_HOME": str(folder / "cache"), "UV_PYTHON_DOWNLOADS": "never"}
-    if options.step == "together":
-        # Another date in the wheels keeps the cache from answering.
-        print("|", sync(folder / "together", pins, f"--source-date-epoch {int(time.time())}"), "|")
+    if options.step == "rebuild":
+        rebuild(folder, pins)
         return
     for pin in pins:
         print(f"| {pin} | {options.step} | {STEPS[options.step](folder / name_of(pin), pin)} |", flush=True)

@@ -179,9 +179,10 @@ def pillow() -> tuple[Jobs, list[str]]:
     bands = [images.effect_mandelbrot((1600, 1200), (-2, -1, 1, 1), depth) for depth in (20, 50, 100)]
     image = images.blend(images.merge("RGB", bands), images.effect_noise((1600, 1200), 20).convert("RGB"), 0.1)
 
-    def save_and_open(kind: str, picture: Any = image) -> None:
+    def save_and_open(kind: str, picture: Any = image) -> int:
         picture.save(file := io.BytesIO(), kind)
         assert images.open(file).tobytes() == picture.tobytes() or kind != "PNG"
+        return len(file.getvalue())
 
     jobs: Jobs = {
         "JPEG": lambda: [save_and_open("JPEG") for _ in range(5)],

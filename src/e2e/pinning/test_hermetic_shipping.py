@@ -107,12 +107,14 @@ def test_a_wide_blas_has_its_usual_name_and_each_missing_library_gets_a_hint_tha
     project.env["XDG_CACHE_HOME"] = shared.conda_cache
     code = 'char *openblas_get_config64_(void); int is_wide(void) { return !!__builtin_strstr(openblas_get_config64_(), "USE64BITINT"); }'
     files = {"a.c": code, "out/maths/__init__.py": LOAD.format("__path__[0] + '/libown.so'") + "; assert library.is_wide()"}
-    offered = shell_sdist("maths", "cc -shared -fPIC a.c -o out/maths/libown.so -lopenblas64 -Wl,--no-as-needed -lfreetype", files)
+    offered = shell_sdist("asaman_maths", "cc -shared -fPIC a.c -o out/maths/libown.so -lopenblas64 -Wl,--no-as-needed -lfreetype", files)
     bundled = {f"maths.libs/lib{name}-1a2b3c4d.so.1": "" for name in ("scipy_openblas64_", "brotlidec", "yaml", "other")}
-    project.at("offered").write(offered | wheel("maths", "1.0", {"maths/__init__.py": ""} | bundled))
-    project.write({"requirements.txt": "maths==1.0\n", "asaman.toml": "[packages.maths]\nlibraries = ['openblas-ilp64', 'freetype', 'yaml']\n"})
+    offered |= wheel("asaman_maths", "1.0", {"maths/__init__.py": ""} | bundled)
+    project.write({"asaman.toml": "[packages.asaman-maths]\nlibraries = ['openblas-ilp64', 'freetype', 'yaml']\n"})
     hints = ["libbrotlidec; conda-forge's FreeType", "libyaml; this build had them", "libother; if you miss a feature, set 'libraries'"]
-    log = asaman(f"build {HERMETIC} --no-hash --find-links offered", *(f"bundles {hint}" for hint in hints))
+    with Index() as server:
+        project.write({"requirements.txt": server.publish(offered)})
+        log = asaman(f"build {HERMETIC} --extra-index-url {server.url}", *(f"bundles {hint}" for hint in hints))
     assert "scipy_openblas" not in log
     assert "not tried" not in log
 
