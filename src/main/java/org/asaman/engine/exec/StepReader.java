@@ -11,6 +11,7 @@ final class StepReader {
   /// A line is searched only this far.
   private static final int START = 120;
 
+  private static final int SHORTEST = "[1%] ".length();
   private static final int PERCENT = 100;
   private static final Pattern COUNT =
       Pattern.compile(
@@ -30,7 +31,7 @@ final class StepReader {
   void read(byte[] bytes, int length) {
     for (int i = 0; i < length; i++) {
       if (bytes[i] == '\n' || bytes[i] == '\r') {
-        if (!line.isEmpty()) {
+        if (line.length() >= SHORTEST) {
           readLine(COLOUR.matcher(line).replaceAll(""));
         }
         line.setLength(0);
