@@ -35,6 +35,6 @@ final class CargoTexts {
   }
 
   private AsamanException refuse(String path, String what) {
-    return AsamanException.badArchive(shown, path, what);
+    return AsamanException.badArchive(shown, path, what + "; tell the maintainers of the package");
   }
 }

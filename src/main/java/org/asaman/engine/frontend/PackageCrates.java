@@ -137,7 +137,10 @@ public final class PackageCrates {
       } catch (AsamanException e) {
         // The user cannot edit a file of Cargo's inside an sdist, so the sdist counts as refused.
         throw e.problem() instanceof Problem.BadPlace place && !source.isOwnProject()
-            ? AsamanException.badArchive(place.file() + ":" + place.line(), "", place.what())
+            ? AsamanException.badArchive(
+                place.file() + ":" + place.line(),
+                "",
+                place.what() + (place.hint().isEmpty() ? "" : "; " + place.hint()))
             : e;
       }
       vendored.put(order, known);

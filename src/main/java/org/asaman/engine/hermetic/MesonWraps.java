@@ -136,7 +136,9 @@ public record MesonWraps(Sources sources, SourcePackage source, boolean anyHost)
         sources.store());
     if (wraps.size() > MOST) {
       throw AsamanException.badArchive(
-          source.sdist().fileName(), "", "has more than " + MOST + " .wrap files");
+          source.sdist().fileName(),
+          "",
+          "has more than " + MOST + " .wrap files; remove some with the setting 'patches'");
     }
     List<Download> downloads = new ArrayList<>();
     wraps.forEach((path, text) -> {

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.engine.builder.BuiltWheel;
 import org.asaman.engine.environment.WheelChoice;
@@ -15,6 +16,7 @@ import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.frontend.BuildLogs;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.Lazy;
 import org.asaman.engine.index.Once;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.index.SdistFinder;
@@ -82,10 +84,16 @@ public final class ReducedWheels {
       listener.warn(wheel.subject() + ": " + what + "; " + advice(wheel, lacks));
     }
     List<String> libraries = published.librariesNotIn(paths);
+    Supplier<PublishedFiles> pinned =
+        new Lazy<>(() ->
+            new PublishedFiles(
+                List.copyOf(system.libraries(wheel.source().pins()).pinned().keySet())));
     libraries.stream()
         .collect(
             Collectors.groupingBy(
-                library -> libraryAdvice(wheel, paths, library), TreeMap::new, Collectors.toList()))
+                library -> libraryAdvice(wheel, paths, pinned, library),
+                TreeMap::new,
+                Collectors.toList()))
         .forEach((advice, names) ->
             listener.note(
                 "%s: only the published wheel bundles %s; %s"
@@ -95,7 +103,8 @@ public final class ReducedWheels {
 
   /// The setting `libraries` helps only where the package itself would link a library that its
   /// build did not have.
-  private String libraryAdvice(BuiltWheel wheel, List<String> paths, String library) {
+  private String libraryAdvice(
+      BuiltWheel wheel, List<String> paths, Supplier<PublishedFiles> pinned, String library) {
     if (!system.bundlesLibraries()) {
       return "this one does without them, or takes them from your system";
     }
@@ -103,8 +112,7 @@ public final class ReducedWheels {
       return "conda-forge's FreeType is built without them, so if you need WOFF2 fonts, "
           + takeWheel(wheel);
     }
-    List<String> pinned = List.copyOf(system.libraries(wheel.source().pins()).pinned().keySet());
-    return new PublishedFiles(pinned).hasLibrary(library + ".so")
+    return pinned.get().hasLibrary(library + ".so")
         ? "this build had them and did not use them, so if you miss a feature, " + takeWheel(wheel)
         : "if you miss a feature, set 'libraries' in " + wheel.source().settingsTable();
   }
