@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures `asaman sync`, and prints tables.
 
-    sync.py first FOLDER             times a first run and its proof with empty caches, beside uv building the same sdists
+    sync.py first FOLDER             times a first run and its proof with empty caches, beside uv and pixi (on PATH) building the same sdists
     sync.py speed PROJECT            times it in a uv project that is in sync, beside `asaman --help` and `uv sync`; it replaces .venv
     sync.py share PROJECT            times a new checkout of such a project that fetches its wheels from loopback; it replaces wheels too
     sync.py scale FOLDER             times it for 50 and for 500 made-up packages
@@ -27,6 +27,8 @@ from measure import Figures, in_turn, table
 
 CHECKOUT = Path(__file__).resolve().parents[1]
 RUNS = 5
+# pixi follows dependencies, and pure.txt does not list those of these packages.
+NEED_OTHERS = {"fastapi", "flask", "httpx", "jinja2", "requests", "rich", "typer"}
 
 
 class FileServer(http.server.ThreadingHTTPServer):
@@ -84,26 +86,41 @@ def share(asaman: Path, project: Path) -> None:
             server.shutdown()
 
 
+def pixi_manifest(pins: dict[str, str], conda: list[str]) -> str:
+    return "\n".join([
+        '[workspace]\nchannels = ["conda-forge"]\nplatforms = ["linux-64"]\nconda-pypi-map = {}',
+        f"[pypi-options]\nno-binary = {list(pins)}",
+        '[dependencies]\npython = "3.11.*"',
+        *(f'{name} = "*"' for name in conda),
+        "[pypi-dependencies]",
+        *(f'{name} = "=={version}"' for name, version in pins.items()),
+    ])
+
+
 def first(asaman: Path, folder: Path) -> None:
     uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
 
     def measure(project: Path, words: list[str | Path], removed: str, _run: int) -> Figures:
         subprocess.run(["rm", "-rf", "cache", *removed.split()], cwd=project, check=True)
         os.sync()
-        return Figures([(project, [*words, "--cache-dir", "cache"])])
+        return Figures([(project, words)], env=os.environ | {"XDG_CACHE_HOME": str(project / "cache")})
 
-    for name, requirements in {"pure": (CHECKOUT / "bench/pure.txt").read_text(), "small": SMALL}.items():
-        (project := folder / name).mkdir(parents=True, exist_ok=True)
-        (project / "requirements.txt").write_text(requirements)
-        built = ",".join(re.findall(r"(?m)^([\w.-]+)==", requirements))
-        peer = f"pip install --native-tls --no-deps --no-binary {built} -r requirements.txt --python /usr/bin/python3 --target target"
+    samples = {"pure": ((CHECKOUT / "bench/pure.txt").read_text(), []), "small": (SMALL, ["c-compiler", "libffi", "libpq", "pkg-config"])}
+    for sample, (requirements, conda) in samples.items():
+        pins = {name: version for name, version in re.findall(r"(?m)^([\w.-]+)==(\S+)", requirements) if name not in NEED_OTHERS}
+        (project := folder / sample).mkdir(parents=True, exist_ok=True)
+        (project / "requirements.txt").write_text("".join(f"{name}=={version}\n" for name, version in pins.items()))
+        (project / "pixi").mkdir(exist_ok=True)
+        (project / "pixi/pixi.toml").write_text(pixi_manifest(pins, conda))
+        peer = f"pip install --native-tls --no-deps --no-binary {','.join(pins)} -r requirements.txt --python /usr/bin/python3 --target target"
         made = ".venv wheels asaman.toml requirements.build.toml verified-requirements.txt"
-        tools = {
-            f"{name}: uv": partial(measure, project, [uv, *peer.split()], "target"),
-            f"{name}: asaman sync": partial(measure, project, [asaman, "sync", "--python", "3.11", "--no-hash"], made),
-            f"{name}: asaman verify wheels": partial(measure, project, [asaman, "verify", "wheels"], ""),
-        }
-        print(table(in_turn(3, tools), next(iter(tools))))
+        figures = in_turn(3, {
+            f"{sample}: uv": partial(measure, project, [uv, *peer.split()], "target"),
+            f"{sample}: pixi": partial(measure, project / "pixi", ["pixi", "install"], ".pixi pixi.lock"),
+            f"{sample}: asaman sync": partial(measure, project, [asaman, "sync", "--python", "3.11", "--no-hash"], made),
+            f"{sample}: asaman verify wheels": partial(measure, project, [asaman, "verify", "wheels"], ""),
+        })
+        print(table(figures, f"{sample}: uv"), table(figures, f"{sample}: pixi"), sep="\n\n")
 
 
 def made_up(folder: Path, name: str) -> str:
