@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.exec.Folders;
+import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.platform.Platform;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.formats.config.OnlyBinary;
@@ -84,6 +85,11 @@ public interface BuildMethod {
   /// A package, as `--only-binary` names it to get around a failed build.
   default OnlyBinary onlyBinary(ProjectName project) {
     return OnlyBinary.of(project);
+  }
+
+  /// The advice to get around such a build.
+  default String takeWheel(ProjectName project) {
+    return SdistFinder.takeWheel(onlyBinary(project).toString());
   }
 
   /// What happened to a build that failed.

@@ -10,7 +10,6 @@ import java.util.function.Supplier;
 import org.asaman.engine.cross.BuildMethod;
 import org.asaman.engine.exec.ActionResult;
 import org.asaman.engine.fetch.SourcePackage;
-import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.platform.SystemPackages;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.store.Store;
@@ -89,9 +88,7 @@ public record BuildLogs(
 
   /// The advice for a package that gives no wheel that works.
   public String wayAround(SourcePackage source) {
-    return source.isOwnProject()
-        ? "correct its build"
-        : SdistFinder.takeWheel(method.onlyBinary(source.name()).toString());
+    return source.isOwnProject() ? "correct its build" : method.takeWheel(source.name());
   }
 
   public static AsamanException nativeCode(SourcePackage source) {

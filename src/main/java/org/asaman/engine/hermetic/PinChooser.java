@@ -12,7 +12,6 @@ import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.engine.toolchain.CondaForge;
@@ -174,7 +173,7 @@ public record PinChooser(
       }
       List<Version> offered = channel.versions(library, shared.spec().platform());
       if (!offered.contains(version)) {
-        String takeWheel = SdistFinder.takeWheel(method.onlyBinary(source.name()).toString());
+        String takeWheel = method.takeWheel(source.name());
         return Optional.of(
             new Problem.BuildFailed(
                 source.subject(),

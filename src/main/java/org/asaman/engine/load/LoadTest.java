@@ -303,7 +303,11 @@ public record LoadTest(
             : new Event.Warning(
                 text
                     + "; check that it works for you"
-                    + system.rules().defaults(Platform.BUILDER).reasons(release).stream()
+                    + system
+                        .rules()
+                        .defaults(system.python().target().platform())
+                        .reasons(release)
+                        .stream()
                         .findFirst()
                         .map(". "::concat)
                         .orElse("")));

@@ -19,7 +19,6 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.index.Once;
 import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.run.WheelChecks;
 import org.asaman.engine.source.SdistListing;
 import org.asaman.engine.store.Store;
@@ -118,7 +117,7 @@ public final class ReducedWheels {
   }
 
   private String takeWheel(BuiltWheel wheel) {
-    return SdistFinder.takeWheel(system.method().onlyBinary(wheel.release().name()).toString());
+    return system.method().takeWheel(wheel.release().name());
   }
 
   private String advice(BuiltWheel wheel, List<String> lacks) {
