@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import org.asaman.engine.exec.Directory.Node;
 import org.asaman.engine.store.Permissions;
@@ -95,17 +96,22 @@ public record Folders(Store store) {
         below.isEmpty() ? Optional.of(new Node.Folder(folder)) : at(folder, below);
     List<String> paths = new ArrayList<>();
     if (start.orElse(null) instanceof Node.Folder(Digest top)) {
-      read(top)
-          .forEach((name, node) -> {
-            switch (node) {
-              case Node.File _ -> paths.add(name);
-              case Node.Folder(Digest inner) ->
-                  files(inner, "").forEach(path -> paths.add(name + "/" + path));
-              case Node.Link _ -> {}
-            }
-          });
+      forEachFile(top, (path, _) -> paths.add(path));
     }
     return paths;
+  }
+
+  /// Visits all regular files in a folder and below it, each with its path.
+  public void forEachFile(Digest folder, BiConsumer<String, Node.File> visitor) {
+    read(folder)
+        .forEach((name, node) -> {
+          switch (node) {
+            case Node.File file -> visitor.accept(name, file);
+            case Node.Folder(Digest inner) ->
+                forEachFile(inner, (path, file) -> visitor.accept(name + "/" + path, file));
+            case Node.Link _ -> {}
+          }
+        });
   }
 
   /// Lays a folder out on disk, in a new one.
@@ -145,14 +151,16 @@ public record Folders(Store store) {
 
   /// Whether a folder on disk has every file in its full length. A power cut may leave empty ones.
   public boolean isIn(Digest folder, Path target) {
-    return read(folder).entrySet().stream()
-        .allMatch(node -> {
-          Path path = target.resolve(node.getKey());
-          return switch (node.getValue()) {
-            case Node.File(Digest content, boolean _) -> path.toFile().length() == content.size();
-            case Node.Folder(Digest inner) -> isIn(inner, path);
-            case Node.Link _ -> Files.isSymbolicLink(path);
-          };
-        });
+    return store.has(folder)
+        && read(folder).entrySet().stream()
+            .allMatch(node -> {
+              Path path = target.resolve(node.getKey());
+              return switch (node.getValue()) {
+                case Node.File(Digest content, boolean _) ->
+                    path.toFile().length() == content.size();
+                case Node.Folder(Digest inner) -> isIn(inner, path);
+                case Node.Link _ -> Files.isSymbolicLink(path);
+              };
+            });
   }
 }

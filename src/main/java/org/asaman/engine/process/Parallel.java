@@ -8,6 +8,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 
 /// Works on many things side by side and gives the results in order; when the calling thread is
 /// interrupted, all that work are, and each ends what it started.
@@ -71,6 +73,22 @@ public final class Parallel {
       }
     }
     return results;
+  }
+
+  /// Does work while it holds a lock. Unlike with `synchronized`, an interrupt ends the wait.
+  public static <T> T exclusively(ReentrantLock lock, Supplier<T> work) {
+    try {
+      if (!lock.tryLock()) {
+        lock.lockInterruptibly();
+      }
+    } catch (InterruptedException _) {
+      throw cancelled("interrupted while waiting for another thread's work");
+    }
+    try {
+      return work.get();
+    } finally {
+      lock.unlock();
+    }
   }
 
   /// Restores the thread's interrupt after an [InterruptedException], and returns what to throw.

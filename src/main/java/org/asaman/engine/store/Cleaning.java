@@ -28,8 +28,6 @@ public final class Cleaning {
 
   private static final long BLOCK = 4096;
 
-  private static final int OWNER_WRITES = 0200;
-
   /// So many things are moved before others may go on.
   private static final int AT_ONCE = 500;
 
@@ -240,24 +238,20 @@ public final class Cleaning {
     }
   }
 
-  /// Links to blobs, which are read-only, count in `cas`. Folders that share another file each
-  /// count a part of it.
   private static long size(Path folder) throws IOException {
     long size = 0;
     for (Path entry : Workspace.entries(folder, "*")) {
       if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
         size += size(entry);
       } else {
-        Facts facts = Facts.of(entry);
-        boolean isBlob = facts.links() > 1 && (facts.mode() & OWNER_WRITES) == 0;
-        size += isBlob ? 0 : onDisk(facts) / Math.max(1, facts.links());
+        size += onDisk(Facts.of(entry));
       }
     }
     return size;
   }
 
-  /// Most file systems give a file whole blocks.
+  /// Most file systems give a file whole blocks. Each of its hard links counts an equal part.
   private static long onDisk(Facts facts) {
-    return (facts.size() + BLOCK - 1) / BLOCK * BLOCK;
+    return (facts.size() + BLOCK - 1) / BLOCK * BLOCK / Math.max(1, facts.links());
   }
 }

@@ -44,6 +44,11 @@ public final class Permissions {
     set(file, "rw-r--r--");
   }
 
+  /// Lets everyone read a file, and nobody write it.
+  public static void readOnly(Path file, boolean executable) throws IOException {
+    set(file, executable ? "r-xr-xr-x" : "r--r--r--");
+  }
+
   /// Whether its owner may run it by its mode; root may run what anyone may.
   public static boolean isExecutable(Path file) throws IOException {
     PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);

@@ -13,16 +13,12 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.ConcurrentHashMap;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Attempt;
@@ -39,9 +35,6 @@ public final class Store implements AutoCloseable {
   /// Files up to this size are read before they are written: most are in the store already.
   private static final int SMALL = 1 << 20;
 
-  /// A smaller program is copied for each use, as plain files often have the same content.
-  private static final int SMALLEST_PROGRAM = 4096;
-
   /// Bytes of a SHA-256.
   private static final int HASH = 32;
 
@@ -52,9 +45,6 @@ public final class Store implements AutoCloseable {
   private final Optional<Path> exposed;
   private final Workspace workspace;
   private final Usage usage;
-
-  /// The files of toolchains that this run has hashed.
-  private final Set<Digest> hashed = ConcurrentHashMap.newKeySet();
 
   private Store(StoreAccess access, Workspace workspace) {
     this.root = access.root();
@@ -105,12 +95,17 @@ public final class Store implements AutoCloseable {
     workspace.delete(temporaryFolder);
   }
 
+  /// The same on another thread, for a large folder. [#close] waits for it.
+  public void discardLater(Path temporaryFolder) {
+    workspace.deleteLater(temporaryFolder);
+  }
+
   public Digest put(byte[] content) {
     Digest digest = Digest.of(content);
     if (!has(digest)) {
       Path temporary = workspace.newFile();
       try {
-        keep(Files.write(temporary, content), digest, false);
+        keep(Files.write(temporary, content), digest);
       } catch (IOException e) {
         workspace.delete(temporary);
         throw failed(e);
@@ -138,7 +133,7 @@ public final class Store implements AutoCloseable {
       }
       Digest digest = Digest.of(sha256, Files.size(temporary));
       if (!has(digest)) {
-        keep(temporary, digest, false);
+        keep(temporary, digest);
       }
       return digest;
     } catch (IOException e) {
@@ -152,26 +147,15 @@ public final class Store implements AutoCloseable {
   public void moveIn(Path file, Digest digest) {
     try {
       if (!has(digest)) {
-        keep(file, digest, false);
+        keep(file, digest);
       }
     } catch (IOException e) {
       throw failed(e);
     }
   }
 
-  /// Takes a file of a toolchain out of a [#temporaryFolder], for [#share].
-  public Digest moveIn(Path file, boolean executable) throws IOException {
-    Digest digest = Digest.ofFile(file);
-    if (!has(digest)) {
-      Files.setLastModifiedTime(file, FileTime.from(Instant.now()));
-      keep(file, digest, executable && digest.size() >= SMALLEST_PROGRAM);
-      hashed.add(digest);
-    }
-    return digest;
-  }
-
-  private void keep(Path temporary, Digest digest, boolean executable) throws IOException {
-    Permissions.set(temporary, executable ? "r-xr-xr-x" : "r--r--r--");
+  private void keep(Path temporary, Digest digest) throws IOException {
+    Permissions.readOnly(temporary, false);
     try {
       move(temporary, file("cas", digest));
     } catch (FileSystemException e) {
@@ -202,30 +186,15 @@ public final class Store implements AutoCloseable {
   ///
   /// Where that can be it is a further name of the file in the store: to be read, never written.
   public void place(Digest digest, Path target, boolean executable) throws IOException {
-    place(path(digest), digest.size(), target, executable);
+    link(path(digest), target, executable);
   }
 
-  /// The same for a file of a toolchain. A run checks it once, and all roots share one copy of a
-  /// program too.
-  public void share(Digest digest, Path target, boolean executable) throws IOException {
-    Path content = hashed.contains(digest) ? file("cas", digest) : path(digest);
-    hashed.add(digest);
-    if (executable && digest.size() >= SMALLEST_PROGRAM && !Permissions.isExecutable(content)) {
-      Path copy = Files.copy(content, workspace.newFile());
-      usage.alone(() -> keep(copy, digest, true));
-    }
-    place(content, digest.size(), target, executable);
-  }
-
-  private static void place(Path content, long size, Path target, boolean executable)
-      throws IOException {
-    if (!executable || size >= SMALLEST_PROGRAM) {
+  /// Gives a read-only file a further name, or copies it if it has another mode.
+  public static void link(Path content, Path target, boolean executable) throws IOException {
+    if (Permissions.isExecutable(content) == executable) {
       try {
         Files.createLink(target, content);
-        if (Permissions.isExecutable(target) == executable) {
-          return;
-        }
-        Files.delete(target);
+        return;
       } catch (FileAlreadyExistsException e) {
         throw e;
       } catch (FileSystemException | UnsupportedOperationException _) {
@@ -233,7 +202,7 @@ public final class Store implements AutoCloseable {
       }
     }
     Files.copy(content, target);
-    Permissions.set(target, executable ? "r-xr-xr-x" : "r--r--r--");
+    Permissions.readOnly(target, executable);
   }
 
   public boolean has(Digest digest) {
@@ -258,8 +227,13 @@ public final class Store implements AutoCloseable {
     } catch (IOException e) {
       throw failed(e);
     }
-    throw AsamanException.badFile(
-        path, "was changed in the cache and is removed", "run the same command again");
+    throw changed(path);
+  }
+
+  /// The error for a damaged file of the cache, which the caller has removed.
+  public static AsamanException changed(Path file) {
+    return AsamanException.badFile(
+        file, "was changed in the cache and is removed", "run the same command again");
   }
 
   public byte[] read(Digest digest) {
@@ -390,7 +364,7 @@ public final class Store implements AutoCloseable {
   /// For a run that lives for long: it no longer needs what it used before, but for what stores
   /// that it opened since have used.
   public void forget() {
-    hashed.clear();
+
     // If this fails, more is kept than is needed.
     Attempt.quietly(workspace::renew);
   }

@@ -21,6 +21,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import org.asaman.formats.problem.Attempt;
 
@@ -38,6 +40,8 @@ final class Workspace implements AutoCloseable {
   private final Path folder;
   private final FileChannel lock;
   private final AtomicLong count = new AtomicLong();
+  private final ExecutorService deletions =
+      Executors.newThreadPerTaskExecutor(Thread.ofPlatform().factory());
 
   private Workspace(Path folder, FileChannel lock) {
     this.folder = folder;
@@ -149,8 +153,13 @@ final class Workspace implements AutoCloseable {
     Attempt.quietly(() -> Deletion.of(path));
   }
 
+  void deleteLater(Path path) {
+    deletions.execute(() -> delete(path));
+  }
+
   @Override
   public void close() {
+    deletions.close();
     try (lock) {
       Deletion.of(folder);
       Files.deleteIfExists(lockFile(folder));

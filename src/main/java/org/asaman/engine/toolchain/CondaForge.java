@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -27,6 +28,7 @@ import org.asaman.engine.event.Listener;
 import org.asaman.engine.exec.RootFolder;
 import org.asaman.engine.index.Once;
 import org.asaman.engine.platform.Platform;
+import org.asaman.engine.process.Parallel;
 import org.asaman.engine.store.CachedJson;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.config.PackageConfig;
@@ -45,7 +47,9 @@ public final class CondaForge {
   private final Store store;
   private final Rattler client;
   private final Optional<String> offline;
+  private final PackageFiles packageFiles;
   private final PackageSupply supply;
+  private final ReentrantLock asking = new ReentrantLock();
   private final Supplier<Optional<Instant>> cutoff;
   private final Once<PinnedToolchain, InstalledToolchain> installed = new Once<>();
   private final Once<PinnedToolchain, RootFolder> roots = new Once<>();
@@ -65,7 +69,8 @@ public final class CondaForge {
     this.store = store;
     this.client = client;
     this.offline = offline;
-    this.supply = new PackageSupply(store, client, offline, listener);
+    this.packageFiles = new PackageFiles(store);
+    this.supply = new PackageSupply(store, client, packageFiles, offline, listener);
     this.cutoff = cutoff;
   }
 
@@ -288,7 +293,9 @@ public final class CondaForge {
                 .filter(one -> !known.containsKey(one))
                 .toList());
     trees.forEach((one, tree) ->
-        known.put(one, CachedJson.keep(store, key.apply(one), PackageContents.of(tree, store))));
+        known.put(
+            one,
+            CachedJson.keep(store, key.apply(one), PackageContents.of(tree, store, packageFiles))));
     SequencedMap<CondaPackage, PackageContents> all =
         new TreeMap<>(Comparator.comparing(CondaPackage::path));
     all.putAll(known);
@@ -409,6 +416,7 @@ public final class CondaForge {
         () ->
             new InstalledToolchain(
                 store,
+                packageFiles,
                 new ToolchainLayout(store)
                     .of(
                         List.copyOf(
@@ -432,7 +440,7 @@ public final class CondaForge {
                         .folder("roots", digest.hash())
                         .map(folder -> new RootFolder(folder, digest)))
                 .orElseGet(() -> {
-                  RootLayout layout = new RootLayout(store);
+                  RootLayout layout = new RootLayout(store, packageFiles);
                   RootFolder root =
                       layout.write(
                           layout.of(
@@ -466,10 +474,19 @@ public final class CondaForge {
             task.name(),
             items.toString(),
             day);
-    Optional<String> known = refresh ? Optional.empty() : store.cachedText(key);
-    if (known.isPresent()) {
-      return reader.apply(known.get().lines().toList());
-    }
+    // A thread that has the same question as another waits for its cached answer.
+    return Parallel.exclusively(
+        asking,
+        () ->
+            store
+                .cachedText(key)
+                .filter(_ -> !refresh)
+                .map(text -> reader.apply(text.lines().toList()))
+                .orElseGet(() -> askClient(key, task, items, reader)));
+  }
+
+  private <T> T askClient(
+      Digest key, Rattler.Task task, List<String> items, Function<List<String>, T> reader) {
     supply.requireNetwork("the toolchain");
     try {
       List<String> lines = client.ask(task, items);

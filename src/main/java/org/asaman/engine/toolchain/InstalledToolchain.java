@@ -17,11 +17,13 @@ import org.asaman.formats.problem.AsamanException;
 public final class InstalledToolchain implements InputFolder {
   private static final String FOLDER = "/toolchain";
   private final Store store;
+  private final PackageFiles files;
   private final Digest directory;
   private final Lazy<Path> folder = new Lazy<>(this::layOut);
 
-  InstalledToolchain(Store store, Digest directory) {
+  InstalledToolchain(Store store, PackageFiles files, Digest directory) {
     this.store = store;
+    this.files = files;
     this.directory = directory;
   }
 
@@ -40,7 +42,8 @@ public final class InstalledToolchain implements InputFolder {
   }
 
   @Override
-  public void storeFiles() { // Installing stored them.
+  public void storeFiles() {
+    files.storeBlobs(directory);
   }
 
   @Override
@@ -55,7 +58,7 @@ public final class InstalledToolchain implements InputFolder {
       return there.get();
     }
     there.ifPresent(store::removeFolder);
-    return keep(store, directory, "trees", store::place);
+    return keep(store, directory, "trees", files::place);
   }
 
   /// Writes the files of a toolchain into a part of the store, and returns their folder.

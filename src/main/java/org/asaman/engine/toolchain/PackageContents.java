@@ -18,7 +18,7 @@ public record PackageContents(
     SortedMap<String, String> libraries, SortedMap<String, List<String>> pkgConfig) {
   private static final Pattern REQUIRES = Pattern.compile("(?m)^Requires(?:\\.private)? *+:(.*)");
 
-  static PackageContents of(Digest tree, Store store) {
+  static PackageContents of(Digest tree, Store store, PackageFiles files) {
     Folders folders = new Folders(store);
     PackageContents found = new PackageContents(new TreeMap<>(), new TreeMap<>());
     if (folders.read(tree).get("lib") instanceof Node.Folder(Digest lib)) {
@@ -40,7 +40,7 @@ public record PackageContents(
                 found.pkgConfig.put(
                     name.replaceFirst("\\.pc$", ""),
                     node instanceof Node.File file && file.content().size() < 1 << 20
-                        ? requires(store.readText(file.content()))
+                        ? requires(files.text(file.content()))
                         : List.of()));
       }
     }

@@ -27,6 +27,7 @@ final class PackageSupply {
 
   private final Store store;
   private final Rattler client;
+  private final PackageFiles packageFiles;
   private final Optional<String> offline;
   private final Listener listener;
   private final Once<CondaPackage, CondaPackage> downloads = new Once<>();
@@ -37,9 +38,15 @@ final class PackageSupply {
 
   private record Unpacking(CondaPackage one, boolean forRoot) {}
 
-  PackageSupply(Store store, Rattler client, Optional<String> offline, Listener listener) {
+  PackageSupply(
+      Store store,
+      Rattler client,
+      PackageFiles packageFiles,
+      Optional<String> offline,
+      Listener listener) {
     this.store = store;
     this.client = client;
+    this.packageFiles = packageFiles;
     this.offline = offline;
     this.listener = listener;
   }
@@ -51,7 +58,7 @@ final class PackageSupply {
 
   /// The files of each package, in the order of the packages.
   SequencedMap<CondaPackage, Digest> unpack(ToolchainSpec spec, List<CondaPackage> packages) {
-    PackageTrees trees = new PackageTrees(store, client, spec.isHermetic());
+    PackageTrees trees = new PackageTrees(store, client, packageFiles, spec.isHermetic());
     List<CondaPackage> fresh =
         packages.stream()
             .filter(one -> !(isFromChannel(one) && trees.isKnown(one)) && announced.add(one))

@@ -4,26 +4,34 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.engine.exec.Folders;
 import org.asaman.engine.exec.Tree;
 import org.asaman.engine.store.Permissions;
 import org.asaman.engine.store.ScratchFolder;
 import org.asaman.engine.store.Store;
+import org.asaman.engine.store.WholeFile;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PortablePath;
 
-/// Unpacks conda packages into the store, each on its own, so that toolchains share them.
+/// Unpacks each conda package into a folder of the store, which all toolchains share.
+///
+/// The hashes of the files identify a root in the keys of cached builds. So they are computed, and
+/// not taken from the package's own list, where one package could claim those of another.
 ///
 /// @param forRoot whether they are to lie in `/usr` of a root, or in any folder beside a system
-record PackageTrees(Store store, Rattler client, boolean forRoot) {
+record PackageTrees(Store store, Rattler client, PackageFiles files, boolean forRoot) {
   /// Metadata, manuals, locales and compilers of other languages.
   private static final Pattern UNUSED =
       Pattern.compile(
@@ -38,24 +46,49 @@ record PackageTrees(Store store, Rattler client, boolean forRoot) {
   private static final Pattern BYTECODE =
       Pattern.compile("(.*/)__pycache__/([^/.]+)\\.[^/]+\\.pyc");
 
+  private static final String PART = "trees";
   private static final long LARGEST_CHANGED = 512L << 20;
 
   boolean isKnown(CondaPackage one) {
-    return store.cachedDigest(key(one)).isPresent();
+    return store.cachedDigest(key(one)).flatMap(this::folder).isPresent();
   }
 
   Optional<Digest> cached(CondaPackage one) {
-    return store.cachedDigest(key(one)).filter(tree -> Tree.isWhole(tree, store));
+    return store
+        .cachedDigest(key(one))
+        .filter(tree -> folder(tree).filter(folder -> reuse(tree, folder)).isPresent());
+  }
+
+  private Optional<Path> folder(Digest tree) {
+    return store.folder(PART, folderName(tree));
+  }
+
+  private static String folderName(Digest tree) {
+    return "conda-" + tree.hash();
+  }
+
+  /// Takes the files of a complete folder, and removes any other.
+  private boolean reuse(Digest tree, Path folder) {
+    boolean complete = new Folders(store).isIn(tree, folder);
+    if (complete) {
+      files.add(tree, folder, false);
+    } else {
+      store.removeFolder(folder);
+    }
+    return complete;
   }
 
   /// @param size counts what the toolchain has unpacked
   Digest unpack(CondaPackage one, UnpackedSize size) {
     try (ScratchFolder work = store.scratchFolder("toolchain")) {
-      Path files = work.resolve("files");
+      Path unpacked = work.resolve("files");
       store.place(one.content(), work.resolve(one.fileName()), false);
-      client.unpack(work.resolve(one.fileName()), files, () -> size.check(one, files));
-      size.add(one, files);
-      Digest tree = read(files);
+      client.unpack(work.resolve(one.fileName()), unpacked, () -> size.check(one, unpacked));
+      size.add(one, unpacked);
+      Digest tree = prepare(unpacked);
+      Path folder = store.keepFolder(unpacked, PART, folderName(tree));
+      // If the new folder is still there, the store already had one, which this run has not hashed.
+      files.add(tree, folder, Files.notExists(unpacked));
       store.cache(key(one), tree);
       return tree;
     } catch (IOException e) {
@@ -63,52 +96,54 @@ record PackageTrees(Store store, Rattler client, boolean forRoot) {
     }
   }
 
-  private Digest read(Path folder) throws IOException {
+  /// Deletes the files that no build uses, adapts the others, and returns the digest of the folder.
+  private Digest prepare(Path folder) throws IOException {
     Tree tree = new Tree();
     Relocation relocation = forRoot ? Relocation.of(folder) : new Relocation(Map.of());
-    // Files can be hard links of each other, so all modes are read before the store changes any.
-    Map<String, Boolean> executable = new TreeMap<>();
-    try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file : files.toList()) {
+    FileTime now = FileTime.from(Instant.now());
+    try (Stream<Path> entries =
+        Files.find(folder, Integer.MAX_VALUE, (_, entry) -> !entry.isDirectory())) {
+      for (Path file : entries.toList()) {
         String path = PortablePath.between(folder, file);
         if ((forRoot ? UNUSED_IN_ROOT : UNUSED).matcher(path).matches()) {
-          continue;
-        }
-        if (Files.isSymbolicLink(file)) {
+          Files.delete(file);
+        } else if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+          boolean executable = Permissions.isExecutable(file);
+          adapt(path, file, relocation);
+          Permissions.readOnly(file, executable);
+          Files.setLastModifiedTime(file, now);
+          tree.file(path, Digest.ofFile(file), executable);
+        } else if (Files.isSymbolicLink(file)) {
           tree.symlink(path, Files.readSymbolicLink(file).toString());
-        } else if (Files.isRegularFile(file)) {
-          executable.put(path, Permissions.isExecutable(file));
         }
       }
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
-    for (var file : executable.entrySet()) {
-      tree.file(
-          file.getKey(),
-          content(file.getKey(), folder.resolve(file.getKey()), file.getValue(), relocation),
-          file.getValue());
-    }
     return tree.store(store);
   }
 
-  private Digest content(String path, Path file, boolean executable, Relocation relocation)
-      throws IOException {
+  private void adapt(String path, Path file, Relocation relocation) throws IOException {
     if (relocation.changes(path)) {
       try (InputStream from = Files.newInputStream(bounded(file))) {
-        Files.delete(file); // it may be a hard link of another file
-        try (OutputStream to = Files.newOutputStream(file)) {
-          relocation.apply(path, from, to);
-        }
+        replace(file, to -> relocation.apply(path, from, to));
       }
     }
     if (path.startsWith("lib/gcc/") && path.endsWith("/specs") && Files.size(file) < 1 << 20) {
-      return withoutRunPath(file);
+      removeRunPath(file);
     }
     Matcher bytecode = BYTECODE.matcher(path);
-    return forRoot && bytecode.matches()
-        ? timeless(file, relocation.changes(bytecode.group(1) + bytecode.group(2) + ".py"))
-        : store.moveIn(file, executable);
+    if (forRoot && path.endsWith(".pyc") && bytecode.matches()) {
+      makeTimeless(file, relocation.changes(bytecode.group(1) + bytecode.group(2) + ".py"));
+    }
+  }
+
+  /// Writes a new file, as the old one may be a hard link of another.
+  private static void replace(Path file, WholeFile.Content content) throws IOException {
+    Files.delete(file);
+    try (OutputStream out = Files.newOutputStream(file)) {
+      content.writeTo(out);
+    }
   }
 
   private static Path bounded(Path file) throws IOException {
@@ -120,17 +155,18 @@ record PackageTrees(Store store, Rattler client, boolean forRoot) {
 
   /// Files of the store have any time, so Python must not compare the bytecode with its module (PEP
   /// 552). It ignores an empty file.
-  private Digest timeless(Path bytecode, boolean stale) throws IOException {
+  private static void makeTimeless(Path bytecode, boolean stale) throws IOException {
     byte[] content = stale ? new byte[0] : Files.readAllBytes(bounded(bytecode));
     if (content.length > 4) {
       content[4] = 1;
     }
-    return store.put(content);
+    replace(bytecode, out -> out.write(content));
   }
 
   /// Conda's GCC makes every library search the conda environment at run time. A wheel must not.
-  private Digest withoutRunPath(Path specs) throws IOException {
-    return store.putText(Files.readString(specs).replaceAll("-rpath /[^\\s}]*", ""));
+  private static void removeRunPath(Path specs) throws IOException {
+    String text = Files.readString(specs).replaceAll("-rpath /[^\\s}]*", "");
+    replace(specs, out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
   }
 
   private Digest key(CondaPackage one) {

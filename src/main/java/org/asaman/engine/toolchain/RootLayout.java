@@ -20,7 +20,7 @@ import org.asaman.formats.resource.Resource;
 
 /// Makes a Linux system of conda's packages: they lie in `/usr`, and glibc comes from the sysroot.
 /// A change here can change the bytes of hermetic wheels.
-record RootLayout(Store store) {
+record RootLayout(Store store, PackageFiles packageFiles) {
   private static final String SYSROOT = Platform.BUILDER.sysroot();
 
   /// Links by their paths. All are relative, so they also work where the root is only a folder.
@@ -115,7 +115,7 @@ record RootLayout(Store store) {
       boolean forTarget =
           spec.platform() == Platform.BUILDER || path.startsWith(spec.platform().machine());
       if (forTarget && path.endsWith("/specs")) {
-        String specs = store.readText(folders.file(usr, "lib/gcc/" + path).orElseThrow());
+        String specs = packageFiles.text(folders.file(usr, "lib/gcc/" + path).orElseThrow());
         added.file(
             "usr/lib/gcc/" + path,
             store.putText(specs.stripTrailing() + "\n\n" + text(spec, "hardening.specs")),
@@ -140,7 +140,7 @@ record RootLayout(Store store) {
         if (name.matches("_sysconfigdata.*\\.py")) {
           folders
               .file(modules, name)
-              .map(file -> store.putText(store.readText(file).replace("-O2", "-O3")))
+              .map(file -> store.putText(packageFiles.text(file).replace("-O2", "-O3")))
               .ifPresent(file -> added.file("usr/" + library + "/" + name, file, false));
         }
       }
@@ -179,6 +179,6 @@ record RootLayout(Store store) {
 
   /// Lays a root out as `roots/DIGEST`. Roots share their files as hard links.
   RootFolder write(Digest root) {
-    return new RootFolder(InstalledToolchain.keep(store, root, "roots", store::share), root);
+    return new RootFolder(InstalledToolchain.keep(store, root, "roots", packageFiles::place), root);
   }
 }

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.compressors.bzip2.BZip2CompressorOutputStream;
+import org.asaman.engine.exec.RootFolder;
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.fetch.Sources;
@@ -29,6 +30,7 @@ import org.asaman.engine.plan.Planner;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.store.Owners;
+import org.asaman.engine.store.Permissions;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.system.BuildHost;
 import org.asaman.engine.toolchain.CondaForge;
@@ -62,6 +64,7 @@ final class PinChooserTest {
   @TempDir Path folder;
 
   private final List<String> said = new ArrayList<>();
+  private String version = "1.0";
   private Optional<Instant> cutoff = Optional.empty();
 
   /// Name, version, requirements, one file with its text, and perhaps a constraint, which makes it
@@ -152,11 +155,11 @@ final class PinChooserTest {
   private List<String> pins(String name, String file, String platform, String settings)
       throws IOException {
     Path sdist =
-        new SdistBuilder(name, "1.0")
+        new SdistBuilder(name, version)
             .file(file, "libraries = ['draw', 'bound', 'absent']")
             .write(folder);
     if (!platform.isEmpty()) {
-      Files.createFile(folder.resolve(name + "-1.0-py3-none-" + platform + ".whl"));
+      Files.createFile(folder.resolve(name + "-" + version + "-py3-none-" + platform + ".whl"));
     }
     Files.writeString(
         folder.resolve("pyproject.toml"), "[tool.asaman.packages." + name + "]\n" + settings);
@@ -210,6 +213,48 @@ final class PinChooserTest {
         channel
             .resolve(shared, List.of(CondaRequest.Kind.NAMED.of("libxml=1.0")), false)
             .packages());
+  }
+
+  /// Lays out a root with libxml, as one run does. Returns the library's file in it.
+  private Path libxmlInRoot(String otherLibrary) throws IOException {
+    try (Store store = Store.open(scratch.resolve("store"))) {
+      CondaForge channel = channel(store);
+      PinnedToolchain shared = channel.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
+      List<CondaRequest> libraries =
+          Stream.of("libxml=2.0", otherLibrary).map(CondaRequest.Kind.NAMED::of).toList();
+      RootFolder root =
+          channel.root(
+              new PinnedToolchain(
+                  shared.spec(), channel.resolve(shared, libraries, false).packages()));
+      assertThat(store.has(Digest.ofUtf8("2"))).as("the library is a blob").isFalse();
+      return root.at("usr/lib/libxml.so");
+    }
+  }
+
+  @Test
+  void rootsShareTheFilesOfAPackageButNeverADamagedOne() throws IOException {
+    Path library = libxmlInRoot("libone");
+    assertThat(Files.isSameFile(library, libxmlInRoot("libstore"))).isTrue();
+
+    Permissions.readable(library);
+    Files.writeString(library, "X");
+    assertThatThrownBy(() -> libxmlInRoot("font"))
+        .hasMessageContaining("libxml.so: was changed in the cache");
+    library = libxmlInRoot("font");
+    assertThat(library).hasContent("2");
+
+    Permissions.readable(library);
+    Files.writeString(library, "");
+    assertThat(libxmlInRoot("libdraw")).hasContent("2");
+  }
+
+  @Test
+  void anOlderLockHearsOfTheDefaultsOfNewerRules() throws IOException {
+    var _ = pins("numpy", "a.c", "", "libraries = []");
+    assertThat(said).noneMatch(line -> line.contains("newer build rules"));
+    version = "2.0";
+    var _ = pins("numpy", "a.c", "", "libraries = []");
+    assertThat(said).anyMatch(line -> line.contains("numpy 2.0: newer build rules"));
   }
 
   @Test

@@ -177,8 +177,8 @@ final class CleaningTest {
       store.place(put(store, "blob"), one.resolve("b.py"), false);
 
       assertThat(store.cleaning().sizes())
-          .containsEntry("trees", new Size(2, BLOCK))
-          .containsEntry("cas", new Size(1, BLOCK));
+          .containsEntry("trees", new Size(2, BLOCK + BLOCK / 2))
+          .containsEntry("cas", new Size(1, BLOCK / 2));
     }
   }
 }

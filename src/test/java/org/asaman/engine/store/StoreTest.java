@@ -477,16 +477,16 @@ final class StoreTest {
   }
 
   @Test
-  void aProgramIsStoredOnceAndEachUseGetsItsOwnMode(@TempDir Path work) throws IOException {
+  void eachUseOfABlobGetsItsOwnMode(@TempDir Path work) throws IOException {
     try (Store own = Store.open(work.resolve("store"))) {
-      Digest moved =
-          own.moveIn(Files.write(own.temporaryFolder("x").resolve("file"), new byte[5000]), true);
-      for (Digest program : List.of(moved, own.put(new byte[6000]))) {
+      // Older caches have executable blobs.
+      Digest executable = own.put(new byte[5000]);
+      Permissions.readOnly(own.path(executable), true);
+      for (Digest program : List.of(executable, own.put(new byte[6000]))) {
         Path uses = own.temporaryFolder("uses");
         own.place(program, uses.resolve("before"), false);
-        own.share(program, uses.resolve("program"), true);
-        own.share(program, uses.resolve("after"), false);
-        assertThat(Files.isSameFile(uses.resolve("program"), own.path(program))).isTrue();
+        own.place(program, uses.resolve("program"), true);
+        own.place(program, uses.resolve("after"), false);
         for (String name : List.of("before", "program", "after")) {
           assertThat(Permissions.isExecutable(uses.resolve(name)))
               .isEqualTo(name.equals("program"));

@@ -1,0 +1,76 @@
+package org.asaman.engine.toolchain;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.asaman.engine.exec.Folders;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.Attempt;
+
+/// Finds files in the folders of unpacked conda packages, so that the store needs no blob for each.
+/// A run hashes each file once, before it first uses it.
+final class PackageFiles {
+  private final Store store;
+  private final Map<Digest, Location> locations = new ConcurrentHashMap<>();
+
+  /// @param folder that of the whole package
+  private record Location(Path folder, String path, boolean hashed) {}
+
+  PackageFiles(Store store) {
+    this.store = store;
+  }
+
+  /// Adds the files of a package.
+  ///
+  /// @param hashed whether this run has computed `tree` from that very folder
+  void add(Digest tree, Path folder, boolean hashed) {
+    new Folders(store)
+        .forEachFile(
+            tree,
+            (path, file) ->
+                locations.putIfAbsent(file.content(), new Location(folder, path, hashed)));
+  }
+
+  /// Links a file of a package, or else a blob of the store, to a new path.
+  void place(Digest content, Path target, boolean executable) throws IOException {
+    Store.link(path(content), target, executable);
+  }
+
+  String text(Digest content) {
+    Path file = path(content);
+    return new String(Attempt.read(file, () -> Files.readAllBytes(file)), StandardCharsets.UTF_8);
+  }
+
+  /// Makes a blob of each file in a folder, as a cluster needs them.
+  void storeBlobs(Digest tree) {
+    new Folders(store)
+        .forEachFile(
+            tree,
+            (_, file) -> {
+              if (!store.has(file.content())) {
+                Digest _ = store.putFile(path(file.content()));
+              }
+            });
+  }
+
+  private Path path(Digest content) {
+    Location location = locations.get(content);
+    if (location == null) {
+      return store.path(content);
+    }
+    Path file = location.folder().resolve(location.path());
+    if (!location.hashed()) {
+      if (!Attempt.orEmpty(() -> Digest.ofFile(file)).equals(Optional.of(content))) {
+        store.removeFolder(location.folder());
+        throw Store.changed(file);
+      }
+      locations.put(content, new Location(location.folder(), location.path(), true));
+    }
+    return file;
+  }
+}
