@@ -30,6 +30,7 @@ import org.asaman.sync.install.InstallStep;
 import org.asaman.sync.install.InstallTarget;
 import org.asaman.sync.install.PackageManager;
 import org.asaman.sync.install.ProjectEnvironment;
+import org.asaman.sync.install.WheelHasher;
 import org.asaman.sync.install.WheelsToInstall;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
@@ -58,20 +59,22 @@ public record Sync(
     Function<ProjectLayout, SyncRequest> requests,
     List<String> command) {
   /// Runs every step of a sync: read, plan, build, render, write, install. Returns the summary.
-  private String sync(ProjectLayout layout, SyncLog log) throws InterruptedException {
-    SyncPlan plan = plan(layout, log);
+  private String sync(ProjectLayout layout, WheelHasher hasher, SyncLog log)
+      throws InterruptedException {
+    SyncPlan plan = plan(layout, hasher, log);
     Optional<InstallTarget> target = InstallTarget.of(plan, engine, log);
 
     plan =
         new BuildStep(engine, log, command)
-            .build(plan, settings -> plan(ProjectLayout.of(layout.input(), settings), log));
+            .build(plan, settings -> plan(ProjectLayout.of(layout.input(), settings), hasher, log));
     // The build may have pinned new tools, which the first plan did not know.
     watchLocalTools(plan, log);
     new WriteStep(engine, log).run(plan, GeneratedFiles.render(plan).verified());
     String installed =
         target.isEmpty()
             ? ""
-            : new InstallStep(engine.planner(plan.project().files(), log), plan, target.get(), log)
+            : new InstallStep(
+                    engine.planner(plan.project().files(), log), plan, target.get(), hasher, log)
                 .run()
                 .summary();
 
@@ -98,20 +101,23 @@ public record Sync(
       return summary.get();
     }
     try (FolderLock _ =
-        FolderLock.await(
-            layout.root(), () -> listener.note("waiting for another run in this project"))) {
+            FolderLock.await(
+                layout.root(), () -> listener.note("waiting for another run in this project"));
+        WheelHasher hasher = new WheelHasher()) {
       // Read the settings again, as another sync may have changed them while this one waited.
-      return sync(ProjectLayout.of(layout.input()), new SyncLog(memory, listener, changes, quiet));
+      return sync(
+          ProjectLayout.of(layout.input()), hasher, new SyncLog(memory, listener, changes, quiet));
     }
   }
 
   /// Reads and plans the project, and downloads the wheels that `--wheels-from` offers.
-  private SyncPlan plan(ProjectLayout layout, SyncLog log) throws InterruptedException {
+  private SyncPlan plan(ProjectLayout layout, WheelHasher hasher, SyncLog log)
+      throws InterruptedException {
     SyncRequest request = requests.apply(layout);
     log.memory().watch(request.output());
     SyncPlan plan = plan(request, engine, log);
     watchLocalTools(plan, log);
-    plan = new FetchStep(plan, engine.planner(plan.project().files(), log)).run();
+    plan = new FetchStep(plan, engine.planner(plan.project().files(), log)).run(hasher::begin);
     refuseIf(
         plan.request().kind().hermetic()
             && !Platform.BUILDER.isThisMachine()

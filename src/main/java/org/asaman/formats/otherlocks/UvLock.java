@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.formats.project.RealPath;
@@ -23,10 +24,18 @@ import org.asaman.formats.toml.Table;
 /// @param members the names of the projects; none where the lock does not list them
 /// @param rootGroups the groups of a root that is no project or, for a part, of any root
 /// @param isPart whether the members were chosen with `--package`
+/// @param lines those that are already read, as a run makes many selections
 record UvLock(
-    Table root, List<Table> entries, Set<ProjectName> members, Table rootGroups, boolean isPart)
+    Table root,
+    List<Table> entries,
+    Set<ProjectName> members,
+    Table rootGroups,
+    boolean isPart,
+    Map<LineKey, RequirementLine> lines)
     implements LockContents {
   private static final Set<String> FOLDERS = Set.of("editable", "virtual", "directory");
+
+  record LineKey(Table entry, boolean installed) {}
 
   static UvLock of(Table root) {
     long version = root.numberIfAny("version").orElse(0);
@@ -38,7 +47,8 @@ record UvLock(
         root.tables("package"),
         Set.copyOf(root.tableOrEmpty("manifest").parsedAll("members", ProjectName::of)),
         root.at("manifest.dependency-groups"),
-        false);
+        false,
+        new ConcurrentHashMap<>());
   }
 
   UvLock only(Set<ProjectName> chosen) {
@@ -48,7 +58,7 @@ record UvLock(
             .findFirst()
             .map(UvLock::groupDependencies)
             .orElse(rootGroups);
-    return new UvLock(root, entries, chosen, groups, true);
+    return new UvLock(root, entries, chosen, groups, true, lines);
   }
 
   @Override
@@ -196,6 +206,10 @@ record UvLock(
   }
 
   private RequirementLine line(Table entry, boolean installed) {
+    return lines.computeIfAbsent(new LineKey(entry, installed), _ -> readLine(entry, installed));
+  }
+
+  private static RequirementLine readLine(Table entry, boolean installed) {
     ProjectName name = entry.parsed("name", ProjectName::of);
     Table source = entry.table("source");
     // A folder has no wheel to verify, and no hash to build from.

@@ -7,13 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Attempt;
@@ -22,12 +22,13 @@ import org.asaman.formats.requirements.PortablePath;
 /// The files below a folder on disk. It lists them once, and hashes each at most once.
 public final class FolderTree implements FileTree {
   private static final int MOST_FILES = 2_000_000;
+  private static final ThreadLocal<Fingerprint.Reader> READER =
+      ThreadLocal.withInitial(Fingerprint.Reader::new);
 
   private record Entry(Path file, boolean regular, boolean link) {}
 
   private final NavigableMap<String, Entry> entries = new TreeMap<>();
-  private final Map<String, Fingerprint> fingerprints = new HashMap<>();
-  private final Fingerprint.Reader reader = new Fingerprint.Reader();
+  private final Map<String, Fingerprint> fingerprints = new ConcurrentHashMap<>();
 
   /// Lists links, pipes and devices too, but reads them as empty.
   public static FolderTree untrusted(Path folder) {
@@ -93,8 +94,8 @@ public final class FolderTree implements FileTree {
   }
 
   @Override
-  public synchronized Fingerprint fingerprint(String path) {
-    return fingerprints.computeIfAbsent(path, _ -> reader.read(this, path));
+  public Fingerprint fingerprint(String path) {
+    return fingerprints.computeIfAbsent(path, _ -> READER.get().read(this, path));
   }
 
   @Override

@@ -20,6 +20,7 @@ import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.formats.wheel.WheelContents;
 import org.asaman.proof.check.installed.BasePython;
 import org.asaman.proof.check.installed.EnvironmentComparison;
+import org.asaman.proof.check.installed.HashedWheel;
 import org.asaman.proof.check.installed.InstalledWheel;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.proof.input.HostedWheels;
@@ -82,7 +83,8 @@ record InstalledCheck(
   }
 
   InstalledWheel compare(Release release, Path wheel) {
-    return compared.computeIfAbsent(wheel, _ -> new InstalledWheel(environment, release, wheel));
+    return compared.computeIfAbsent(
+        wheel, _ -> new InstalledWheel(environment, release, HashedWheel.read(release, wheel)));
   }
 
   boolean isInstalled(Release release, Path wheel) {

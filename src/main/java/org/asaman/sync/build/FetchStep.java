@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.DistributionFile;
@@ -58,6 +59,11 @@ public final class FetchStep {
 
   /// Returns the plan with the downloaded wheels. With `--no-build`, it throws if one is missing.
   public SyncPlan run() throws InterruptedException {
+    return run(_ -> {});
+  }
+
+  /// The same, and passes on each wheel that this machine may install, as soon as it is there.
+  public SyncPlan run(Consumer<WheelFile> installable) throws InterruptedException {
     SyncRequest request = plan.request();
     // With --locked, published wheels are fetched here too, as that needs no toolchain.
     boolean onlyDownloads =
@@ -74,7 +80,15 @@ public final class FetchStep {
     listener.on(new Event.Stage("fetching wheels"));
     List<Download> downloads =
         Parallel.fetch(
-            List.copyOf(wanted.entrySet()), entry -> fetch(entry.getValue(), entry.getKey()));
+            List.copyOf(wanted.entrySet()),
+            entry -> {
+              Download download = fetch(entry.getValue(), entry.getKey());
+              if (request.install().isPresent()
+                  && download.planned().target().key().platform().isThisMachine()) {
+                download.wheel().ifPresent(installable);
+              }
+              return download;
+            });
     SyncPlan fetched =
         plan.withFetched(
             downloads.stream().flatMap(download -> download.wheel().stream()).toList(), _ -> true);

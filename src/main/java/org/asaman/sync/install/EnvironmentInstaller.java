@@ -22,9 +22,7 @@ import org.asaman.engine.plan.Indexes;
 import org.asaman.engine.plan.OutputInputs;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.python.Interpreter;
-import org.asaman.engine.store.ScratchFolder;
 import org.asaman.engine.system.BuildHost;
-import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;
@@ -56,11 +54,11 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
 
   /// Installs wheels by name and hash instead of by path. An install by path records that path as
   /// the origin, and the user's package manager would then reinstall the published wheel.
-  void install(List<WheelFile> wheels) {
+  void install(List<WheelFile> wheels, WheelHasher hasher) {
     Path findLinks = host.store().temporaryFolder("install");
     StringBuilder lines = new StringBuilder();
     for (WheelFile wheel : wheels) {
-      ZipArchive.names(wheel.file()).orElse(List.of()).stream()
+      hasher.read(wheel).sha256().keySet().stream()
           .filter(INTERPRETER_FILE.asMatchPredicate())
           .findFirst()
           .ifPresent(member -> {
@@ -231,8 +229,8 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
 
   /// Runs uv offline and ignores the user's uv settings, as `no-binary` would reject the wheels.
   private void runUvOffline(String failure, List<String> arguments, String input) {
-    try (ScratchFolder scratch = host.store().scratchFolder("uv")) {
-      Path home = scratch.path().toAbsolutePath();
+    Path home = host.store().temporaryFolder("uv").toAbsolutePath();
+    try {
       SortedMap<String, String> variables = new TreeMap<>();
       variables.put("PATH", "/usr/bin:/bin");
       variables.put("UV_NO_CONFIG", "1");
@@ -245,6 +243,8 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
           environment.folder(),
           failure,
           "correct that or delete it, and run asaman sync again");
+    } finally {
+      host.store().discardLater(home);
     }
   }
 

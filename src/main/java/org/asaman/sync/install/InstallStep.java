@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -22,6 +23,7 @@ import org.asaman.formats.requirements.LocalFolder;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.installed.EnvironmentDrift;
+import org.asaman.proof.check.installed.HashedWheel;
 import org.asaman.proof.check.installed.InstalledWheel;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.proof.model.Finding;
@@ -51,6 +53,7 @@ public final class InstallStep {
   private final RequirementsInput input;
   private final List<WheelFile> planned;
   private final WheelsToInstall wanted;
+  private final WheelHasher hasher;
   private final ProjectEnvironment venv;
   private final EnvironmentInstaller installer;
   private final InstallManifest manifest;
@@ -63,12 +66,14 @@ public final class InstallStep {
   private final Set<Release> added = new TreeSet<>();
 
   /// Selects the wheels for the environment's Python, and then creates the environment if needed.
-  public InstallStep(Planner planner, SyncPlan plan, InstallTarget target, SyncLog log) {
+  public InstallStep(
+      Planner planner, SyncPlan plan, InstallTarget target, WheelHasher hasher, SyncLog log) {
     log.on(new Event.Stage("installing"));
     this.planner = planner;
     this.request = plan.request();
     this.target = target;
     this.python = target.python();
+    this.hasher = hasher;
     this.log = log;
     this.planned = plan.files();
     this.project = plan.project();
@@ -140,9 +145,9 @@ public final class InstallStep {
         .removeBrokenMetadata(name -> wanted.has(name) || local.hasName(name))) {
       environment = readEnvironment();
     }
+    Map<Release, HashedWheel> expected = hasher.readAll(wanted.files());
     for (int round = 0; ; round++) {
-      EnvironmentDrift drift =
-          EnvironmentDrift.of(environment, wanted.files(), request.output(), python);
+      EnvironmentDrift drift = EnvironmentDrift.of(environment, expected, request.output(), python);
       EnvironmentCleanup cleanup = new EnvironmentCleanup(environment, manifest);
       List<Finding> strays = cleanup.removeStrays(drift);
       List<Release> others =
@@ -226,13 +231,12 @@ public final class InstallStep {
                 || replaced.contains(release.name())
                 || rebuilt.contains(release))
         .forEach(release -> files.addAll(environment.recorded(release)));
-    wheels.forEach(
-        wheel -> files.addAll(InstalledWheel.members(environment, wheel.release(), wheel.file())));
+    wheels.forEach(wheel -> files.addAll(InstalledWheel.members(environment, hasher.read(wheel))));
     manifest.begin(
         incoming.stream().filter(release -> !foreign.contains(release.name())).toList(), files);
     installer.uninstall(removed);
     if (!withPoetry && !wheels.isEmpty()) {
-      installer.install(wheels);
+      installer.install(wheels, hasher);
       added.addAll(incoming);
       wanted.writeDirectUrls(wheels, new Lazy<>(this::readEnvironment));
     }

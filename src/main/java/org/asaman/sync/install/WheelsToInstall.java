@@ -135,9 +135,8 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
     return byName.containsKey(name);
   }
 
-  Map<Release, Path> files() {
-    return byName.values().stream()
-        .collect(Collectors.toMap(Entry::release, entry -> entry.wheel().file()));
+  List<WheelFile> files() {
+    return byName.values().stream().map(Entry::wheel).toList();
   }
 
   List<WheelFile> toInstall(VirtualEnvironment environment, EnvironmentDrift drift) {

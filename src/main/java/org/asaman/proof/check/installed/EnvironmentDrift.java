@@ -34,7 +34,10 @@ public record EnvironmentDrift(
     boolean knownPython,
     List<String> uncheckedAtStart) {
   public static EnvironmentDrift of(
-      VirtualEnvironment environment, Map<Release, Path> wheels, Path folder, Interpreter python)
+      VirtualEnvironment environment,
+      Map<Release, HashedWheel> wheels,
+      Path folder,
+      Interpreter python)
       throws InterruptedException {
     Map<Release, InstalledWheel> installed = new TreeMap<>();
     Parallel.build(

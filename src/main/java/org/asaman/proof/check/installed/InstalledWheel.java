@@ -1,6 +1,5 @@
 package org.asaman.proof.check.installed;
 
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -12,7 +11,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.wheel.EntryPoints;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.rules.Ledger;
@@ -30,35 +28,37 @@ public final class InstalledWheel {
   private final Map<String, Finding> changes = new TreeMap<>();
   private final List<Launcher> launchers;
 
-  public InstalledWheel(VirtualEnvironment environment, Release release, Path file) {
+  public InstalledWheel(VirtualEnvironment environment, Release release, HashedWheel wheel) {
     InstalledPackage installed = environment.installed(release);
     this.environment = environment;
-    try (WheelTree wheel = new WheelTree(String.valueOf(file.getFileName()), file)) {
-      for (String member : wheel.paths()) {
-        place(member, installed.site())
-            .filter(path -> !installed.isInstallerNote(path))
-            .ifPresent(path -> compare(wheel, member, path));
+    this.launchers = wheel.launchers(environment);
+    Map<String, String> differing = new TreeMap<>();
+    wheel
+        .sha256()
+        .forEach((member, sha256) ->
+            place(member, installed.site())
+                .filter(path -> !installed.isInstallerNote(path))
+                .ifPresent(path -> {
+                  paths.add(path);
+                  if (!environment.files().hasHash(path, sha256)) {
+                    differing.put(member, path);
+                  }
+                }));
+    if (!differing.isEmpty()) {
+      try (WheelTree archive = HashedWheel.open(wheel.file())) {
+        differing.forEach((member, path) -> explain(archive, member, path));
       }
-      launchers = launchers(environment, release, wheel);
     }
-  }
-
-  private static List<Launcher> launchers(
-      VirtualEnvironment environment, Release release, WheelTree wheel) {
-    return Launcher.of(
-        EntryPoints.lines(wheel.text(wheel.infoFolder(release) + "entry_points.txt")),
-        environment.python());
   }
 
   /// The files that installing a wheel would write, named from `site-packages`.
-  public static List<String> members(VirtualEnvironment environment, Release release, Path file) {
-    try (WheelTree wheel = new WheelTree(String.valueOf(file.getFileName()), file)) {
-      return Stream.concat(
-              wheel.paths().stream().flatMap(member -> place(member, environment.site()).stream()),
-              launchers(environment, release, wheel).stream().map(Launcher::path))
-          .map(environment::member)
-          .toList();
-    }
+  public static List<String> members(VirtualEnvironment environment, HashedWheel wheel) {
+    return Stream.concat(
+            wheel.sha256().keySet().stream()
+                .flatMap(member -> place(member, environment.site()).stream()),
+            wheel.launchers(environment).stream().map(Launcher::path))
+        .map(environment::member)
+        .toList();
   }
 
   /// Empty for C headers, which each installer puts elsewhere.
@@ -75,14 +75,14 @@ public final class InstalledWheel {
     };
   }
 
-  private void compare(WheelTree wheel, String member, String path) {
+  /// Records how a file differs, unless the installer has only set the first line of a script.
+  private void explain(WheelTree wheel, String member, String path) {
     FolderTree files = environment.files();
-    paths.add(path);
     if (!files.has(path)) {
       changes.put(path, environment.finding(Rule.INSTALLED_REMOVED, path));
     } else if (files.isLink(path)) {
       changes.put(path, environment.finding(Rule.INSTALLED_LINK, path));
-    } else if (!files.hasHash(path, wheel.fingerprint(member).sha256())) {
+    } else {
       byte[] packed = wheel.head(member, FileTree.MOST_TEXT + 1);
       byte[] found = files.head(path, FileTree.MOST_TEXT);
       if (path.startsWith(VirtualEnvironment.bin())
