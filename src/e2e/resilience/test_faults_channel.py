@@ -8,6 +8,7 @@ import hashlib
 import io
 import json
 import tarfile
+import threading
 import time
 
 import pytest
@@ -15,13 +16,15 @@ from harness.index import Index
 
 VERSIONS = {"python": "3.12.1", "python_abi": "3.12", "sysroot_linux-64": "2.28",
             **dict.fromkeys(["bash", "coreutils", "findutils", "grep", "libfaketime", "sed", "tar"], "1.0")}
+COMPILERS = {"gxx_impl_linux-64": "14.2",
+             **dict.fromkeys(["binutils_impl_linux-64", "diffutils", "gawk", "gzip", "make", "patch", "pkg-config", "which", "zlib"], "1.0")}
 LOGIN = "Basic " + base64.b64encode(b"user:secret").decode()
 ARRIVED = "has no program sh"
 
 
-def files():
+def files(versions=VERSIONS):
     found, records = {}, {}
-    for name, version, days in [*((*one, 900) for one in VERSIONS.items()), ("bash", "2.0", 0)]:
+    for name, version, days in [*((*one, 900) for one in versions.items()), ("bash", "2.0", 0)]:
         packed, file = io.BytesIO(), f"{name}-{version}-0_cp312.tar.bz2"
         with tarfile.open(fileobj=packed, mode="w:bz2") as archive:
             archive.addfile(tarfile.TarInfo(f"share/{file}"))
@@ -72,3 +75,20 @@ def test_each_file_of_a_faulty_mirror_comes_once(project, mirror):
     project.run(lock, ARRIVED, code=2)
     assert "bash-2.0" in sent[-1], "without a cooldown the newest comes"
     project.run(f"NETRC=/dev/null {lock} --upgrade", "needs a login", code=2)
+
+
+def test_a_sync_reads_sdists_and_fetches_their_compilers_while_it_waits_for_python(project, mirror):
+    offered, compiler_requested = files(VERSIONS | COMPILERS), threading.Event()
+
+    def answer(request):
+        if request.name.startswith("gxx_impl"):
+            compiler_requested.set()
+        if request.path[1:] not in offered or (request.name.startswith("python-3") and not compiler_requested.wait(90)):
+            return request.send(status=404)
+        return request.send(offered[request.path[1:]])
+
+    mirror.answer = answer
+    project.write({"links/markupsafe-99/PKG-INFO": "Metadata-Version: 2.1\nName: markupsafe\nVersion: 99\n", "links/markupsafe-99/fast.c": "",
+                   "requirements.txt": "--find-links links\nmarkupsafe==99\n"})
+    project.at("links").run("tar czf markupsafe-99.tar.gz markupsafe-99")
+    project.run(f"asaman sync --no-hash --no-install --python 3.12 --toolchain-mirror {mirror.root}/", ARRIVED, code=2)

@@ -131,7 +131,7 @@ public final class IndexWheels implements ToolWheels {
   /// that was resolved and all that the index states.
   private Digest download(BuildPin pin, DistributionFile file, boolean locked) {
     return locked
-        ? index.downloadKnown(pin.name(), file, store)
+        ? index.exclusively(pin.name(), () -> index.downloadKnown(pin.name(), file, store))
         : index.download(file, pin.hashes(), store);
   }
 

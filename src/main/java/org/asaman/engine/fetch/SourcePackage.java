@@ -17,6 +17,7 @@ import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.PackageDefaults;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Hash;
@@ -230,5 +231,10 @@ public record SourcePackage(
     } else {
       texts.readArchive(sdist.fileName(), sdist.digest(), store);
     }
+  }
+
+  /// Adds asaman's default settings, which never apply to the user's own project.
+  public SourcePackage withDefaults(PackageDefaults defaults) {
+    return isOwnProject() ? this : with(defaults.under(config, installer, release()));
   }
 }

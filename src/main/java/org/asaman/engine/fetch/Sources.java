@@ -49,6 +49,13 @@ public record Sources(
   private record Known(String release, SdistFile file) {}
 
   public SourcePackage get(SdistRequest wanted) {
+    return wanted
+        .project()
+        .map(name -> index.exclusively(name, () -> fetch(wanted)))
+        .orElseGet(() -> fetch(wanted));
+  }
+
+  private SourcePackage fetch(SdistRequest wanted) {
     return switch (wanted) {
       case SdistRequest.File(Path path, Config config, Kind kind) ->
           read(

@@ -1,11 +1,14 @@
 package org.asaman.engine.index;
 
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import org.asaman.engine.process.Parallel;
 import org.jspecify.annotations.Nullable;
 
 /// A value made when it is first asked for; a failure is not remembered.
 public final class Lazy<T> implements Supplier<T> {
   private final Supplier<T> maker;
+  private final ReentrantLock lock = new ReentrantLock();
   private @Nullable T value;
 
   public Lazy(Supplier<T> maker) {
@@ -25,7 +28,11 @@ public final class Lazy<T> implements Supplier<T> {
   }
 
   @Override
-  public synchronized T get() {
+  public T get() {
+    return Parallel.exclusively(lock, this::make);
+  }
+
+  private T make() {
     if (value == null) {
       value = maker.get();
     }

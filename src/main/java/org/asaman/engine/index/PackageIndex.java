@@ -13,12 +13,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.process.Backoff;
+import org.asaman.engine.process.Parallel;
 import org.asaman.engine.store.ScratchFolder;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.archive.ZipArchive;
@@ -47,6 +49,7 @@ public final class PackageIndex {
   private volatile Listener downloads = _ -> {};
   private final ConcurrentMap<Index, LinkedFiles> flat = new ConcurrentHashMap<>();
   private final Optional<String> offline;
+  private final Map<ProjectName, ReentrantLock> fetching = new ConcurrentHashMap<>();
   private final Map<ProjectName, ReleaseFilter> filters = new ConcurrentHashMap<>();
   private final Map<ProjectName, Map<String, String>> validators = new ConcurrentHashMap<>();
   private final ConcurrentMap<ProjectName, Lazy<Optional<Project>>> indexed;
@@ -280,6 +283,11 @@ public final class PackageIndex {
                   ? Optional.empty()
                   : ZipArchive.names(store.path(download(wheel, List.of(), store))));
     }
+  }
+
+  /// Fetches files of a project while no other thread does, so that the next one finds them cached.
+  public <T> T exclusively(ProjectName project, Supplier<T> fetch) {
+    return Parallel.exclusively(fetching.computeIfAbsent(project, _ -> new ReentrantLock()), fetch);
   }
 
   /// Whether no index is asked.

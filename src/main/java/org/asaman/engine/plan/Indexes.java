@@ -19,10 +19,20 @@ import org.asaman.engine.system.BuildHost;
 public record Indexes(
     PackageIndex sdists, PackageIndex tools, Lazy<IndexConfiguration> configuration, UvTool uv) {
   public static Indexes of(BuildPlan plan, BuildHost host, Listener listener) {
+    return of(plan, hostPython(plan), host, listener);
+  }
+
+  /// The Python of a plan, if it is one of this machine. Only that has a configuration of pip.
+  static Optional<Interpreter> hostPython(BuildPlan plan) {
+    return Optional.of(plan.python()).filter(python -> python.site().isHost());
+  }
+
+  static Indexes of(
+      BuildPlan plan, Optional<Interpreter> python, BuildHost host, Listener listener) {
     Function<IndexOptions, Indexes> open =
         options -> {
           Lazy<IndexConfiguration> configuration =
-              new Lazy<>(() -> configuration(plan.python(), options, host, listener));
+              new Lazy<>(() -> configuration(python, options, host, listener));
           PackageIndex index =
               plan.request()
                   .offline()
@@ -45,12 +55,9 @@ public record Indexes(
 
   /// What pip is configured to use, with the user's options over it. Says what of it is not used.
   private static IndexConfiguration configuration(
-      Interpreter python, IndexOptions options, BuildHost host, Listener listener) {
+      Optional<Interpreter> python, IndexOptions options, BuildHost host, Listener listener) {
     IndexConfiguration found =
-        PipConfiguration.of(
-                Optional.of(python).filter(one -> one.site().isHost()),
-                host.environment(),
-                host.files())
+        PipConfiguration.of(python, host.environment(), host.files())
             .with(options, new PublicIndex(host.uv(), host.files()));
     found.notTaken().forEach(listener::note);
     return found;

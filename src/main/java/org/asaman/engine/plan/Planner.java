@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Listener;
@@ -30,6 +31,8 @@ import org.asaman.engine.request.LockChoice;
 import org.asaman.engine.system.BuildHost;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.engine.toolchain.BuildRules;
+import org.asaman.engine.toolchain.CondaForge;
+import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.otherlocks.Selection;
@@ -319,6 +322,23 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
     return Indexes.of(plan(request, systems.anyOnHost(request), inputs), host, listener);
   }
 
+  /// The indexes that hermetic builds of these inputs will use, before their Python is there.
+  public Indexes hermeticIndexes(BuildRequest request, List<RequirementsInput> inputs) {
+    return systems.indexes(plan(request, systems.anyOnHost(request), inputs), Optional.empty());
+  }
+
+  /// The channel that hermetic builds of a request will use.
+  public CondaForge channel(BuildRequest request) {
+    return systems.channel(forCondaClient(request));
+  }
+
+  /// Returns what resolves the shared packages of a new hermetic lock, for the first target of a
+  /// request. Any thread may call it.
+  public Supplier<PinnedToolchain> toolchainToLock(BuildRequest request, CondaForge channel) {
+    Wanted wanted = toolchains(request).toLock(LockChoice.USUAL).getFirst();
+    return () -> wanted.resolve(channel, false);
+  }
+
   private ToolchainPlanner toolchains(BuildRequest request) {
     return new ToolchainPlanner(request, files.locks(request), systems.onHost());
   }
@@ -326,9 +346,7 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
   /// Lines are selected for conda's Python, so it is downloaded first. That needs only the files'
   /// index options.
   private TargetSystem hermetic(BuildRequest request, Wanted wanted, boolean refresh) {
-    TargetSystem here = systems.forCondaClient(request);
-    List<InputReader.Parsed> parsed = request.requirements().stream().map(files::parsed).toList();
-    files.requireSound(request);
+    BuildPlan client = forCondaClient(request);
     if (wanted.spec().rules() == BuildRules.FIRST) {
       listener.note(
           "this lock keeps its wheels by asaman's older build rules; for hardened wheels with their licences and asaman's defaults, run asaman lock "
@@ -338,16 +356,20 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
                   .orElse("")
               + "--upgrade");
     }
+    return systems.pinned(client, wanted, refresh);
+  }
+
+  private BuildPlan forCondaClient(BuildRequest request) {
+    TargetSystem here = systems.forCondaClient(request);
+    List<InputReader.Parsed> parsed = request.requirements().stream().map(files::parsed).toList();
+    files.requireSound(request);
     IndexOptions index =
         index(
             request,
             here,
             parsed.stream().flatMap(file -> file.requirements().stream()).toList(),
             List.of());
-    return systems.pinned(
-        new BuildPlan(request, here, index, List.of(), List.of(), List.of(), List.of()),
-        wanted,
-        refresh);
+    return new BuildPlan(request, here, index, List.of(), List.of(), List.of(), List.of());
   }
 
   private BuildPlan with(BuildPlan plan, Optional<Wanted> toolchain, boolean refresh) {

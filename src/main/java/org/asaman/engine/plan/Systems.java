@@ -43,6 +43,7 @@ import org.asaman.formats.problem.Problem;
 public final class Systems {
   private final Once<List<?>, CondaForge> channels = new Once<>();
   private final Once<PinnedToolchain, TargetSystem> hermetic = new Once<>();
+  private final Once<List<?>, Indexes> clients = new Once<>();
   private final BuildHost host;
   private final Listener listener;
 
@@ -120,8 +121,7 @@ public final class Systems {
     refuseInHermeticBuild(whole && request.sandbox() == SandboxChoice.NONE, "--sandbox none");
     refuseInHermeticBuild(whole && !request.settings().isolation(), "--no-isolation");
     refuseInHermeticBuild(whole && request.settings().raw(), "--raw");
-    PinnedToolchain packages =
-        wanted.pinned().orElseGet(() -> channel(plan).resolve(wanted.spec(), refresh));
+    PinnedToolchain packages = wanted.resolve(channel(plan), refresh);
     Supplier<TargetSystem> open =
         () -> plan.system().with(packages, channel(plan), host, request.sandbox());
     return whole ? hermetic.get(packages, open::get) : open.get();
@@ -134,6 +134,21 @@ public final class Systems {
 
   static void refuseInHermeticBuild(boolean given, String option) {
     refuseIf(given, option + " cannot give the bytes of a hermetic build", "leave it out");
+  }
+
+  /// The indexes of a plan. Plans with equal options share their pages and connections.
+  public Indexes indexes(BuildPlan plan) {
+    return indexes(plan, Indexes.hostPython(plan));
+  }
+
+  Indexes indexes(BuildPlan plan, Optional<Interpreter> python) {
+    return clients.get(
+        List.of(
+            plan.index(),
+            plan.request().index(),
+            plan.request().offline(),
+            python.map(Interpreter::prefix)),
+        () -> Indexes.of(plan, python, host, listener));
   }
 
   /// conda-forge or its mirror. Its client comes from the plan's index.

@@ -20,6 +20,7 @@ import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.LockChoice;
 import org.asaman.engine.request.ToolchainOptions;
 import org.asaman.engine.toolchain.BuildRules;
+import org.asaman.engine.toolchain.CondaForge;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.engine.toolchain.ToolchainSpec.Component;
@@ -44,6 +45,10 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
 
     static Wanted exactly(PinnedToolchain pinned) {
       return new Wanted(pinned.spec(), Optional.of(pinned));
+    }
+
+    PinnedToolchain resolve(CondaForge channel, boolean refresh) {
+      return pinned.orElseGet(() -> channel.resolve(spec, refresh));
     }
   }
 

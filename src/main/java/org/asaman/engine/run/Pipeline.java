@@ -153,10 +153,11 @@ public final class Pipeline {
     PackagePlan plan = plans.get(task);
     listener.on(new Event.Phase(plan.wanted().subject(), "pin"));
     SourcePackage source = sources.withPins(plan, read);
+    boolean needsWork = steps.prepare(task, source);
     // Compilers are downloaded here, so that no job waits for them while other packages could run.
     Optional<Digest> _ = sources.system().rootDigest(source.pins());
     listener.on(new Event.Waiting(plan.wanted().subject()));
-    if (steps.prepare(task, source)) {
+    if (needsWork) {
       pinned.put(task, source);
       schedule.release(task, effort(source), source.compilesInParallel());
     }

@@ -102,7 +102,8 @@ public final class BuildService implements AutoCloseable {
 
   /// Pins and builds the planned packages of one target. `sync`, `lock`, `build` and `verify
   /// wheels` all come here.
-  public TargetResult build(TargetPlan target, Listener listener) throws InterruptedException {
+  public TargetResult build(TargetPlan target, Planner planner) throws InterruptedException {
+    Listener listener = planner.listener();
     BuildPlan plan = target.lock().map(LockPlan::unlocked).orElse(target.wheels());
     boolean local =
         target.destination() instanceof TargetPlan.ToVerifier
@@ -119,7 +120,8 @@ public final class BuildService implements AutoCloseable {
     boolean refresh = target.lock().filter(LockPlan::refresh).isPresent();
     try (Servers servers = Servers.open(server.stream().toList(), false, host, listener)) {
       TargetResult result =
-          new Wiring(host, plan, servers.one(), refresh, listener).build(target, jobs);
+          new Wiring(host, plan, planner.systems().indexes(plan), servers.one(), refresh, listener)
+              .build(target, jobs);
       result
           .lock()
           .ifPresent(lock ->
@@ -160,7 +162,7 @@ public final class BuildService implements AutoCloseable {
     Planner recording = new Planner(host, planner.files(), planner.systems(), listener);
     BuildResult result =
         new BuildResult(
-            buildEach(drafts.stream().map(recording::complete).toList(), listener), inputs);
+            buildEach(drafts.stream().map(recording::complete).toList(), recording), inputs);
     if (!inputs.isEmpty()
         && result.outcomes().stream().noneMatch(Outcome.Failed.class::isInstance)) {
       result.pythons().stream().flatMap(MissingDependencies::of).forEach(listener::warn);
@@ -169,8 +171,9 @@ public final class BuildService implements AutoCloseable {
     return result;
   }
 
-  private List<BuildResult.Python> buildEach(List<BuildPlan> plans, Listener listener)
+  private List<BuildResult.Python> buildEach(List<BuildPlan> plans, Planner planner)
       throws InterruptedException {
+    Listener listener = planner.listener();
     List<List<ProjectSdist>> sdists = new ArrayList<>();
     for (BuildPlan plan : plans) {
       // The output folder holds one sdist of a project, so all its wheels must come from that one.
@@ -187,7 +190,9 @@ public final class BuildService implements AutoCloseable {
       TargetPlan target =
           new TargetPlan(
               plan, Optional.empty(), new TargetPlan.ToOutput(sdists.get(results.size()), earlier));
-      results.add(new BuildResult.Python(plan.python(), build(target, listener).outcomes()));
+      results.add(
+          new BuildResult.Python(
+              plan.python(), build(target, planner(planner.files(), listener)).outcomes()));
     }
     return results;
   }
@@ -242,7 +247,7 @@ public final class BuildService implements AutoCloseable {
         listener.note(wheel.subject() + " is not built, because of only-binary");
       }
       Wiring wiring =
-          new Wiring(host, plan, servers.one().filter(_ -> machines.size() > 1), false, listener);
+          new Wiring(host, plan, servers.one().filter(_ -> machines.size() > 1), listener);
       WheelHandler<T> handler = newHandler.apply(wiring.rebuilds(sdists, fresh), servers.all());
       int jobs = request.settings().jobs();
       if (!toOutput) {
@@ -297,8 +302,7 @@ public final class BuildService implements AutoCloseable {
     InputFiles.Lock before = planner.files().locks(request).getFirst();
     List<BuildLock> targets = new ArrayList<>();
     for (LockPlan plan : planner.toLock(request, choice)) {
-      targets.add(
-          build(TargetPlan.toLock(plan, _ -> false, Map.of()), planner.listener()).lockOrThrow());
+      targets.add(build(TargetPlan.toLock(plan, _ -> false, Map.of()), planner).lockOrThrow());
     }
     LockTargets lock = new LockTargets(targets);
     planner.warnOfUnusedNames(request, choice, lock);
@@ -395,8 +399,7 @@ public final class BuildService implements AutoCloseable {
     return new HostedBuilds(
         first.inputs(),
         plans.stream()
-            .map(plan ->
-                new Wiring(host, plan, servers.one(), false, listener).recipes(planner.systems()))
+            .map(plan -> new Wiring(host, plan, servers.one(), listener).recipes(planner.systems()))
             .toList(),
         Indexes.of(first, host, listener).sdists(),
         servers);
@@ -441,7 +444,7 @@ public final class BuildService implements AutoCloseable {
   }
 
   private Wiring here(BuildPlan plan, Listener listener) {
-    return new Wiring(host, plan, Optional.empty(), false, listener);
+    return new Wiring(host, plan, Optional.empty(), listener);
   }
 
   private static Optional<ServerChoice.Server> server(BuildPlan plan) {

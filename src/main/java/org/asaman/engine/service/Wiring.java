@@ -101,15 +101,21 @@ final class Wiring {
   private final WheelBuilder builder;
   private final SdistMaker sdists;
 
+  Wiring(BuildHost host, BuildPlan plan, Optional<Cluster> server, Listener listener) {
+    this(host, plan, Indexes.of(plan, host, listener), server, false, listener);
+  }
+
   /// @param refresh whether indexes are asked again for what was resolved before
   Wiring(
       BuildHost host,
       BuildPlan plan,
+      Indexes indexes,
       Optional<Cluster> server,
       boolean refresh,
       Listener listener) {
     this.host = host;
     this.plan = plan;
+    this.indexes = indexes;
     this.server = server;
     this.listener = listener;
     store = host.store();
@@ -118,7 +124,6 @@ final class Wiring {
     Interpreter python = system.toolPython();
     Optional<String> offline = plan.request().offline();
 
-    indexes = Indexes.of(plan, host, listener);
     archives =
         new Sources(
             store, indexes.sdists(), plan::allowsPrereleases, Version.parse(python.version()));
@@ -333,7 +338,7 @@ final class Wiring {
         sdists,
         runner::toolchains,
         systems,
-        other -> new Wiring(host, other, server, false, listener).recipes(systems));
+        other -> new Wiring(host, other, server, listener).recipes(systems));
   }
 
   private TargetResult lock(LockPlan wanted, PackagePinner.Builds builds, int jobs)

@@ -70,11 +70,7 @@ final class Hermetic implements TargetSystem {
       PackageIndex index,
       boolean refresh,
       Listener listener) {
-    SourcePackage source =
-        plain.isOwnProject()
-            ? plain
-            : plain.with(
-                shared.spec().defaults().under(plain.config(), plain.installer(), plain.release()));
+    SourcePackage source = plain.withDefaults(shared.spec().defaults());
     return source.with(
         locked.orElseGet(() ->
             new PinChooser(store, channel, shared, index, python.markers(), refresh, listener)

@@ -29,14 +29,17 @@ public record BuildStep(BuildService engine, SyncLog log, List<String> command) 
   /// @throws AsamanException with every failure, and a command that helps
   public SyncPlan build(SyncPlan plan, Replanner replanner) throws InterruptedException {
     SyncRequest request = plan.request();
-    PublishedWheelFinder published =
-        new PublishedWheelFinder(plan, engine.planner(plan.project().files(), log));
+    Planner planner = engine.planner(plan.project().files(), log);
+    PublishedWheelFinder published = new PublishedWheelFinder(plan, planner);
     BuildAnnouncer announcer = new BuildAnnouncer(plan, published, engine.store(), log.console());
     log.setObserver(announcer);
     published.requireForNewNames();
-    announcer.announce();
-
-    BuildResults results = attempt(BuildResults.start(plan));
+    BuildResults results;
+    try (Prefetch prefetch = new Prefetch(plan, planner)) {
+      announcer.announce();
+      prefetch.start();
+      results = attempt(BuildResults.start(plan), planner);
+    }
     if (request.mode() == SyncRequest.Mode.FIX) {
       results =
           new FailedBuildFixer(
@@ -75,8 +78,11 @@ public record BuildStep(BuildService engine, SyncLog log, List<String> command) 
   }
 
   private BuildResults attempt(BuildResults start) throws InterruptedException {
+    return attempt(start, engine.planner(start.plan().project().files(), log));
+  }
+
+  private BuildResults attempt(BuildResults start, Planner planner) throws InterruptedException {
     SyncProject project = start.plan().project();
-    Planner planner = engine.planner(project.files(), log);
     BuildResults results = start;
     if (project.needsNewLock()) {
       results =

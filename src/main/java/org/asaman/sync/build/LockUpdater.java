@@ -72,7 +72,7 @@ public record LockUpdater(BuildService engine, Planner planner) {
               buildsWheels
                   ? target(plan, python, results)
                   : TargetPlan.toLock(plan, _ -> false, Map.of()),
-              log);
+              planner);
       result.lock().ifPresent(locks::add);
       results = results.with(python.target(), result.outcomes(), engine.store());
     }

@@ -72,7 +72,7 @@ public record MissingWheelBuilder(BuildService engine, Planner planner) {
         TargetResult result =
             engine.build(
                 new TargetPlan(wheels, Optional.empty(), destinations.apply(plan, target)),
-                planner.listener());
+                planner);
         results = results.with(target.key(), result.outcomes(), engine.store());
       }
     }

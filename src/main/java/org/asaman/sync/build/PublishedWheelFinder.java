@@ -34,7 +34,7 @@ final class PublishedWheelFinder {
 
   PublishedWheelFinder(SyncPlan plan, Planner planner) {
     this.plan = plan;
-    this.finder = new Lazy<>(() -> new SdistFinder(plan.project().indexes(planner).sdists()));
+    this.finder = new Lazy<>(() -> new SdistFinder(plan.project().buildIndexes(planner).sdists()));
   }
 
   private List<PlannedWheel> wheelsOf(OnlyBinary name) {

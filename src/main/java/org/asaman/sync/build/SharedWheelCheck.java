@@ -89,8 +89,6 @@ record SharedWheelCheck(BuildService engine, Planner planner) {
             List.of());
     TargetPlan.Destination test = new TargetPlan.ToLoadTest(plan.finished(target), wheels);
     return Outcome.failures(
-        engine
-            .build(new TargetPlan(system, Optional.empty(), test), planner.listener())
-            .outcomes());
+        engine.build(new TargetPlan(system, Optional.empty(), test), planner).outcomes());
   }
 }

@@ -63,6 +63,13 @@ public record SyncProject(
     return wheels.getOrDefault(release.withoutLocal(), List.of());
   }
 
+  /// The indexes that its builds use. A page that is read before them is not fetched again.
+  public Indexes buildIndexes(Planner planner) {
+    return request.kind().hermetic()
+        ? planner.hermeticIndexes(request.build(), targets.stream().map(SyncTarget::input).toList())
+        : indexes(planner);
+  }
+
   /// The package indexes from the application's lock and the command line.
   public Indexes indexes(Planner planner) {
     return planner.indexes(request.build(), targets.stream().map(SyncTarget::input).toList());

@@ -29,6 +29,7 @@ import org.asaman.proof.verify.RebuildMode;
 import org.asaman.proof.verify.VerifyOptions;
 import org.asaman.sync.build.BuildResults;
 import org.asaman.sync.build.MissingWheelBuilder;
+import org.asaman.sync.build.Prefetch;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.ProjectReader;
@@ -72,7 +73,10 @@ public final class ProjectVerifier {
 
     BuildResults results = BuildResults.start(verifier.planFromScratch(options));
     if (!options.quick() && options.rebuild() != RebuildMode.NEVER) {
-      results = new MissingWheelBuilder(engine, planner).run(results, verifier::destination);
+      try (Prefetch prefetch = new Prefetch(results.plan(), planner)) {
+        prefetch.start();
+        results = new MissingWheelBuilder(engine, planner).run(results, verifier::destination);
+      }
     }
     SyncPlan plan = results.plan();
     wheels.add(verifier.results(plan, unchanged::add));

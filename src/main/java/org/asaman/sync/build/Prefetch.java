@@ -1,0 +1,184 @@
+package org.asaman.sync.build;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.asaman.engine.exec.RootFolder;
+import org.asaman.engine.fetch.SdistRequest;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.fetch.Sources;
+import org.asaman.engine.hermetic.PinChooser;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.Lazy;
+import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.installer.InstallerConfig;
+import org.asaman.engine.lockfile.LockedPackage;
+import org.asaman.engine.plan.Indexes;
+import org.asaman.engine.plan.Planner;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.store.Store;
+import org.asaman.engine.toolchain.CondaForge;
+import org.asaman.engine.toolchain.PackagePins;
+import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.Version;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.SyncTarget;
+
+/// Downloads sdists, compilers and build tools while a hermetic build waits for its Python.
+///
+/// It only fills the cache. The builds choose and check all their inputs themselves, and report any
+/// failure.
+public final class Prefetch implements AutoCloseable {
+  private static final int THREADS = 4;
+
+  private final ExecutorService fromIndex = Executors.newFixedThreadPool(THREADS);
+  private final ExecutorService fromChannel = Executors.newFixedThreadPool(THREADS);
+  private final Optional<Downloads> downloads;
+
+  /// Nothing new starts once Python is there, or after a failure.
+  private volatile boolean stopped;
+
+  /// Begins to resolve the shared packages of the first target that has a wheel to build.
+  public Prefetch(SyncPlan plan, Planner planner) {
+    downloads =
+        plan.wheels(PlannedWheel.Action.BUILD).stream()
+            .findFirst()
+            .filter(_ -> plan.request().kind().hermetic() && !plan.request().upgrade().isUpgrade())
+            .flatMap(first -> Attempt.get(() -> new Downloads(plan, first.target(), planner)));
+    downloads.ifPresent(target -> submit(fromChannel, target.shared::get));
+  }
+
+  /// Begins the downloads.
+  public void start() {
+    downloads.ifPresent(Downloads::start);
+  }
+
+  private void submit(ExecutorService pool, Runnable download) {
+    pool.execute(() -> {
+      try {
+        if (!stopped) {
+          download.run();
+        }
+      } catch (RuntimeException | OutOfMemoryError _) {
+        stopped = true;
+      }
+    });
+  }
+
+  @Override
+  public void close() {
+    List<Runnable> _ = fromIndex.shutdownNow();
+    List<Runnable> _ = fromChannel.shutdownNow();
+    fromIndex.close();
+    fromChannel.close();
+  }
+
+  /// The downloads for one target.
+  private final class Downloads {
+    private final SyncTarget target;
+    private final List<PlannedWheel> wheels;
+    private final Store store;
+    private final Indexes indexes;
+    private final Sources sources;
+    private final CondaForge channel;
+    private final Lazy<PinnedToolchain> shared;
+
+    Downloads(SyncPlan plan, SyncTarget target, Planner planner) {
+      BuildRequest request = plan.request().build().withTargets(List.of(target.key()));
+      this.target = target;
+      wheels =
+          plan.wheels(target).stream()
+              .filter(
+                  wheel -> wheel.action() == PlannedWheel.Action.BUILD && isPinned(wheel.line()))
+              .toList();
+      store = planner.host().store();
+      indexes = planner.hermeticIndexes(request, List.of(target.input()));
+      sources =
+          new Sources(
+              store, indexes.sdists(), _ -> false, Version.parse(target.python().version()));
+      channel = planner.channel(request);
+      shared =
+          new Lazy<>(
+              plan.project().needsNewLock()
+                  ? planner.toolchainToLock(request, channel)
+                  : target.lock().hermetic()::orElseThrow);
+    }
+
+    private static boolean isPinned(RequirementLine line) {
+      return line.target() instanceof Target.Named(Requirement named)
+          && named.specifier().pin().isPresent();
+    }
+
+    void start() {
+      submit(
+          fromChannel,
+          () -> {
+            RootFolder _ = channel.root(shared.get());
+            stopped = true;
+          });
+      for (PlannedWheel wheel : wheels) {
+        wheel
+            .entry()
+            .ifPresentOrElse(
+                entry -> {
+                  submit(fromChannel, () -> fetchCompilers(entry.pins()));
+                  submit(fromIndex, () -> fetchLocked(wheel, entry));
+                },
+                () -> submit(fromIndex, () -> fetchNew(wheel.line())));
+      }
+    }
+
+    private void fetchLocked(PlannedWheel wheel, LockedPackage entry) {
+      SourcePackage _ = sources.get(wheel.toBuild(false).wanted());
+      PackageIndex index = indexes.tools();
+      for (Release tool : entry.buildRequirements()) {
+        // Only the Python itself can choose among several wheels.
+        List<DistributionFile> files =
+            target.lock().requirement(tool).files().stream()
+                .filter(DistributionFile::isWheel)
+                .toList();
+        if (files.size() == 1) {
+          Digest _ =
+              index.exclusively(
+                  tool.name(), () -> index.downloadKnown(tool.name(), files.getFirst(), store));
+        }
+      }
+    }
+
+    private void fetchNew(RequirementLine line) {
+      InstallerConfig installer = target.input().installer();
+      SourcePackage source =
+          sources
+              .get(new SdistRequest.Line(line, installer.config(), Optional.empty()))
+              .with(installer.of(line.project().orElseThrow()));
+      submit(fromChannel, () -> fetchCompilers(choosePins(source)));
+      source.requires().stream()
+          .map(Requirement::parse)
+          .filter(tool ->
+              tool.appliesTo(target.markers(), Set.of())
+                  && !installer.elsewhere().containsKey(tool.name()))
+          .forEach(tool -> indexes.tools().project(tool.name()));
+    }
+
+    private PackagePins choosePins(SourcePackage source) {
+      return new PinChooser(
+              store, channel, shared.get(), indexes.sdists(), target.markers(), false, _ -> {})
+          .of(source.withDefaults(shared.get().spec().defaults()));
+    }
+
+    private void fetchCompilers(PackagePins pins) {
+      if (!pins.packages().isEmpty()) {
+        Digest _ = channel.rootDigest(shared.get().with(pins));
+      }
+    }
+  }
+}
