@@ -121,14 +121,30 @@ public final class Cleaning {
   /// Removes what was not used for so long, and then what was used longest ago until no more than
   /// `most` bytes are left.
   public Size prune(Duration unused, long most) throws IOException {
+    Instant old = Instant.now().minus(unused);
+    List<Thing> things = oldestFirst();
+    long before = sum(things).bytes();
+    long count = 0;
+    // A removed hard link leaves its share to the others, so the store is measured again.
+    while (true) {
+      long taken = sum(things).bytes();
+      List<Thing> removed =
+          remove(things, (thing, freed) -> thing.used().isBefore(old) || taken - freed > most);
+      if (removed.isEmpty()) {
+        return new Size(count, Math.max(0, before - taken));
+      }
+      count += removed.size();
+      things = oldestFirst();
+    }
+  }
+
+  private List<Thing> oldestFirst() throws IOException {
     List<Thing> all = new ArrayList<>();
     for (String part : PARTS.keySet()) {
       all.addAll(things(part));
     }
     all.sort(Comparator.comparing(Thing::used));
-    Instant old = Instant.now().minus(unused);
-    long taken = sum(all).bytes();
-    return sum(remove(all, (thing, freed) -> thing.used().isBefore(old) || taken - freed > most));
+    return all;
   }
 
   /// Whether something is to go, after so many bytes of others went.

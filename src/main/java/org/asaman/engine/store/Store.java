@@ -364,7 +364,6 @@ public final class Store implements AutoCloseable {
   /// For a run that lives for long: it no longer needs what it used before, but for what stores
   /// that it opened since have used.
   public void forget() {
-
     // If this fails, more is kept than is needed.
     Attempt.quietly(workspace::renew);
   }

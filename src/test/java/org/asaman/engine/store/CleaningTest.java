@@ -169,6 +169,18 @@ final class CleaningTest {
   }
 
   @Test
+  void aFileIsFreedOnlyWithItsLastName() throws Exception {
+    try (Store store = Store.open(folder)) {
+      Path unpacked = Files.createDirectory(folder.resolve("trees/package"));
+      Path root = Files.createDirectory(folder.resolve("roots/root"));
+      Files.createLink(root.resolve("cc"), Files.writeString(unpacked.resolve("cc"), "shared"));
+
+      assertThat(store.cleaning().prune(Duration.ofDays(1), BLOCK / 2))
+          .isEqualTo(new Size(2, BLOCK));
+    }
+  }
+
+  @Test
   void aFileWithSeveralNamesCountsOnce() throws Exception {
     try (Store store = Store.open(folder)) {
       Path one = Files.createDirectory(folder.resolve("trees/one"));
