@@ -285,7 +285,8 @@ public final class PackageIndex {
     }
   }
 
-  /// Fetches files of a project while no other thread does, so that the next one finds them cached.
+  /// Fetches files of a project while no other thread does, so that a file with a known hash comes
+  /// only once.
   public <T> T exclusively(ProjectName project, Supplier<T> fetch) {
     return Parallel.exclusively(fetching.computeIfAbsent(project, _ -> new ReentrantLock()), fetch);
   }

@@ -22,7 +22,7 @@ public record Indexes(
     return of(plan, hostPython(plan), host, listener);
   }
 
-  /// The Python of a plan, if it is one of this machine. Only that has a configuration of pip.
+  /// The Python of a plan, if it is one of this machine. Its pip's configuration then applies.
   static Optional<Interpreter> hostPython(BuildPlan plan) {
     return Optional.of(plan.python()).filter(python -> python.site().isHost());
   }

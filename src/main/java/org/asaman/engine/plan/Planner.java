@@ -323,8 +323,10 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
   }
 
   /// The indexes that hermetic builds of these inputs will use, before their Python is there.
-  public Indexes hermeticIndexes(BuildRequest request, List<RequirementsInput> inputs) {
-    return systems.indexes(plan(request, systems.anyOnHost(request), inputs), Optional.empty());
+  public Indexes hermeticIndexes(
+      BuildRequest request, List<RequirementsInput> inputs, Map<String, String> markers) {
+    return systems.indexes(
+        plan(request, systems.anyOnHost(request), inputs, markers), Optional.empty());
   }
 
   /// The channel that hermetic builds of a request will use.
@@ -366,7 +368,7 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
     IndexOptions index =
         index(
             request,
-            here,
+            here.python().markers(),
             parsed.stream().flatMap(file -> file.requirements().stream()).toList(),
             List.of());
     return new BuildPlan(request, here, index, List.of(), List.of(), List.of(), List.of());
@@ -387,10 +389,19 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
 
   private BuildPlan plan(
       BuildRequest request, TargetSystem system, List<RequirementsInput> inputs) {
+    return plan(request, system, inputs, system.python().markers());
+  }
+
+  /// @param markers decide which of the project's indexes a package comes from
+  private BuildPlan plan(
+      BuildRequest request,
+      TargetSystem system,
+      List<RequirementsInput> inputs,
+      Map<String, String> markers) {
     IndexOptions index =
         index(
             request,
-            system,
+            markers,
             inputs.stream().map(RequirementsInput::file).toList(),
             inputs.stream().flatMap(input -> input.lines().stream()).toList());
     return new BuildPlan(request, system, index, inputs, List.of(), List.of(), List.of());
@@ -398,13 +409,11 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
 
   private IndexOptions index(
       BuildRequest request,
-      TargetSystem system,
+      Map<String, String> markers,
       List<RequirementsFile> read,
       List<RequirementLine> lines) {
     IndexOptions index =
-        request
-            .index()
-            .sdists(read, ProjectIndexes.read(request, lines, host, system.python().markers()));
+        request.index().sdists(read, ProjectIndexes.read(request, lines, host, markers));
     return request
         .packages()
         .stated()

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -49,7 +50,7 @@ public final class CondaForge {
   private final Optional<String> offline;
   private final PackageFiles packageFiles;
   private final PackageSupply supply;
-  private final ReentrantLock asking = new ReentrantLock();
+  private final Map<Digest, ReentrantLock> questions = new ConcurrentHashMap<>();
   private final Supplier<Optional<Instant>> cutoff;
   private final Once<PinnedToolchain, InstalledToolchain> installed = new Once<>();
   private final Once<PinnedToolchain, RootFolder> roots = new Once<>();
@@ -476,7 +477,7 @@ public final class CondaForge {
             day);
     // A thread that has the same question as another waits for its cached answer.
     return Parallel.exclusively(
-        asking,
+        questions.computeIfAbsent(key, _ -> new ReentrantLock()),
         () ->
             store
                 .cachedText(key)

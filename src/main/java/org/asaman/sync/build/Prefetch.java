@@ -5,18 +5,22 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Supplier;
 import org.asaman.engine.exec.RootFolder;
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.fetch.Sources;
 import org.asaman.engine.hermetic.PinChooser;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.Lazy;
+import org.asaman.engine.index.IndexOptions;
+import org.asaman.engine.index.Once;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.plan.Indexes;
 import org.asaman.engine.plan.Planner;
+import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.CondaForge;
@@ -24,6 +28,7 @@ import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
@@ -54,7 +59,7 @@ public final class Prefetch implements AutoCloseable {
             .findFirst()
             .filter(_ -> plan.request().kind().hermetic() && !plan.request().upgrade().isUpgrade())
             .flatMap(first -> Attempt.get(() -> new Downloads(plan, first.target(), planner)));
-    downloads.ifPresent(target -> submit(fromChannel, target.shared::get));
+    downloads.ifPresent(Downloads::resolve);
   }
 
   /// Begins the downloads.
@@ -90,32 +95,46 @@ public final class Prefetch implements AutoCloseable {
     private final Indexes indexes;
     private final Sources sources;
     private final CondaForge channel;
-    private final Lazy<PinnedToolchain> shared;
+    private final Supplier<PinnedToolchain> shared;
 
     Downloads(SyncPlan plan, SyncTarget target, Planner planner) {
       BuildRequest request = plan.request().build().withTargets(List.of(target.key()));
       this.target = target;
       wheels =
           plan.wheels(target).stream()
-              .filter(
-                  wheel -> wheel.action() == PlannedWheel.Action.BUILD && isPinned(wheel.line()))
+              .filter(wheel ->
+                  wheel.action() == PlannedWheel.Action.BUILD && pin(wheel.line()).isPresent())
               .toList();
       store = planner.host().store();
-      indexes = planner.hermeticIndexes(request, List.of(target.input()));
+      indexes = planner.hermeticIndexes(request, List.of(target.input()), target.markers());
       sources =
           new Sources(
               store, indexes.sdists(), _ -> false, Version.parse(target.python().version()));
       channel = planner.channel(request);
-      shared =
-          new Lazy<>(
-              plan.project().needsNewLock()
-                  ? planner.toolchainToLock(request, channel)
-                  : target.lock().hermetic()::orElseThrow);
+      Supplier<PinnedToolchain> solver =
+          plan.project().needsNewLock()
+              ? planner.toolchainToLock(request, channel)
+              : target.lock().hermetic()::orElseThrow;
+      Once<PythonTarget, PinnedToolchain> solutions = new Once<>();
+      shared = () -> solutions.get(target.key(), solver::get);
     }
 
-    private static boolean isPinned(RequirementLine line) {
+    private static Optional<Version> pin(RequirementLine line) {
       return line.target() instanceof Target.Named(Requirement named)
-          && named.specifier().pin().isPresent();
+          ? named.specifier().pin()
+          : Optional.empty();
+    }
+
+    private boolean isOnIndex(ProjectName tool) {
+      return !target.input().installer().elsewhere().containsKey(tool);
+    }
+
+    void resolve() {
+      submit(
+          fromChannel,
+          () -> {
+            PinnedToolchain _ = shared.get();
+          });
     }
 
     void start() {
@@ -130,7 +149,7 @@ public final class Prefetch implements AutoCloseable {
             .entry()
             .ifPresentOrElse(
                 entry -> {
-                  submit(fromChannel, () -> fetchCompilers(entry.pins()));
+                  submit(fromChannel, () -> layOutRoot(entry.pins()));
                   submit(fromIndex, () -> fetchLocked(wheel, entry));
                 },
                 () -> submit(fromIndex, () -> fetchNew(wheel.line())));
@@ -146,7 +165,7 @@ public final class Prefetch implements AutoCloseable {
             target.lock().requirement(tool).files().stream()
                 .filter(DistributionFile::isWheel)
                 .toList();
-        if (files.size() == 1) {
+        if (files.size() == 1 && isOnIndex(tool.name())) {
           Digest _ =
               index.exclusively(
                   tool.name(), () -> index.downloadKnown(tool.name(), files.getFirst(), store));
@@ -155,17 +174,29 @@ public final class Prefetch implements AutoCloseable {
     }
 
     private void fetchNew(RequirementLine line) {
+      ProjectName name = line.project().orElseThrow();
+      if (line.hashes().isEmpty()) {
+        DistributionFile file =
+            new SdistFinder(indexes.sdists())
+                .pinned(name, pin(line).orElseThrow(), List.of())
+                .getFirst()
+                .file();
+        if (file.sha256().isEmpty() && IndexOptions.path(file.url()).isEmpty()) {
+          return; // The cache finds a download only by its hash, so the build would repeat it.
+        }
+      }
       InstallerConfig installer = target.input().installer();
       SourcePackage source =
           sources
               .get(new SdistRequest.Line(line, installer.config(), Optional.empty()))
-              .with(installer.of(line.project().orElseThrow()));
-      submit(fromChannel, () -> fetchCompilers(choosePins(source)));
+              .with(installer.of(name));
+      submit(fromChannel, () -> layOutRoot(choosePins(source)));
       source.requires().stream()
           .map(Requirement::parse)
           .filter(tool ->
               tool.appliesTo(target.markers(), Set.of())
-                  && !installer.elsewhere().containsKey(tool.name()))
+                  && tool.url().isEmpty()
+                  && isOnIndex(tool.name()))
           .forEach(tool -> indexes.tools().project(tool.name()));
     }
 
@@ -175,7 +206,8 @@ public final class Prefetch implements AutoCloseable {
           .of(source.withDefaults(shared.get().spec().defaults()));
     }
 
-    private void fetchCompilers(PackagePins pins) {
+    /// This runs no code of a package, so the pins of a lock need no check yet.
+    private void layOutRoot(PackagePins pins) {
       if (!pins.packages().isEmpty()) {
         Digest _ = channel.rootDigest(shared.get().with(pins));
       }

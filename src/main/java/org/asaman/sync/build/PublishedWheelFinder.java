@@ -34,7 +34,8 @@ final class PublishedWheelFinder {
 
   PublishedWheelFinder(SyncPlan plan, Planner planner) {
     this.plan = plan;
-    this.finder = new Lazy<>(() -> new SdistFinder(plan.project().buildIndexes(planner).sdists()));
+    this.finder =
+        new Lazy<>(() -> new SdistFinder(plan.project().indexesOfBuilds(planner).sdists()));
   }
 
   private List<PlannedWheel> wheelsOf(OnlyBinary name) {

@@ -64,9 +64,12 @@ public record SyncProject(
   }
 
   /// The indexes that its builds use. A page that is read before them is not fetched again.
-  public Indexes buildIndexes(Planner planner) {
+  public Indexes indexesOfBuilds(Planner planner) {
     return request.kind().hermetic()
-        ? planner.hermeticIndexes(request.build(), targets.stream().map(SyncTarget::input).toList())
+        ? planner.hermeticIndexes(
+            request.build(),
+            targets.stream().map(SyncTarget::input).toList(),
+            targets.getFirst().markers())
         : indexes(planner);
   }
 
