@@ -65,6 +65,7 @@ final class EmbeddedComponents {
         wheel.wheel().file().map(WheelSbom::read).orElse(new WheelSbom(List.of(), Map.of()));
     sbom.components().stream()
         .filter(component -> !isTheWheel(component))
+        .map(this::withRecordedLicense)
         .map(this::complete)
         .forEach(components::add);
     Set<String> declared =
@@ -143,6 +144,21 @@ final class EmbeddedComponents {
     return (component.is("pypi") || component.purl().isEmpty())
         && ProjectName.normalise(component.name())
             .equals(ProjectName.normalise(wheel.wheel().name()));
+  }
+
+  /// Readers of evidence find the licence of a build record under `license.name`.
+  private static List<Component.License> licenses(BuildRecord.Owner owner) {
+    return owner.license().map(text -> new Component.License(text, false)).stream().toList();
+  }
+
+  private Component withRecordedLicense(Component library) {
+    return wheel.grafts().stream()
+        .flatMap(graft -> graft.owner().stream())
+        .filter(
+            owner -> owner.license().isPresent() && Provenance.purl(owner).equals(library.purl()))
+        .findFirst()
+        .map(owner -> library.withLicenses(licenses(owner)))
+        .orElse(library);
   }
 
   /// Adds the hash from the lock, and a library's upstream name and CPE.
@@ -275,9 +291,7 @@ final class EmbeddedComponents {
             .flatMap(BuildRecord.Graft::owner)
             .map(owner ->
                 complete(Component.of(owner.name(), owner.version(), Provenance.purl(owner)))
-                    .withLicenses(
-                        owner.license().map(text -> new Component.License(text, false)).stream()
-                            .toList()))
+                    .withLicenses(licenses(owner)))
             .or(() -> strings.stream().filter(found -> found.name().equals(name)).findFirst())
             .orElse(Component.of(name, "", ""));
     try (InputStream in = archive.read(member)) {
