@@ -89,6 +89,7 @@ def test_a_sync_reads_sdists_and_fetches_their_compilers_while_it_waits_for_pyth
 
     mirror.answer = answer
     project.write({"links/markupsafe-99/PKG-INFO": "Metadata-Version: 2.1\nName: markupsafe\nVersion: 99\n", "links/markupsafe-99/fast.c": "",
+                   "links/markupsafe-99/setup.py": "",
                    "requirements.txt": "--find-links links\nmarkupsafe==99\n"})
     project.at("links").run("tar czf markupsafe-99.tar.gz markupsafe-99")
     project.run(f"asaman sync --no-hash --no-install --python 3.12 --toolchain-mirror {mirror.root}/", ARRIVED, code=2)
