@@ -64,7 +64,7 @@ def timed(project: Path, script: str) -> str:
     figures = shell(project, script)
     watch.done.set()
     result = "failed" if figures.failed else "passed"
-    return f"{result} | {figures.wall / 60:.1f} min | {figures.cpu / 60:.1f} min of CPU | {watch.count} compilers | {watch.megabytes} MB"
+    return f"{result} | {figures.wall / 60:.2f} min | {figures.cpu / 60:.1f} min of CPU | {watch.count} compilers | {watch.megabytes} MB"
 
 
 def new_project(project: Path, pins: list[str]) -> str:
