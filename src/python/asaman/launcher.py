@@ -27,6 +27,15 @@ QUICK = [
     "-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.02",
     "-XX:CompileCommand=CompileThresholdScaling,sun.security.provider.DigestBase::*,0.05",
 ]
+# Profiling slows down all code, and serves only the optimising compiler, which a sync hardly uses. A later Java may lack these options.
+NO_PROFILING = [
+    "-XX:+IgnoreUnrecognizedVMOptions",
+    "-XX:+UnlockDiagnosticVMOptions",
+    "-XX:-C1ProfileBranches",
+    "-XX:-C1ProfileCalls",
+    "-XX:-C1ProfileCheckcasts",
+    "-XX:TypeProfileLevel=0",
+]
 # A build shares the processors with compilers. Of its own work, only deflating is worth optimising too.
 BUILDS = [*SHORT_RUNS, *QUICK, "-XX:CompileCommand=MaxNodeLimit,com.jcraft.jzlib.*::*,80000"]
 BEHAVIOUR = [
@@ -71,7 +80,8 @@ def class_archive(app: str) -> str:
 def compiler_options(arguments: tuple[str, ...]) -> list[str]:
     if "--quick" in arguments:
         return QUICK
-    return BUILDS if arguments and arguments[0] in ("build", "lock", "sync") else SHORT_RUNS
+    by_command = {"build": BUILDS, "lock": BUILDS, "sync": BUILDS + NO_PROFILING}
+    return by_command.get(arguments[0], SHORT_RUNS) if arguments else SHORT_RUNS
 
 
 def jvm(home: str, app: str | None, *options: str, arguments: tuple[str, ...] = (), main: str = MAIN) -> list[str]:
