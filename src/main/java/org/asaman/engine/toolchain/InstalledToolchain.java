@@ -20,6 +20,7 @@ public final class InstalledToolchain implements InputFolder {
   private final PackageFiles files;
   private final Digest directory;
   private final Lazy<Path> folder = new Lazy<>(this::layOut);
+  private volatile boolean stored;
 
   InstalledToolchain(Store store, PackageFiles files, Digest directory) {
     this.store = store;
@@ -43,7 +44,10 @@ public final class InstalledToolchain implements InputFolder {
 
   @Override
   public void storeFiles() {
-    files.storeBlobs(directory);
+    if (!stored) {
+      files.storeBlobs(directory);
+      stored = true;
+    }
   }
 
   @Override
