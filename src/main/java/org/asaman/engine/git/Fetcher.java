@@ -12,16 +12,15 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.process.KeyedLocks;
 import org.asaman.engine.process.Parallel;
 import org.asaman.engine.store.Deletion;
 import org.asaman.engine.store.FileLocks;
@@ -37,7 +36,7 @@ final class Fetcher {
   private static final String KEPT = "refs/fetched/";
 
   /// A file lock keeps out other processes only.
-  private static final Map<Path, ReentrantLock> LOCKS = new ConcurrentHashMap<>();
+  private static final KeyedLocks<Path> LOCKS = new KeyedLocks<>();
 
   private final long mostBytes;
   private final Remote remote;
@@ -235,7 +234,7 @@ final class Fetcher {
   }
 
   private void alone(Runnable fetch) {
-    ReentrantLock lock = LOCKS.computeIfAbsent(folder, _ -> new ReentrantLock());
+    ReentrantLock lock = LOCKS.of(folder);
     lock.lock();
     try (FileChannel file =
             FileChannel.open(

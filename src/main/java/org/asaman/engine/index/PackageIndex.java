@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.process.Backoff;
+import org.asaman.engine.process.KeyedLocks;
 import org.asaman.engine.process.Parallel;
 import org.asaman.engine.store.ScratchFolder;
 import org.asaman.engine.store.Store;
@@ -49,7 +49,7 @@ public final class PackageIndex {
   private volatile Listener downloads = _ -> {};
   private final ConcurrentMap<Index, LinkedFiles> flat = new ConcurrentHashMap<>();
   private final Optional<String> offline;
-  private final Map<ProjectName, ReentrantLock> fetching = new ConcurrentHashMap<>();
+  private final KeyedLocks<ProjectName> fetching = new KeyedLocks<>();
   private final Map<ProjectName, ReleaseFilter> filters = new ConcurrentHashMap<>();
   private final Map<ProjectName, Map<String, String>> validators = new ConcurrentHashMap<>();
   private final ConcurrentMap<ProjectName, Lazy<Optional<Project>>> indexed;
@@ -288,7 +288,7 @@ public final class PackageIndex {
   /// Fetches files of a project while no other thread does, so that a file with a known hash comes
   /// only once.
   public <T> T exclusively(ProjectName project, Supplier<T> fetch) {
-    return Parallel.exclusively(fetching.computeIfAbsent(project, _ -> new ReentrantLock()), fetch);
+    return Parallel.exclusively(fetching.of(project), fetch);
   }
 
   /// Whether no index is asked.

@@ -2,10 +2,9 @@ package org.asaman.engine.system;
 
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.asaman.engine.exec.SandboxCheck;
+import org.asaman.engine.process.KeyedLocks;
 import org.asaman.engine.process.ValueOrProblem;
 import org.asaman.engine.store.HostFiles;
 import org.asaman.engine.store.Store;
@@ -20,7 +19,7 @@ public record BuildHost(
     Store store,
     Map<String, String> environment,
     SandboxCheck sandbox,
-    ConcurrentMap<Digest, ReentrantLock> locks) {
+    KeyedLocks<Digest> locks) {
 
   public BuildHost(String program, Path uv, Store store, Map<String, String> environment) {
     this(
@@ -29,7 +28,7 @@ public record BuildHost(
         store,
         Map.copyOf(environment),
         new SandboxCheck(store, environment),
-        new ConcurrentHashMap<>());
+        new KeyedLocks<>());
   }
 
   /// The digests of this machine's files, as the cache remembers them.
@@ -40,7 +39,7 @@ public record BuildHost(
   /// Builds a source while no other run does: the second waits, and then finds what the first has
   /// built.
   public <T> T alone(Digest source, ValueOrProblem.Step<T> work) throws InterruptedException {
-    ReentrantLock lock = locks.computeIfAbsent(source, _ -> new ReentrantLock());
+    ReentrantLock lock = locks.of(source);
     lock.lockInterruptibly();
     try {
       return work.run();

@@ -16,8 +16,6 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -29,6 +27,7 @@ import org.asaman.engine.event.Listener;
 import org.asaman.engine.exec.RootFolder;
 import org.asaman.engine.index.Once;
 import org.asaman.engine.platform.Platform;
+import org.asaman.engine.process.KeyedLocks;
 import org.asaman.engine.process.Parallel;
 import org.asaman.engine.store.CachedJson;
 import org.asaman.engine.store.Store;
@@ -50,7 +49,7 @@ public final class CondaForge {
   private final Optional<String> offline;
   private final PackageFiles packageFiles;
   private final PackageSupply supply;
-  private final Map<Digest, ReentrantLock> questions = new ConcurrentHashMap<>();
+  private final KeyedLocks<Digest> questions = new KeyedLocks<>();
   private final Supplier<Optional<Instant>> cutoff;
   private final Once<PinnedToolchain, InstalledToolchain> installed = new Once<>();
   private final Once<PinnedToolchain, RootFolder> roots = new Once<>();
@@ -477,7 +476,7 @@ public final class CondaForge {
             day);
     // A thread that has the same question as another waits for its cached answer.
     return Parallel.exclusively(
-        questions.computeIfAbsent(key, _ -> new ReentrantLock()),
+        questions.of(key),
         () ->
             store
                 .cachedText(key)
