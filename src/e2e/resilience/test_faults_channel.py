@@ -93,3 +93,34 @@ def test_a_sync_reads_sdists_and_fetches_their_compilers_while_it_waits_for_pyth
                    "requirements.txt": "--find-links links\nmarkupsafe==99\n"})
     project.at("links").run("tar czf markupsafe-99.tar.gz markupsafe-99")
     project.run(f"asaman sync --no-hash --no-install --python 3.12 --toolchain-mirror {mirror.root}/", ARRIVED, code=2)
+
+
+def test_an_early_download_asks_the_index_only_for_what_a_build_would_take_from_it(project, mirror):
+    """The cache cannot find an sdist without a hash again, so that one waits for its build."""
+    offered, tool_requested = files(), threading.Event()
+    sync = f"asaman sync --no-hash --no-install --python 3.12 --toolchain-mirror {mirror.root}/"
+    tools = ["for-windows; sys_platform == 'win32'", f"private @ {mirror.root}/private-1-py3-none-any.whl", "public"]
+    for name in ("unhashed", "hashed"):
+        project.write({f"{name}-1/PKG-INFO": f"Metadata-Version: 2.1\nName: {name}\nVersion: 1\n",
+                       f"{name}-1/pyproject.toml": f'[build-system]\nrequires = {json.dumps(tools)}\nbuild-backend = "public"\n'})
+        project.run(f"tar czf {name}-1.tar.gz {name}-1")
+        mirror.publish({f"{name}-1.tar.gz": (project / f"{name}-1.tar.gz").read_bytes()})
+    mirror.projects["unhashed"]["unhashed-1.tar.gz"]["hashes"] = {}
+
+    def answer(request):
+        if request.name == "public":
+            tool_requested.set()
+        if request.name.startswith("python-3"):
+            tool_requested.wait(90)
+
+    # This index has no conda client, so a run that fails for want of Python first puts it into the cache.
+    mirror.files |= {path: content for path, content in offered.items() if "/python-3" not in path}
+    project.at("empty").write({"requirements.txt": ""})
+    project.at("empty").run(sync, "is missing", code=1)
+    mirror.files |= offered
+    mirror.answer = answer
+    project.write({"requirements.txt": "unhashed==1\nhashed==1\n"})
+    project.env |= {"PIP_INDEX_URL": mirror.url, "UV_DEFAULT_INDEX": mirror.url, "PIP_FIND_LINKS": None}
+    project.run(sync, ARRIVED, code=2)
+    assert {path for path in mirror.asked if path.startswith(("/simple/", "/files/"))} == {
+        "/simple/unhashed/", "/simple/hashed/", "/files/hashed-1.tar.gz", "/simple/public/"}
