@@ -14,6 +14,7 @@ import http.server
 import os
 import re
 import shutil
+import statistics
 import subprocess
 import tarfile
 import tempfile
@@ -23,7 +24,7 @@ from functools import partial
 from pathlib import Path
 
 from hermetic import SMALL
-from measure import Figures, in_turn, table
+from measure import PROCESSORS, Figures, in_turn, spread, table
 
 CHECKOUT = Path(__file__).resolve().parents[1]
 RUNS = 5
@@ -54,6 +55,13 @@ def again(project: Path, words: list[str | Path], _run: int) -> Figures:
     return Figures([(project, words)])
 
 
+def without_java(runs: list[Figures], peer: list[Figures]) -> str:
+    """The least time that asaman's child processes need, with all processors busy, and its ratio to the peer's time."""
+    floors = [(run.cpu - run.own_cpu) / PROCESSORS for run in runs]
+    ratio = statistics.median(floor / run.wall for floor, run in zip(floors, peer, strict=True))
+    return f"asaman's child processes alone: {spread(floors)} s, {ratio:.2f} x"
+
+
 def speed(asaman: Path, project: Path) -> None:
     uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
     cold = {
@@ -74,14 +82,25 @@ def share(asaman: Path, project: Path) -> None:
         os.sync()
         return from_nothing(project, [*words, "--no-dev", "--no-install-project"], run)
 
+    def bare_steps(urls: list[str], _run: int) -> Figures:
+        """Starts asaman, lets uv fetch and install the same wheels, and hashes the installed files. It reads no lock."""
+        os.sync()
+        with tempfile.TemporaryDirectory(dir=project.parent) as folder:
+            steps = [[asaman, "sync", "--help"],
+                     [uv, "pip", "install", "--no-cache", "--no-config", "--no-deps", "--python", project / ".venv", "--target", "site", *urls],
+                     "find site -type f -exec openssl sha256 {} +".split()]
+            return Figures([(folder, words) for words in steps])
+
     with tempfile.TemporaryDirectory() as place:
         for wheel in project.glob("wheels/*.whl"):
             shutil.copy(wheel, place)
         with FileServer(("127.0.0.1", 0), partial(QuietFiles, directory=place)) as server:
             threading.Thread(target=server.serve_forever, daemon=True).start()
-            fetch = ["sync", "--locked", "--no-build", f"--wheels-from=http://127.0.0.1:{server.server_port}"]
+            address = f"http://127.0.0.1:{server.server_port}"
+            fetch = ["sync", "--locked", "--no-build", f"--wheels-from={address}"]
             tools = {"uv sync, empty cache": partial(without_wheels, [uv, "sync", "--frozen"]),
-                     "asaman sync --wheels-from, empty cache": partial(without_wheels, [asaman, *fetch])}
+                     "asaman sync --wheels-from, empty cache": partial(without_wheels, [asaman, *fetch]),
+                     "the bare steps": partial(bare_steps, [f"{address}/{name}" for name in os.listdir(place)])}
             print(table(in_turn(RUNS, tools), next(iter(tools))))
             server.shutdown()
 
@@ -120,7 +139,8 @@ def first(asaman: Path, folder: Path) -> None:
             f"{sample}: asaman sync": partial(measure, project, [asaman, "sync", "--python", "3.11", "--no-hash"], made),
             f"{sample}: asaman verify wheels": partial(measure, project, [asaman, "verify", "wheels"], ""),
         })
-        print(table(figures, f"{sample}: uv"), table(figures, f"{sample}: pixi"), sep="\n\n")
+        for row in (f"{sample}: uv", f"{sample}: pixi"):
+            print(table(figures, row), without_java(figures[f"{sample}: asaman sync"], figures[row]), "", sep="\n")
 
 
 def made_up(folder: Path, name: str) -> str:
