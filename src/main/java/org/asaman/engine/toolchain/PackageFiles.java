@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.asaman.engine.exec.Folders;
 import org.asaman.engine.store.Store;
@@ -17,6 +18,7 @@ import org.asaman.formats.problem.Attempt;
 final class PackageFiles {
   private final Store store;
   private final Map<Digest, Location> locations = new ConcurrentHashMap<>();
+  private final Set<Path> damagedFolders = ConcurrentHashMap.newKeySet();
 
   /// @param folder that of the whole package
   private record Location(Path folder, String path, boolean hashed) {}
@@ -64,8 +66,12 @@ final class PackageFiles {
       return store.path(content);
     }
     Path file = location.folder().resolve(location.path());
+    if (damagedFolders.contains(location.folder())) {
+      throw Store.changed(location.folder());
+    }
     if (!location.hashed()) {
       if (!Attempt.orEmpty(() -> Digest.ofFile(file)).equals(Optional.of(content))) {
+        damagedFolders.add(location.folder());
         store.removeFolder(location.folder());
         throw Store.changed(file);
       }
