@@ -100,6 +100,11 @@ public final class Store implements AutoCloseable {
     workspace.deleteLater(temporaryFolder);
   }
 
+  /// Waits until the folders of [#discardLater] are gone.
+  public void awaitDiscards() {
+    workspace.awaitDeletions();
+  }
+
   public Digest put(byte[] content) {
     Digest digest = Digest.of(content);
     if (!has(digest)) {

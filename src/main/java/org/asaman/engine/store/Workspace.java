@@ -18,11 +18,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.asaman.formats.problem.Attempt;
 
@@ -40,8 +41,7 @@ final class Workspace implements AutoCloseable {
   private final Path folder;
   private final FileChannel lock;
   private final AtomicLong count = new AtomicLong();
-  private final ExecutorService deletions =
-      Executors.newThreadPerTaskExecutor(Thread.ofPlatform().factory());
+  private final Queue<CompletableFuture<Void>> deletions = new ConcurrentLinkedQueue<>();
 
   private Workspace(Path folder, FileChannel lock) {
     this.folder = folder;
@@ -154,12 +154,16 @@ final class Workspace implements AutoCloseable {
   }
 
   void deleteLater(Path path) {
-    deletions.execute(() -> delete(path));
+    deletions.add(CompletableFuture.runAsync(() -> delete(path), Thread.ofPlatform()::start));
+  }
+
+  void awaitDeletions() {
+    deletions.forEach(CompletableFuture::join);
   }
 
   @Override
   public void close() {
-    deletions.close();
+    awaitDeletions();
     try (lock) {
       Deletion.of(folder);
       Files.deleteIfExists(lockFile(folder));

@@ -126,6 +126,8 @@ public final class InstallStep {
             .showOnce(parsed, python.markers(), manifest)
             .ifPresent(log::on);
       }
+      // The installed files are hard links into uv's cache, so deleting that changes their ctime.
+      planner.host().store().awaitDiscards();
       log.memory().wrote(venv.folder());
       log.memory().wrote(venv.folder().resolve(VirtualEnvironment.CONFIG));
       venv.tool().stream().flatMap(tool -> tool.files(venv.folder())).forEach(log.memory()::wrote);

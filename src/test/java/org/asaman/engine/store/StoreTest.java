@@ -477,6 +477,20 @@ final class StoreTest {
   }
 
   @Test
+  void aRunCanWaitUntilADiscardedFolderHasGivenUpItsLinks(@TempDir Path work) throws IOException {
+    try (Store store = Store.open(folder)) {
+      Path installed = Files.createFile(work.resolve("installed"));
+      Path cache = store.temporaryFolder("uv");
+      for (int link = 0; link < 500; link++) {
+        Files.createLink(cache.resolve("link" + link), installed);
+      }
+      store.discardLater(cache);
+      store.awaitDiscards();
+      assertThat(Files.getAttribute(installed, "unix:nlink")).isEqualTo(1);
+    }
+  }
+
+  @Test
   void eachUseOfABlobGetsItsOwnMode(@TempDir Path work) throws IOException {
     try (Store own = Store.open(work.resolve("store"))) {
       // Older caches have executable blobs.
