@@ -83,7 +83,7 @@ def share(asaman: Path, project: Path) -> None:
         return from_nothing(project, [*words, "--no-dev", "--no-install-project"], run)
 
     def bare_steps(urls: list[str], _run: int) -> Figures:
-        """Starts asaman, lets uv fetch and install the same wheels, and hashes the installed files. It reads no lock."""
+        """Starts asaman, lets uv install every wheel, and hashes the files. That is a floor if the project has no wheel that it skips."""
         os.sync()
         with tempfile.TemporaryDirectory(dir=project.parent) as folder:
             steps = [[asaman, "sync", "--help"],
