@@ -12,6 +12,8 @@ from pathlib import Path
 
 CRASH = re.compile(r"a bug in asaman \(|\n\tat org\.asaman\.")
 AUTHOR = {f"GIT_{who}_{what}": text for who in ("AUTHOR", "COMMITTER") for what, text in {"NAME": "demo", "EMAIL": "demo@example.org"}.items()}
+# These lie below the ports that the kernel picks for clients, and for mocks that ask for port 0.
+PORTS = range(12_000, 16_000)
 
 
 class Output(str):
@@ -108,8 +110,17 @@ def wait_for(condition, seconds=300, pause=0.1):
 
 
 def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as listener:
-        return listener.getsockname()[1]
+    """A port that no other test gets, however long its server takes to start.
+
+    This process holds the UDP port of the same number until it ends, which keeps the other workers away.
+    """
+    for port in PORTS:
+        with contextlib.suppress(OSError), socket.socket(type=socket.SOCK_DGRAM) as claim, socket.socket() as probe:
+            claim.bind(("127.0.0.1", port))
+            probe.bind(("127.0.0.1", port))
+            claim.detach()
+            return port
+    raise AssertionError(f"no port in {PORTS} is free")
 
 
 def listens(port):

@@ -92,10 +92,12 @@ def server(project, *options):
         except urllib.error.HTTPError as refusal:
             answer = refusal
         with answer:
-            content = json.load(answer) if route.startswith("/api") and answer.status != 204 else None
+            payload = answer.read()
+            print(method, path, answer.status, payload[:200])
+            content = json.loads(payload) if route.startswith("/api") and answer.status != 204 else None
             return {"answer": f"{answer.status} {answer.headers.get_content_type()}", "json": content}
 
-    with project.start(["asaman", "serve", "-q", "--data", "data", "--port", port, *options], port) as process:
+    with project.start(["asaman", "serve", "-q", "--data", "data", "--log", "-", "--port", port, *options], port) as process:
         yield ask
         process.terminate()
         process.wait()

@@ -34,7 +34,7 @@ def second_worker_gets_busy(farm, build):
 def test_a_cluster_gives_the_same_wheels_through_kills_and_restarts(project, shared, farm):
     farm("install")
     root = small_root(shared)
-    project.env["PORT"] = free_port()  # only now, or another test could take it meanwhile
+    project.env["PORT"] = free_port()
     farm("start 2")
     farm("start", "runs already", code=1)
 

@@ -26,7 +26,6 @@ public final class Postgres implements AutoCloseable {
     Needed.require(found.isPresent(), "PostgreSQL, as Debian has it");
     programs = found.orElseThrow();
     data = folder.resolve("data");
-    port = freePort();
     if (isRoot()) {
       // It refuses to run as root.
       run("install", "-d", "-o", USER, folder.toString());
@@ -41,6 +40,7 @@ public final class Postgres implements AutoCloseable {
             "--auth=trust",
             "--encoding=UTF8",
             "--no-sync"));
+    port = freePort();
     String options = "-p " + port + " -k '' -c listen_addresses=127.0.0.1 -c fsync=off";
     run(asUser("pg_ctl", "-D", data.toString(), "-w", "-l", data + "/log", "-o", options, "start"));
   }
