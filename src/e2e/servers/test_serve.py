@@ -45,13 +45,6 @@ def query(database, statement):
         return connection.execute(statement).fetchall()
 
 
-def is_working(port):
-    """A server that is still starting may reset a connection."""
-    with contextlib.suppress(ConnectionResetError):
-        return "running" in get(f"http://127.0.0.1:{port}/api/queue")
-    return False
-
-
 @contextlib.contextmanager
 def serve(folder, options="", port=None, until=""):
     """Yields the address once the server has printed `until`. It is ended as a service manager does it."""
@@ -79,7 +72,7 @@ def url(workspace, venv):
     workspace.run(f"uv pip compile -q --python {venv} --no-deps --generate-hashes - -o requirements.txt", input=pins)
     port = free_port()
     with workspace.start(f"exec asaman serve --port {port} --data data --log log.json -r requirements.txt", port):
-        wait_for(lambda: is_working(port))
+        wait_for(lambda: "running" in get(f"http://127.0.0.1:{port}/api/queue"))
     assert query(workspace / "data/asaman.db", "select 1 from wheel where state = 'running' and worker <> ''")
     with serve(workspace, "-r requirements.txt", port, until="pip install -i") as address:
         shutil.copytree(workspace / "data", workspace / "copy", ignore=shutil.ignore_patterns("asaman.db*"))
@@ -158,6 +151,16 @@ def test_it_answers_beside_thousands_of_slow_connections(url):
                 with contextlib.suppress(OSError):  # the server may have had enough
                     connection.send(bytes([byte]))
             urlopen(f"{url}/health", timeout=30).close()  # sooner than the server drops them
+
+
+def test_it_answers_its_first_connection_and_a_second_server_is_refused(project):
+    port = free_port()
+    with project.start(f"exec asaman serve --port {port} --data data") as server, socket.socket() as client:
+        while client.connect_ex(("127.0.0.1", port)):
+            assert server.poll() is None
+        client.sendall(b"GET /health HTTP/1.1\r\nHost: localhost\r\n\r\n")
+        assert client.recv(100).startswith(b"HTTP/1.1 200")
+        project.run(f"asaman serve --port {port} --data other", f"cannot listen on 127.0.0.1:{port}", "choose another --port", code=2)
 
 
 def test_the_database_can_be_copied_while_it_runs(workspace, url):

@@ -21,7 +21,7 @@ import io.helidon.webserver.http.ServerResponse;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -165,8 +165,9 @@ public final class IndexServer implements AutoCloseable {
         .certificate()
         .ifPresent(certificate ->
             config.tls(new TlsFiles(certificate, place.key().orElse(certificate)).tls()));
-    // Helidon does not say why it cannot listen, or that it cannot.
-    try (ServerSocket probe = new ServerSocket()) {
+    // Helidon does not say why it cannot listen, or that it cannot. The probe only binds: if it
+    // listened, a client that waits for the port would connect to it and be dropped.
+    try (Socket probe = new Socket()) {
       probe.setReuseAddress(true);
       probe.bind(new InetSocketAddress(place.host(), place.port()));
     } catch (IOException e) {
