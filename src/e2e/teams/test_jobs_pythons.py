@@ -85,3 +85,15 @@ def test_a_shared_wheel_that_loads_keeps_its_bytes(project, asaman):
     before = hashes(project / "wheels")
     asaman("sync --no-install --python 3.14 --python 3.10", "1 wheel for Python 3.14, 3.10: 1 kept")
     assert hashes(project / "wheels") == before
+
+
+@pytest.mark.heavy
+@pytest.mark.root
+@pytest.mark.parametrize("version", ["3.9", "3.14t"])
+def test_a_machine_whose_only_python_cannot_run_the_conda_client_is_told_what_to_install(shared, project, version):
+    python = shared.python(version).parent / "env/bin"
+    project.write({"requirements.txt": "six==1.16.0\n", "sync.sh": f"""
+        find /usr/bin /usr/local/bin -maxdepth 1 -name 'python3.[1-9][0-9]' -exec mount --bind /dev/null {{}} ';'
+        PATH={python}:/usr/bin:/bin "$CHECKOUT/asaman" sync --no-hash --no-install --python 3.12 --cache-dir cache
+    """})
+    project.run("unshare -m sh -e sync.sh", "needs CPython 3.10 or newer", code=1)

@@ -236,7 +236,7 @@ public final class Rattler {
     variables.putAll(more);
     return new ChildProcess(
         command.get(),
-        interpreterFits() ? interpreter.libraryPath().addTo(variables) : variables,
+        canRunClient(interpreter) ? interpreter.libraryPath().addTo(variables) : variables,
         home,
         "",
         LIMIT);
@@ -263,14 +263,14 @@ public final class Rattler {
   }
 
   /// The Python of a root never runs the client: other builds use what it unpacks.
-  private boolean interpreterFits() {
+  private static boolean canRunClient(Interpreter interpreter) {
     return interpreter.site().identity().isEmpty()
         && interpreter.tags().stream()
             .anyMatch(tag -> tag.toString().startsWith("cp3" + OLDEST_PYTHON + "-abi3-"));
   }
 
   private Path python() {
-    if (interpreterFits()) {
+    if (canRunClient(interpreter)) {
       return interpreter.binary();
     }
     SearchPath system = SearchPath.of(Map.of("PATH", Toolchains.SYSTEM_PATH));
@@ -278,14 +278,16 @@ public final class Rattler {
         .boxed()
         .flatMap(minor -> system.find("python3." + minor).stream())
         .findFirst()
-        .or(Interpreter::launcher)
+        .or(() ->
+            Interpreter.launcher()
+                .filter(launcher -> canRunClient(Interpreter.probe(launcher.toString(), Map.of()))))
         .orElseThrow(() ->
             new AsamanException(
                 new Problem.BadTool(
                     "py-rattler",
                     "needs CPython 3."
                         + OLDEST_PYTHON
-                        + " or newer on this machine to fetch toolchains",
+                        + " or newer (not free-threaded) on this machine to fetch toolchains",
                     "install it with your system's package manager")));
   }
 }
