@@ -13,6 +13,7 @@ import time
 
 import pytest
 from harness.index import Index
+from harness.packages import sdist
 
 VERSIONS = {"python": "3.12.1", "python_abi": "3.12", "sysroot_linux-64": "2.28",
             **dict.fromkeys(["bash", "coreutils", "findutils", "grep", "libfaketime", "sed", "tar"], "1.0")}
@@ -88,10 +89,8 @@ def test_a_sync_reads_sdists_and_fetches_their_compilers_while_it_waits_for_pyth
         return request.send(offered[request.path[1:]])
 
     mirror.answer = answer
-    project.write({"links/markupsafe-99/PKG-INFO": "Metadata-Version: 2.1\nName: markupsafe\nVersion: 99\n", "links/markupsafe-99/fast.c": "",
-                   "links/markupsafe-99/setup.py": "",
-                   "requirements.txt": "--find-links links\nmarkupsafe==99\n"})
-    project.at("links").run("tar czf markupsafe-99.tar.gz markupsafe-99")
+    project.write({"requirements.txt": "--find-links links\nmarkupsafe==99\n"})
+    project.at("links").write(sdist("markupsafe", "99", {"fast.c": "", "setup.py": ""}))
     project.run(f"asaman sync --no-hash --no-install --python 3.12 --toolchain-mirror {mirror.root}/", ARRIVED, code=2)
 
 
@@ -101,10 +100,7 @@ def test_an_early_download_asks_the_index_only_for_what_a_build_would_take_from_
     sync = f"asaman sync --no-hash --no-install --python 3.12 --toolchain-mirror {mirror.root}/"
     tools = ["for-windows; sys_platform == 'win32'", f"private @ {mirror.root}/private-1-py3-none-any.whl", "public"]
     for name in ("unhashed", "hashed"):
-        project.write({f"{name}-1/PKG-INFO": f"Metadata-Version: 2.1\nName: {name}\nVersion: 1\n",
-                       f"{name}-1/pyproject.toml": f'[build-system]\nrequires = {json.dumps(tools)}\nbuild-backend = "public"\n'})
-        project.run(f"tar czf {name}-1.tar.gz {name}-1")
-        mirror.publish({f"{name}-1.tar.gz": (project / f"{name}-1.tar.gz").read_bytes()})
+        mirror.publish(sdist(name, "1", {"pyproject.toml": f'[build-system]\nrequires = {json.dumps(tools)}\nbuild-backend = "public"\n'}))
     mirror.projects["unhashed"]["unhashed-1.tar.gz"]["hashes"] = {}
 
     def answer(request):
