@@ -24,8 +24,8 @@ import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.store.FolderLock;
 import org.asaman.formats.problem.Wording;
-import org.asaman.sync.build.BuildStep;
 import org.asaman.sync.build.FetchStep;
+import org.asaman.sync.build.SyncBuilder;
 import org.asaman.sync.install.InstallStep;
 import org.asaman.sync.install.InstallTarget;
 import org.asaman.sync.install.PackageManager;
@@ -36,10 +36,14 @@ import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.PlanRestrictions;
 import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.CommandLineOptions;
+import org.asaman.sync.read.OutdatedInputCheck;
 import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.ProjectReader;
+import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.SyncTarget;
+import org.asaman.sync.read.UvSettings;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.render.GeneratedFiles;
 import org.asaman.sync.write.WriteStep;
@@ -65,7 +69,7 @@ public record Sync(
     Optional<InstallTarget> target = InstallTarget.of(plan, engine, log);
 
     plan =
-        new BuildStep(engine, log, command)
+        new SyncBuilder(engine, log, command)
             .build(plan, settings -> plan(ProjectLayout.of(layout.input(), settings), hasher, log));
     // The build may have pinned new tools, which the first plan did not know.
     watchLocalTools(plan, log);
@@ -142,12 +146,15 @@ public record Sync(
   static SyncPlan plan(SyncRequest request, BuildService engine, Listener listener)
       throws InterruptedException {
     Planner planner = engine.planner(request.build(), listener);
-    SyncPlan plan =
-        SyncPlan.of(
-            ProjectReader.read(
+    SyncProject project =
+        ProjectReader.read(
+            new CommandLineOptions(
                 request,
                 planner,
                 new Lazy<>(() -> ProjectEnvironment.find(request, planner.host()).place())));
+    new OutdatedInputCheck(project, UvSettings.of(request.input(), engine.environment()), listener)
+        .run();
+    SyncPlan plan = SyncPlan.of(project);
     PlanRestrictions.requireAllowed(plan);
     return plan;
   }

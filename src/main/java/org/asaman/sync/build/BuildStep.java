@@ -1,100 +1,85 @@
 package org.asaman.sync.build;
 
-import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
+import java.util.Optional;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.lock.TargetResult;
+import org.asaman.engine.plan.BuildPlan;
+import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.Planner;
-import org.asaman.engine.run.Outcome;
+import org.asaman.engine.plan.PublishedPlan;
 import org.asaman.engine.service.BuildService;
-import org.asaman.formats.config.Config;
-import org.asaman.sync.log.SyncLog;
+/// The build step of `asaman sync` and `asaman verify wheels`. It updates an outdated lock in
+// memory, and then builds the missing wheels of a plan. The new wheels stay in the cache.
+import org.asaman.engine.service.TargetPlan;
+import org.asaman.formats.requirements.Release;
+import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
-import org.asaman.sync.read.SyncRequest;
-import org.asaman.sync.write.SettingsWriter;
-import org.asaman.sync.write.WriteStep;
+import org.asaman.sync.read.SyncTarget;
 
-/// The build step of `asaman sync`: it locks the build tools, and gets every missing wheel.
-///
-/// @param command the command line, for hints that add an option to it
-public record BuildStep(BuildService engine, SyncLog log, List<String> command) {
-  /// Reads and plans the project again, after its settings have changed.
-  public interface Replanner {
-    SyncPlan plan(Config settings) throws InterruptedException;
-  }
-
-  /// Returns the plan with all its wheels. It writes asaman's lock as soon as every package is
-  /// pinned, so that a failed build loses no pins.
-  ///
-  /// @throws AsamanException with every failure, and a command that helps
-  public SyncPlan build(SyncPlan plan, Replanner replanner) throws InterruptedException {
-    SyncRequest request = plan.request();
-    Planner planner = engine.planner(plan.project().files(), log);
-    PublishedWheelFinder published = new PublishedWheelFinder(plan, planner);
-    BuildAnnouncer announcer = new BuildAnnouncer(plan, published, engine.store(), log.console());
-    log.setObserver(announcer);
-    published.requireForNewNames();
-    BuildResults results;
-    try (Prefetch prefetch = new Prefetch(plan, planner)) {
-      announcer.announce();
+public record BuildStep(BuildService engine, Planner planner, BuildPurpose purpose) {
+  public BuildResults run(BuildResults start) throws InterruptedException {
+    try (Prefetch prefetch = new Prefetch(start.plan(), planner)) {
+      purpose.beforeDownloads();
       prefetch.start();
-      results = attempt(BuildResults.start(plan), planner);
+      BuildResults results = lock(start);
+      SyncProject project = results.plan().project();
+      if (!project.needsNewLock()) {
+        // Each target gets a new plan, as a wheel built for an earlier Python may also fit it.
+        for (SyncTarget target : project.targets()) {
+          results = build(results, target);
+        }
+      }
+      return results;
     }
-    if (request.mode() == SyncRequest.Mode.FIX) {
-      results =
-          new FailedBuildFixer(
-                  Path.of(request.layout().rootSettings().orNewFile().file()),
-                  (settings, failedOn) ->
-                      attempt(new BuildResults(replanner.plan(settings), List.of(), failedOn)),
-                  log)
-              .run(results);
-    }
-    SyncProject project = results.plan().project();
-    List<Outcome.Failed> unloadable =
-        project.needsNewLock()
-            ? List.of()
-            : new SharedWheelCheck(engine, engine.planner(project.files(), log)).run(results);
-    if (unloadable.isEmpty()) {
-      WriteStep.writeLock(results.plan(), log);
-    } else if (!request.locked() && !request.kind().equals(request.kind().oldestFirst())) {
-      log.note(
-          unloadable.getFirst().subject()
-              + " does not load in every Python, so the oldest one builds first from now on");
-      return build(
-          replanner.plan(SettingsWriter.saveAndRead(project, project.request().oldestFirst(), log)),
-          replanner);
-    }
-    List<Outcome.Failed> failures =
-        Stream.of(results.failures(), unloadable, ReproducibilityCheck.failures(results.plan()))
-            .flatMap(List::stream)
-            .toList();
-    if (!failures.isEmpty()) {
-      announcer.rememberFinished(results.outcomes());
-      throw new FailureSummary(request, command, published, results.failedOn()).of(failures);
-    }
-
-    new WheelSdistComparison(engine, log).run(results.plan());
-    return new BuildTagStep(engine.store()).run(results.plan());
   }
 
-  private BuildResults attempt(BuildResults start) throws InterruptedException {
-    return attempt(start, engine.planner(start.plan().project().files(), log));
-  }
-
-  private BuildResults attempt(BuildResults start, Planner planner) throws InterruptedException {
+  private BuildResults lock(BuildResults start) throws InterruptedException {
     SyncProject project = start.plan().project();
-    BuildResults results = start;
     if (project.needsNewLock()) {
-      results =
-          new LockUpdater(engine, planner)
-              .run(start, request -> SettingsWriter.savePending(project, request, log), true);
-    } else {
-      planner.warnOfUnusedSettings(
-          project.request().build(), project.committedLock().orElseThrow());
-      SettingsWriter.savePending(project, project.request(), log);
+      return new LockUpdater(engine, planner)
+          .run(start, request -> purpose.beforeBuilds(project, request), true);
     }
-    return results.plan().project().needsNewLock()
-        ? results
-        : new MissingWheelBuilder(engine, planner).run(results);
+    planner.warnOfUnusedSettings(project.request().build(), project.committedLock().orElseThrow());
+    purpose.beforeBuilds(project, project.request());
+    return start;
+  }
+
+  private BuildResults build(BuildResults results, SyncTarget target) throws InterruptedException {
+    SyncPlan plan = results.plan();
+    List<PlannedWheel> missing =
+        plan.wheels(target).stream()
+            .filter(planned -> purpose.needs(planned) && !results.hasFailed(planned.line()))
+            .toList();
+    if (missing.isEmpty()) {
+      return results;
+    }
+    Map<Release, PackagePlan> packages = new LinkedHashMap<>();
+    List<PublishedPlan> published = new ArrayList<>();
+    for (PlannedWheel planned : missing) {
+      if (planned.action() == PlannedWheel.Action.BUILD) {
+        packages.putIfAbsent(planned.lockedRelease(), planned.toBuild(plan.request().verifies()));
+      } else {
+        published.add(planned.toDownload());
+      }
+    }
+    planner.listener().on(new Event.Stage("building for Python " + target.key()));
+    BuildPlan wheels =
+        planner.toSync(
+            purpose.request(plan, target),
+            target.input(),
+            target.lock(),
+            List.copyOf(packages.values()),
+            published);
+    TargetResult result =
+        engine.build(
+            new TargetPlan(
+                wheels, Optional.empty(), purpose.destination(plan, target, wheels.python())),
+            planner);
+    return results.with(target.key(), result.outcomes(), engine.store());
   }
 }

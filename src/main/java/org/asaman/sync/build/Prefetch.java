@@ -42,7 +42,7 @@ import org.asaman.sync.read.SyncTarget;
 ///
 /// It only fills the cache. The builds choose and check all their inputs themselves, and report any
 /// failure.
-public final class Prefetch implements AutoCloseable {
+final class Prefetch implements AutoCloseable {
   private static final int THREADS = 4;
 
   private final ExecutorService fromIndex = Executors.newFixedThreadPool(THREADS);
@@ -53,7 +53,7 @@ public final class Prefetch implements AutoCloseable {
   private volatile boolean stopped;
 
   /// Begins to resolve the shared packages of the first target that has a wheel to build.
-  public Prefetch(SyncPlan plan, Planner planner) {
+  Prefetch(SyncPlan plan, Planner planner) {
     downloads =
         plan.wheels(PlannedWheel.Action.BUILD).stream()
             .findFirst()
@@ -63,7 +63,7 @@ public final class Prefetch implements AutoCloseable {
   }
 
   /// Begins the downloads.
-  public void start() {
+  void start() {
     downloads.ifPresent(Downloads::start);
   }
 

@@ -8,7 +8,6 @@ import java.util.stream.Stream;
 import org.asaman.engine.run.Outcome;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.wheel.WheelName;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
@@ -29,7 +28,7 @@ final class ReproducibilityCheck {
           && !listed.has(wheel)
           && listed.has(wheel.release())
           && !planned.usesOwnTool()
-          && wheel.name().hasAutoBuildTag() == hadAutoBuildTag(plan.project(), wheel.release())
+          && !plan.changesBuildTag(planned)
           && hasSameInputs(plan.project(), planned, wheel)) {
         Release release = planned.lockedRelease();
         Problem problem =
@@ -48,16 +47,6 @@ final class ReproducibilityCheck {
       }
     }
     return failures;
-  }
-
-  /// Whether the package's listed wheels were made with `build-tag = "auto"`. A change of that
-  /// setting changes their hashes.
-  private static boolean hadAutoBuildTag(SyncProject project, Release release) {
-    return Stream.concat(
-            project.listed().notesOf(release).stream()
-                .map(note -> WheelName.parse(note.fileName())),
-            project.wheelsOf(release).stream().filter(project.listed()::has).map(WheelFile::name))
-        .anyMatch(WheelName::hasAutoBuildTag);
   }
 
   /// Whether the new wheel has the same sdist, build tools and settings as the one it replaces.

@@ -39,7 +39,8 @@ import org.asaman.proof.model.Result;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.ProjectReader;
-import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.read.SavedOptions;
+import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.render.GeneratedFiles;
 import org.asaman.sync.verified.OutputFormat;
 import org.asaman.sync.verified.VerifiedFile;
@@ -157,20 +158,12 @@ public record VerifiedFileWriter(
       return Optional.empty();
     }
     ProjectLayout layout = ProjectLayout.of(input);
-    Optional<SyncProject> project =
-        ProjectReader.readCommitted(
-            layout,
-            BuildRequest.of(input, wheels.orElseGet(layout::output))
-                .with(PackageChoice.DEFAULT, true),
-            variables,
-            () -> lock.content().get().orElseThrow().first().interpreter(),
-            host());
-    if (table.isPresent()) {
-      project.stream()
-          .flatMap(found -> found.targets().stream())
-          .forEach(target -> target.status().orElseThrow().requireUsable(lock.file()));
-    }
-    return project.map(SyncPlan::of);
+    BuildRequest base =
+        BuildRequest.of(input, wheels.orElseGet(layout::output)).with(PackageChoice.DEFAULT, true);
+    return Optional.of(
+        SyncPlan.of(
+            ProjectReader.read(
+                SavedOptions.of(layout, base, SyncRequest.Mode.VERIFY, variables, host()))));
   }
 
   private InputFiles.Lock lock(Path input) {

@@ -24,8 +24,24 @@ public final class PlanRestrictions {
         .flatMap(planned -> planned.wheel().stream())
         .map(WheelFile::file)
         .forEach(LfsPointer::refuse);
-    if (request.locked() && !project.outdated().isEmpty()) {
-      throw SyncRequest.wouldChange(
+    if (request.locked()) {
+      requireCurrentFiles(plan);
+    }
+    if (!request.sources().mayBuild() && !project.outdated().isEmpty()) {
+      throw AsamanException.outdated(
+          request.lockFile(),
+          "is not up to date, and locking starts builds",
+          project.lockDifferences(),
+          "run asaman sync without --no-build, and commit what it changes");
+    }
+  }
+
+  /// Throws if the plan alone shows that a sync would rewrite asaman's lock or the verified file.
+  public static void requireCurrentFiles(SyncPlan plan) {
+    SyncProject project = plan.project();
+    SyncRequest request = plan.request();
+    if (!project.outdated().isEmpty()) {
+      throw request.wouldChange(
           request.lockFile(),
           project.committedLock().isEmpty() ? List.of() : project.lockDifferences());
     }
@@ -36,16 +52,16 @@ public final class PlanRestrictions {
             .map(release -> release + " is missing")
             .distinct()
             .toList();
-    if (request.locked() && !unlisted.isEmpty()) {
-      throw SyncRequest.wouldChange(
+    if (!unlisted.isEmpty()) {
+      throw request.wouldChange(
           request.verifiedFile(), project.listed().text().isEmpty() ? List.of() : unlisted);
     }
-    if (!request.sources().mayBuild() && !project.outdated().isEmpty()) {
+    if (plan.wheels().stream().anyMatch(plan::changesBuildTag)) {
       throw AsamanException.outdated(
-          request.lockFile(),
-          "is not up to date, and locking starts builds",
-          project.lockDifferences(),
-          "run asaman sync without --no-build, and commit what it changes");
+          request.verifiedFile(),
+          "does not follow the setting build-tag",
+          List.of(),
+          request.updateHint());
     }
   }
 

@@ -12,11 +12,13 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.index.Wheelhouse;
 import org.asaman.engine.lockfile.LockChanges;
 import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.request.LockChoice;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
@@ -232,5 +234,58 @@ public final class SyncPlan {
   /// Whether no wheel is missing.
   public boolean hasAllWheels() {
     return wheels.stream().noneMatch(PlannedWheel::isMissing);
+  }
+
+  /// Returns a placeholder for each missing wheel that the verified file names. With these, a plan
+  /// is complete without a download.
+  public List<WheelFile> placeholders() {
+    return wheels.stream()
+        .flatMap(planned -> fetchable(planned).stream())
+        .filter(wheel -> wheel.hash().algorithm().equals("sha256") && wheel.fileName().isPresent())
+        .map(wheel ->
+            new WheelFile(
+                request().output().resolve(wheel.fileName().orElseThrow()),
+                new Digest(wheel.hash().hex(), wheel.mostBytes()),
+                Optional.empty(),
+                WheelFile.Origin.LISTED))
+        .toList();
+  }
+
+  /// Whether `build-tag = "auto"` was turned on or off since the verified file got this package's
+  /// hashes. That renames its wheel, and changes its hash.
+  public boolean changesBuildTag(PlannedWheel planned) {
+    if (planned.entry().isEmpty()) {
+      return false;
+    }
+    Release release = planned.lockedRelease();
+    List<WheelName> names =
+        Stream.concat(
+                project.listed().notesOf(release).stream()
+                    .map(note -> WheelName.parse(note.fileName())),
+                project.wheelsOf(release).stream()
+                    .filter(project.listed()::has)
+                    .map(WheelFile::name))
+            .filter(planned.target().python()::installs)
+            .toList();
+    return planned.needsBuildTag()
+        || (!names.isEmpty()
+            && names.stream().anyMatch(WheelName::hasAutoBuildTag)
+                != planned.target().input().config().hasAutoBuildTag());
+  }
+
+  /// Warns of a published wheel whose hash also counts for a Python that builds the package. No
+  /// marker tells 3.14 from 3.14t, so the verified file lists both hashes on one line.
+  public void warnOfSharedHashes(Listener listener) {
+    for (PlannedWheel planned : wheels) {
+      for (SyncTarget other : project.targets()) {
+        if (planned.published().isPresent()
+            && other.key().hasMarkersOf(planned.target().key())
+            && !other.takesPublished(planned.line(), request())) {
+          listener.warn(
+              "an index could give Python %s the published wheel of %s for %s, as no marker tells these Pythons apart; install with asaman sync --locked, or make the same choice for both in only-binary"
+                  .formatted(other.key(), planned.lockedRelease().name(), planned.target().key()));
+        }
+      }
+    }
   }
 }

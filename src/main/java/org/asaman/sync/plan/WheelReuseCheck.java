@@ -29,8 +29,9 @@ import org.asaman.sync.verified.WheelNote;
 
 /// Decides whether an existing wheel can be reused instead of building it again.
 ///
-/// The verified file must list its hash, and its recorded build inputs must match asaman's lock.
-/// Those records are only claims, which `asaman verify wheels` checks with a rebuild.
+/// The verified file must list its hash, with a note that ties that hash to asaman's lock. Only in
+/// a file without such notes does the wheel's build record take their place. Both are claims, which
+/// `asaman verify wheels` checks with a rebuild.
 public final class WheelReuseCheck {
   private final SyncProject project;
   private final VerifiedFileIndex listed;
@@ -68,30 +69,44 @@ public final class WheelReuseCheck {
     if (planned.published().isPresent()) {
       return candidate.filter(_ ->
           planned.published().get().hashes().equals(List.of(wheel.hash()))
-              && !wheel.hasRecordFile());
+              && !(wheel.hasRecordFile() && rewritesRecords()));
     }
     if (candidate.isEmpty() || !keepsPins(planned)) {
       return Optional.empty();
     }
     boolean autoBuildTag = planned.target().input().config().hasAutoBuildTag();
     WheelName name = wheel.name();
-    if (autoBuildTag && !name.hasAutoBuildTag() && !project.request().verifies()) {
+    if (autoBuildTag && !name.hasAutoBuildTag()) {
       // A sync adds the missing tag to the existing wheel, which needs no build.
       name = name.with(BuildTag.automatic(name, wheel.digest()));
     }
     if (name.hasAutoBuildTag() != autoBuildTag) {
       return Optional.empty();
     }
+    Optional<WheelFile> noted = notedInputs(planned, wheel).map(wheel::withInputs);
     if (!wheel.hasRecordFile()) {
-      return notedInputs(planned, wheel).map(wheel::withInputs);
+      return noted;
     }
     ExpectedInputs expected = planned.expectedInputs(name);
-    return wheel
-        .recorded()
-        .filter(recorded ->
-            expected.differences(recorded.record().inputs()).isEmpty()
-                && hasOptions(recorded, expected, project.request()))
-        .map(_ -> wheel);
+    Optional<WheelFile> recorded =
+        wheel
+            .recorded()
+            .filter(build ->
+                expected.differences(build.record().inputs()).isEmpty()
+                    && hasOptions(build, expected, project.request()))
+            .map(_ -> wheel);
+    if (listed.notesOf(wheel.release()).isEmpty()) {
+      return recorded;
+    }
+    return noted.equals(recorded)
+        ? noted
+        : noted.filter(_ -> !rewritesRecords()).map(WheelFile::withoutRecord);
+  }
+
+  /// Whether this run replaces a wrong build record, for which it must get the wheel again. Other
+  /// runs ignore that record.
+  private boolean rewritesRecords() {
+    return !project.request().locked() && project.request().sources().mayBuild();
   }
 
   private Optional<String> notedInputs(PlannedWheel planned, WheelFile wheel) {

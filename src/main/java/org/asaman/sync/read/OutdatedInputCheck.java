@@ -20,8 +20,8 @@ import org.asaman.formats.requirements.Release;
 
 /// Checks that the application's lock and the settings are up to date, before a sync changes
 /// anything. With `--locked` a mismatch is an error, and otherwise a warning.
-record OutdatedInputCheck(SyncProject project, UvSettings uv, Listener listener) {
-  void run() {
+public record OutdatedInputCheck(SyncProject project, UvSettings uv, Listener listener) {
+  public void run() {
     SyncRequest request = project.request();
     checkInput(request);
     checkSettings(request);
@@ -118,7 +118,7 @@ record OutdatedInputCheck(SyncProject project, UvSettings uv, Listener listener)
     if (request.locked()
         && (request.layout().hasTable()
             || request.layout().source() == ProjectLayout.ChoiceSource.DELETED_TABLE)) {
-      throw SyncRequest.wouldChange(
+      throw request.wouldChange(
           update.file(), Stream.concat(Stream.of("it lacks"), update.lines().stream()).toList());
     }
     if (SettingsUpdate.pending(project, request).isPresent()) {

@@ -16,6 +16,10 @@ import org.asaman.formats.project.InlineScript;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.ProjectRoot;
 import org.asaman.formats.project.RealPath;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.Target;
+import org.asaman.proof.model.Dependency;
 import org.asaman.sync.verified.OutputFormat;
 import org.asaman.sync.verified.VerifiedNotes;
 
@@ -73,13 +77,30 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
   }
 
   /// Whether the settings have a `[tool.asaman.sync]` table for this lock or requirements file.
-  public boolean hasTable() {
+  boolean hasTable() {
     return source == ChoiceSource.TABLE;
   }
 
   /// Whether `asaman sync` has ever run for this lock or requirements file.
   public boolean isSynced() {
     return source != ChoiceSource.NONE;
+  }
+
+  /// Whether `asaman sync` still manages this file. Deleting its table in the settings ends that.
+  public boolean isManaged() {
+    return source == ChoiceSource.TABLE || source == ChoiceSource.LOCK;
+  }
+
+  /// Whether the settings choose the published wheel of this `only-binary` package. In an older
+  /// project, asaman's lock alone may do so.
+  public boolean choosesPublished(ProjectName name) {
+    return hasTable() || settings.onlyBinary().contains(name);
+  }
+
+  /// Whether a requirement leaves its version to asaman's lock, although this project makes all its
+  /// choices in reviewed files.
+  public boolean lacksPin(RequirementLine line) {
+    return hasTable() && line.target() instanceof Target.Named && Dependency.of(line).isEmpty();
   }
 
   /// Whether no sync has written files for the project yet. Its settings may have tables that were

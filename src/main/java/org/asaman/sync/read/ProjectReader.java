@@ -1,6 +1,5 @@
 package org.asaman.sync.read;
 
-import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -11,147 +10,68 @@ import java.util.function.Supplier;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockKind;
 import org.asaman.engine.lockfile.LockTargets;
-import org.asaman.engine.lockfile.LockedInterpreter;
 import org.asaman.engine.lockfile.PackageChoice;
 import org.asaman.engine.plan.InputFiles;
 import org.asaman.engine.plan.LockStatus;
 import org.asaman.engine.plan.Planner;
-import org.asaman.engine.python.Interpreter;
-import org.asaman.engine.records.RecordedWheel;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.Settings;
-import org.asaman.engine.system.Repair;
-import org.asaman.formats.config.PythonName;
-import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Wording;
+import org.asaman.formats.project.LfsPointer;
 import org.asaman.formats.requirements.Release;
 
-/// Reads a project into a [SyncProject], for `sync`, `verify wheels`, `lock` and `asaman-generate`.
+/// Reads a project into a [SyncProject]. Every command that works on a synced project starts here.
 ///
 /// It converts the projects of older asaman versions, so later steps see one kind. It downloads
 /// nothing.
 public final class ProjectReader {
   private ProjectReader() {}
 
-  /// Reads the project with the options of `asaman sync` applied.
-  ///
-  /// @param environment finds the virtual environment, whose Python is the default
-  public static SyncProject read(
-      SyncRequest options, Planner planner, Supplier<Optional<Path>> environment)
-      throws InterruptedException {
-    ProjectLayout layout = options.layout();
+  public static SyncProject read(ProjectOptions options) throws InterruptedException {
+    ProjectLayout layout = options.request().layout();
     layout.requireOwnFiles();
-    InputFiles files = planner.files();
+    InputFiles files = options.files();
     files.open(
         layout.input(),
         layout.root(),
-        options.addsAutoBuildTag() ? layout.settings().withAutoBuildTag(true) : layout.settings());
-    SyncRequest request;
-    List<SyncTarget> targets;
-    try {
-      PythonFinder pythons = new PythonFinder(options, planner);
-      request = new BuildMatrixResolver(options, planner, pythons, environment).resolve();
-      targets = pythons.selector().select(request, files.lockOf(layout.input()).readable());
-    } catch (AsamanException e) {
-      Selection stored = layout.storedChoice().selection();
-      if (stored.hasNames()) {
-        planner
-            .listener()
-            .note(
-                "you chose "
-                    + String.join(" ", stored.options())
-                    + " earlier; to change that, name others, or use --group :none: or --extra :none:");
-      }
-      throw e;
-    }
-    VerifiedFileIndex listed = VerifiedFileIndex.read(layout.verifiedFile(), layout.input());
+        options.request().addsAutoBuildTag()
+            ? layout.settings().withAutoBuildTag(true)
+            : layout.settings());
+    ProjectOptions.BuildMatrix matrix = options.resolve();
+    SyncRequest request = matrix.request();
+    VerifiedFileIndex listed = verifiedFile(request);
+    Map<Release, List<WheelFile>> wheels = WheelFile.readAll(request.output());
+    InputFiles.Lock lock = files.lockOf(request.input());
+    boolean describes = request.mode() == SyncRequest.Mode.DESCRIBE;
     SyncProject project =
-        project(request, files, targets, listed, WheelFile.readAll(request.output()));
-    new OutdatedInputCheck(
-            project,
-            UvSettings.of(layout.input(), planner.host().environment()),
-            planner.listener())
-        .run();
-    return project;
+        new SyncProject(
+            request,
+            files,
+            matrix.targets(),
+            lock.readable(),
+            Optional.empty(),
+            lockDifferences(request, matrix.targets(), lock).stream()
+                .filter(difference -> !options.tolerates(difference, request.kind()))
+                .toList(),
+            describes || request.sources().hasWheelhouse()
+                ? listed.withAssumedSeals(assumedSeals(request, matrix.targets(), listed, wheels))
+                : listed,
+            wheels);
+    // A pointer of Git LFS stays, so that an error can name it as the reason for a missing wheel.
+    return describes
+        ? project.withWheels(wheel -> listed.has(wheel) || LfsPointer.is(wheel.file()))
+        : project;
   }
 
-  /// Reads the project for `verify wheels`: command-line options cannot override its settings, and
-  /// a damaged verified file is reported later.
-  ///
-  /// @param base general options, such as the output folder and the index
-  /// @param machine this machine's Python, used unless asaman's lock pins one to download
-  /// @param host supplies the markers of a system other than Linux
-  /// @return empty if neither the settings nor asaman's lock name a Python
-  public static Optional<SyncProject> readCommitted(
-      ProjectLayout layout,
-      BuildRequest base,
-      Map<String, String> variables,
-      Supplier<LockedInterpreter> machine,
-      Supplier<Interpreter> host)
-      throws InterruptedException {
-    PackageChoice choice = layout.storedChoice();
-    InputFiles files = new InputFiles(variables, choice.selection());
-    files.open(layout.input(), layout.root(), layout.settings());
-    Optional<LockTargets> lock = files.lockOf(layout.input()).content().get();
-    LockKind kind =
-        choice
-            .stated()
-            .map(PackageChoice.Stated::kind)
-            .or(() -> lock.map(LockKind::of))
-            .orElse(LockKind.PLAIN);
-    if (layout.source() == ProjectLayout.ChoiceSource.DELETED_TABLE
-        || kind.pythons().isEmpty()
-        || !kind.pythons().stream().allMatch(PythonName::isValid)) {
-      return Optional.empty();
-    }
-    VerifiedFileIndex listed =
-        Attempt.get(() -> VerifiedFileIndex.read(layout.verifiedFile(), layout.input()))
-            .orElse(VerifiedFileIndex.NONE);
-    Map<Release, List<WheelFile>> wheels = WheelFile.readAll(base.settings().output());
-    Settings settings = base.settings().with(layout.settings());
-    BuildRequest build =
-        base.with(
-                List.of(layout.input()),
-                layout.hasTable() ? settings : withRecordedOptions(settings, listed, wheels))
-            .with(
-                choice,
-                !layout.hasTable()
-                    || base.noHash()
-                    || layout.settings().option("--no-hash").isPresent());
-    SyncRequest request =
-        SyncRequest.of(layout, build, SyncRequest.Mode.VERIFY)
-            .with(kind, choice.onlyBinary(), true);
-    RequirementSelector selector = new RequirementSelector(files, machine, host);
-    if (!layout.hasTable()) {
-      request = selector.withFullVersions(request, lock.orElseThrow());
-    }
-    return Optional.of(project(request, files, selector.select(request, lock), listed, wheels));
-  }
-
-  /// Recovers `--source-date-epoch` and `--repair`, which older versions saved only with each
-  /// wheel.
-  private static Settings withRecordedOptions(
-      Settings settings, VerifiedFileIndex listed, Map<Release, List<WheelFile>> wheels) {
-    List<RecordedWheel> recorded =
-        wheels.values().stream()
-            .flatMap(List::stream)
-            .filter(listed::has)
-            .flatMap(wheel -> wheel.recorded().stream())
-            .toList();
-    return recorded.isEmpty()
-        ? settings
-        : settings.toRebuild(
-            settings.output(),
-            recorded.getFirst().record().inputs().sourceDateEpoch(),
-            settings.buildDeps(),
-            recorded.stream()
-                .map(RecordedWheel::repair)
-                .filter(repair -> !repair.isNone())
-                .findFirst()
-                .orElse(Repair.NONE));
+  /// For `verify wheels`, a damaged file lists nothing. That fails the check, and is no error of
+  /// the run.
+  static VerifiedFileIndex verifiedFile(SyncRequest request) {
+    Supplier<VerifiedFileIndex> file =
+        () -> VerifiedFileIndex.read(request.verifiedFile(), request.input());
+    return request.verifies() ? Attempt.get(file).orElse(VerifiedFileIndex.NONE) : file.get();
   }
 
   /// Returns a copy of the project that uses an updated lock, which is not written to disk yet.
@@ -195,26 +115,6 @@ public final class ProjectReader {
     return SettingsUpdate.of(
         new PythonFinder(request, planner).selector().withFullVersions(request, lock),
         Optional.of(lock));
-  }
-
-  private static SyncProject project(
-      SyncRequest request,
-      InputFiles files,
-      List<SyncTarget> targets,
-      VerifiedFileIndex listed,
-      Map<Release, List<WheelFile>> wheels) {
-    InputFiles.Lock lock = files.lockOf(request.input());
-    return new SyncProject(
-        request,
-        files,
-        targets,
-        lock.readable(),
-        Optional.empty(),
-        lockDifferences(request, targets, lock),
-        request.sources().hasWheelhouse()
-            ? listed.withAssumedSeals(assumedSeals(request, targets, listed, wheels))
-            : listed,
-        wheels);
   }
 
   private static List<LockStatus.Difference> lockDifferences(

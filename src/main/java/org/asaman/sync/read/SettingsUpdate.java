@@ -166,6 +166,9 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
 
   /// Warns if the settings lack `[tool.asaman.sync]`, because an older version synced the project.
   public static void warnOfMissingTable(SyncProject project, Listener listener) {
+    if (project.request().layout().hasTable()) {
+      return;
+    }
     SettingsUpdate update = of(project, project.request());
     if (project.targets().stream()
         .flatMap(target -> target.input().lines().stream())

@@ -3,6 +3,8 @@ package org.asaman.sync.read;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.lockfile.PackageChoice;
 import org.asaman.engine.plan.Indexes;
@@ -57,6 +59,14 @@ public record SyncProject(
 
   public List<WheelFile> allWheels() {
     return wheels.values().stream().flatMap(List::stream).toList();
+  }
+
+  /// Returns a copy that sees only these wheels of the output folder.
+  public SyncProject withWheels(Predicate<WheelFile> filter) {
+    Map<Release, List<WheelFile>> visible = new TreeMap<>(wheels);
+    visible.replaceAll((_, candidates) -> candidates.stream().filter(filter).toList());
+    return new SyncProject(
+        request, files, targets, committedLock, newLock, outdated, listed, visible);
   }
 
   public List<WheelFile> wheelsOf(Release release) {

@@ -39,6 +39,9 @@ public record SyncRequest(
   public enum Mode {
     /// `verify wheels` changes no file, and fails on a pinned file that the index does not list.
     VERIFY,
+    /// `sbom`, `affected` and `asaman-generate` build nothing, and see only the wheels that the
+    /// verified file lists.
+    DESCRIBE,
     /// `--locked` changes no committed file.
     LOCKED,
     DEFAULT,
@@ -128,7 +131,7 @@ public record SyncRequest(
   }
 
   public boolean locked() {
-    return mode == Mode.LOCKED || verifies();
+    return mode != Mode.DEFAULT && mode != Mode.FIX;
   }
 
   public boolean verifies() {
@@ -166,12 +169,16 @@ public record SyncRequest(
     return Installer.ownerOf(input());
   }
 
-  /// Creates the error that `--locked` reports for a file that is out of date.
-  public static AsamanException wouldChange(Path file, List<String> differences) {
+  /// Creates the error for a file that is out of date, and that this run may not write.
+  public AsamanException wouldChange(Path file, List<String> differences) {
     return AsamanException.outdated(
-        file,
-        Files.exists(file) ? "is not up to date" : "not found",
-        differences,
-        "run asaman sync without --locked, and commit what it changes");
+        file, Files.exists(file) ? "is not up to date" : "not found", differences, updateHint());
+  }
+
+  /// Says how to update a file that this run may not write.
+  public String updateHint() {
+    return "run asaman sync"
+        + (mode == Mode.LOCKED ? " without --locked" : "")
+        + ", and commit what it changes";
   }
 }

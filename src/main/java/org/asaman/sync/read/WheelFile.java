@@ -105,6 +105,10 @@ public record WheelFile(
     return new WheelFile(file, digest, record, Optional.of(digestOfInputs), origin, hasRecordFile);
   }
 
+  public WheelFile withoutRecord() {
+    return new WheelFile(file, digest, Optional.empty(), inputs, origin, hasRecordFile);
+  }
+
   /// Pairs the wheel with the JSON file that says how it was built, if it has one.
   public Optional<RecordedWheel> recorded() {
     return record.map(build -> new RecordedWheel(file, digest, build, false));

@@ -19,6 +19,7 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.sync.plan.StrayFiles;
+import org.asaman.sync.read.SyncOutputFolder;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
@@ -34,12 +35,11 @@ record GeneratedFileComparer(
   ///
   /// @param files the expected generated files; empty if a wheel failed
   /// @param wheelNames the wheels in the output folder that were checked
-  /// @param outsideGit whether the wheels are stored in a wheelhouse instead of in git
   record RebuildResult(
       SyncProject project,
       Optional<GeneratedFiles> files,
       Set<String> wheelNames,
-      boolean outsideGit) {}
+      WheelStorage storage) {}
 
   /// @param targets collects the wheels that `asaman sync` did not build, for a separate check
   void compare(List<RebuildResult> inputs, VerifyTargets targets) throws InterruptedException {
@@ -55,7 +55,7 @@ record GeneratedFileComparer(
             compare(
                 List.of(files.verified()),
                 "asaman sync"
-                    + (input.outsideGit()
+                    + (input.storage().isOutsideGit()
                         ? "; as that fetches what is listed, first delete the lines that you cannot explain"
                         : ""));
             Path pylock = OutputFormat.PYLOCK.beside(project.request().input());
@@ -64,13 +64,22 @@ record GeneratedFileComparer(
             }
           });
       lines.addAll(project.buildableLines());
+      for (Path wheel : input.storage().outdated()) {
+        errors.addOutdated(wheel);
+        wheelNames.add(String.valueOf(wheel.getFileName()));
+      }
       if (project.request().output().equals(folder.folder())) {
         wheelNames.addAll(input.wheelNames());
       }
     }
     // Requirements files in one folder share one pylock file, so it may match any of them.
     pylocks.values().forEach(candidates -> compare(candidates, "asaman-generate --format pylock"));
-    for (Path file : folder.otherVerifiedFiles()) {
+    for (Path file : folder.orphanedVerifiedFiles()) {
+      errors.add(
+          file,
+          "belongs to no table of your settings; delete it, or run asaman sync for its input file");
+    }
+    for (Path file : folder.unmanagedVerifiedFiles()) {
       checkUnplanned(file, wheelNames, targets);
     }
     if (folder.isSynced() && inputs.size() == folder.projects().size()) {
@@ -96,12 +105,7 @@ record GeneratedFileComparer(
   /// lists must exist, and is added to `targets` to be compared with a rebuild.
   private void checkUnplanned(Path file, Set<String> wheelNames, VerifyTargets targets)
       throws InterruptedException {
-    if (folder.hasTables()) {
-      errors.add(
-          file,
-          "belongs to no table of your settings; delete it, or run asaman sync for its input file");
-      return;
-    }
+
     VerifiedFileIndex listed;
     try {
       listed = VerifiedFileIndex.read(file, folder.root());
@@ -133,7 +137,7 @@ record GeneratedFileComparer(
   }
 
   private void checkStrays(List<Path> strays) {
-    if (folder.hasTables()) {
+    if (folder.strays() == SyncOutputFolder.StrayPolicy.FAIL) {
       strays.forEach(file ->
           errors.add(
               file,

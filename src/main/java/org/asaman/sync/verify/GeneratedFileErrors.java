@@ -8,6 +8,7 @@ import org.asaman.formats.problem.Printable;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Result;
@@ -16,7 +17,6 @@ import org.asaman.proof.model.WheelOutcome;
 
 /// Collects the errors in generated files. Unlike findings in wheels, users cannot ignore them.
 final class GeneratedFileErrors {
-  static final String RUN_SYNC = "; find out why, and run asaman sync";
 
   private final List<VerificationResult> results = new ArrayList<>();
 
@@ -40,6 +40,15 @@ final class GeneratedFileErrors {
 
   void add(Release release, String problem) {
     results.add(VerificationResult.notInPlan(Artifact.of(release), problem));
+  }
+
+  /// Records a wheel that an earlier sync left behind. Nothing is wrong with its content, but the
+  /// folder is not ready for an installer.
+  void addOutdated(Path wheel) {
+    add(
+        WheelName.of(wheel).release(),
+        Printable.of(wheel.toString())
+            + " is outdated: git ignores it, and it belongs to an earlier sync; run asaman sync");
   }
 
   /// Records that a rebuilt wheel's hash differs from the one in the verified file.

@@ -1,6 +1,5 @@
 package org.asaman.sync.verify;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -9,16 +8,13 @@ import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.Lazy;
-import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockKind;
-import org.asaman.engine.lockfile.LockedInterpreter;
-import org.asaman.engine.plan.LockStatus;
 import org.asaman.engine.plan.Planner;
 import org.asaman.engine.platform.Platform;
-import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.BuildService;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
 import org.asaman.proof.input.Baseline;
 import org.asaman.proof.input.SyncedResults;
 import org.asaman.proof.input.SyncedWheels;
@@ -28,20 +24,23 @@ import org.asaman.proof.model.Since;
 import org.asaman.proof.verify.RebuildMode;
 import org.asaman.proof.verify.VerifyOptions;
 import org.asaman.sync.build.BuildResults;
-import org.asaman.sync.build.MissingWheelBuilder;
-import org.asaman.sync.build.Prefetch;
+import org.asaman.sync.build.BuildStep;
+import org.asaman.sync.plan.PlanRestrictions;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.ProjectReader;
+import org.asaman.sync.read.SavedOptions;
 import org.asaman.sync.read.SettingsUpdate;
+import org.asaman.sync.read.SyncOutputFolder;
 import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.render.GeneratedFiles;
 import org.asaman.sync.verify.GeneratedFileComparer.RebuildResult;
 
 /// `asaman verify wheels`: a sync into an empty folder, and a comparison with the project's files.
 ///
-/// It reads, plans, builds and renders with the code of `asaman sync`. So whatever a sync generates
-/// is verified, and needs no check of its own here.
+/// It reads, plans, builds and renders with the code of `asaman sync`. So it verifies whatever a
+/// sync generates.
 public final class ProjectVerifier {
 
   private final BuildService engine;
@@ -62,21 +61,18 @@ public final class ProjectVerifier {
   }
 
   /// Rebuilds the wheels of one lock or requirements file, and renders its generated files.
-  ///
-  /// @param others the plans of all requirements files that share its wheel folder
-  private RebuildResult verify(SyncPlan committed, List<SyncPlan> others)
+  private RebuildResult verify(SyncProject project, WheelStorage storage)
       throws InterruptedException {
-    SyncProject project = committed.project();
+    SyncPlan committed =
+        SyncPlan.of(project.withWheels(wheel -> !storage.outdated().contains(wheel.file())));
+    committed.warnOfSharedHashes(listener);
     Planner planner = engine.planner(project.files(), listener);
     TrustedRevision trusted = TrustedRevision.read(since, project, engine.store());
-    WheelVerifier verifier = new WheelVerifier(committed, others, trusted, planner, errors);
+    WheelVerifier verifier = new WheelVerifier(committed, storage, trusted, planner, errors);
 
     BuildResults results = BuildResults.start(verifier.planFromScratch(options));
     if (!options.quick() && options.rebuild() != RebuildMode.NEVER) {
-      try (Prefetch prefetch = new Prefetch(results.plan(), planner)) {
-        prefetch.start();
-        results = new MissingWheelBuilder(engine, planner).run(results, verifier::destination);
-      }
+      results = new BuildStep(engine, planner, verifier.rebuilds()).run(results);
     }
     SyncPlan plan = results.plan();
     wheels.add(verifier.results(plan, unchanged::add));
@@ -86,8 +82,7 @@ public final class ProjectVerifier {
             .filter(verifier::canRender)
             .map(GeneratedFiles::render)
             .map(texts -> trusted.allowsOlderForm() ? texts : texts.withoutOlderForm());
-    return new RebuildResult(
-        plan.project(), files, verifier.fileNames(plan), verifier.isOutsideGit());
+    return new RebuildResult(plan.project(), files, verifier.fileNames(plan), storage);
   }
 
   /// Verifies these wheel folders, and the generated files of their projects.
@@ -96,68 +91,43 @@ public final class ProjectVerifier {
   public SyncedResults run(List<SyncOutputFolder> folders, VerifyTargets targets)
       throws InterruptedException {
     for (SyncOutputFolder folder : folders) {
-      List<SyncPlan> committed = new ArrayList<>();
+      List<SyncProject> projects = new ArrayList<>();
       for (ProjectLayout layout : folder.projects()) {
-        read(folder, layout)
-            .filter(this::hasCurrentLock)
-            .map(SyncPlan::of)
-            .ifPresent(committed::add);
+        read(folder, layout).ifPresent(projects::add);
       }
       List<RebuildResult> inputs = new ArrayList<>();
-      for (SyncPlan plan : committed) {
-        inputs.add(verify(plan, committed));
+      for (SyncProject project : projects) {
+        inputs.add(verify(project, WheelStorage.of(project, projects, engine)));
       }
       new GeneratedFileComparer(folder, errors, listener).compare(inputs, targets);
     }
     return new SyncedResults(wheels, errors.results(), coverage());
   }
 
+  /// Returns the project, or records an error if `sync --locked` would refuse its generated files.
   private Optional<SyncProject> read(SyncOutputFolder folder, ProjectLayout layout)
       throws InterruptedException {
-    layout.requireOwnFiles();
     BuildRequest base = options.request();
-    Path output = folder.hasTables() ? folder.folder() : folder.folderOf(layout.verifiedFile());
-    Lazy<Interpreter> host =
-        new Lazy<>(() -> engine.planner(base, listener).pythonsToVerify(base).getFirst());
-    Optional<SyncProject> project =
-        ProjectReader.readCommitted(
+    SavedOptions saved =
+        SavedOptions.of(
             layout,
-            base.with(List.of(), base.settings().withOutput(output)).with(base.packages(), false),
+            base.with(List.of(), base.settings().withOutput(folder.outputOf(layout)))
+                .with(base.packages(), false),
+            SyncRequest.Mode.VERIFY,
             engine.environment(),
-            () -> LockedInterpreter.of(host.get()),
-            host);
-    Path lock = LockFile.of(layout.input());
-    if (project.isEmpty()) {
-      errors.add(
-          lock,
-          Files.notExists(lock)
-              ? "is missing; run asaman sync"
-              : "was made from choices that "
-                  + layout.rootSettings().file()
-                  + " does not have"
-                  + GeneratedFileErrors.RUN_SYNC);
-    } else if (!layout.hasTable()) {
-      SettingsUpdate.warnOfMissingTable(project.get(), listener);
+            new Lazy<>(() -> engine.planner(base, listener).pythonsToVerify(base).getFirst()));
+    try {
+      SyncProject project = ProjectReader.read(saved);
+      SettingsUpdate.warnOfMissingTable(project, listener);
+      PlanRestrictions.requireCurrentFiles(SyncPlan.of(project));
+      return Optional.of(project);
+    } catch (AsamanException e) {
+      if (!(e.problem() instanceof Problem.Outdated outdated)) {
+        throw e;
+      }
+      errors.add(Path.of(outdated.file()), outdated);
+      return Optional.empty();
     }
-    return project;
-  }
-
-  private boolean hasCurrentLock(SyncProject project) {
-    List<String> differences =
-        project.outdated().stream()
-            .filter(difference -> !difference.mayDependOnMachine(project.request().kind()))
-            .map(LockStatus.Difference::text)
-            .distinct()
-            .toList();
-    if (!differences.isEmpty()) {
-      errors.add(
-          project.request().lockFile(),
-          "is not up to date ("
-              + Wording.some(differences, 3)
-              + ")"
-              + GeneratedFileErrors.RUN_SYNC);
-    }
-    return differences.isEmpty();
   }
 
   private Coverage coverage() {

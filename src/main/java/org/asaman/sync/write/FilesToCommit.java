@@ -1,22 +1,15 @@
 package org.asaman.sync.write;
 
-import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
-import org.asaman.engine.git.Git;
 import org.asaman.engine.output.WheelFolder;
-import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.toml.Table;
 import org.asaman.sync.log.SyncChange;
+import org.asaman.sync.read.ProjectGit;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.WheelFile;
 
@@ -39,40 +32,15 @@ final class FilesToCommit {
       displayed.put(file, request.output());
       displayed.put(WheelFolder.record(file), request.output());
     }
-    Set<Path> ignored = new LinkedHashSet<>();
-    Set<String> rules = new LinkedHashSet<>();
-    Map<String, Path> byName = new LinkedHashMap<>();
-    displayed.forEach(
-        (file, label) -> byName.put(file.toAbsolutePath().normalize().toString(), label));
-    // Each match has four fields: the file of the rule, its line, its pattern, and the path.
-    String[] fields = matches(request.root(), byName.keySet(), environment).split("\0");
-    for (int at = 0; at + 3 < fields.length; at += 4) {
-      if (!fields[at + 2].startsWith("!") && byName.containsKey(fields[at + 3])) {
-        ignored.add(byName.get(fields[at + 3]));
-        rules.add(fields[at] + ":" + fields[at + 1]);
-      }
-    }
+    Map<Path, String> ignored =
+        new ProjectGit(request.root(), environment).ignored(displayed.keySet());
     return new SyncChange.ToCommit(
         displayed.values().stream().distinct().toList(),
         ignored.isEmpty()
             ? Optional.empty()
-            : Optional.of(new SyncChange.Ignored(List.copyOf(ignored), List.copyOf(rules))));
-  }
-
-  private static String matches(Path project, Set<String> files, Map<String, String> environment) {
-    ByteArrayOutputStream output = new ByteArrayOutputStream();
-    try {
-      new Git(project.toAbsolutePath(), environment, Duration.ofMinutes(1), Table.LOCK_LIMIT)
-          .stream(
-              String.join("\0", files) + "\0",
-              in -> in.transferTo(output),
-              "check-ignore",
-              "-z",
-              "--verbose",
-              "--stdin");
-    } catch (AsamanException _) {
-      // git also fails if it ignores nothing, or if this is no repository.
-    }
-    return output.toString(StandardCharsets.UTF_8);
+            : Optional.of(
+                new SyncChange.Ignored(
+                    ignored.keySet().stream().map(displayed::get).distinct().toList(),
+                    ignored.values().stream().distinct().toList())));
   }
 }

@@ -32,7 +32,6 @@ import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.StrayFiles;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
-import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.WheelFile;
 
 /// Copies new wheels into the output folder, and removes the outdated ones. Before it deletes or
@@ -66,8 +65,9 @@ record WheelFolderUpdate(
     }
     List<Path> committed = project.request().locked() ? committed(changed) : List.of();
     if (!committed.isEmpty()) {
-      throw SyncRequest.wouldChange(
-          output(), committed.stream().map(file -> file + " would change").toList());
+      throw project
+          .request()
+          .wouldChange(output(), committed.stream().map(file -> file + " would change").toList());
     }
     if (added.isEmpty()) {
       return;
@@ -176,7 +176,7 @@ record WheelFolderUpdate(
         || (old.record().isEmpty() && old.hasRecordFile())) {
       String problem = old.file() + " is not the wheel that its inputs give";
       if (project.request().locked()) {
-        throw SyncRequest.wouldChange(output(), List.of(problem));
+        throw project.request().wouldChange(output(), List.of(problem));
       }
       log.warn(problem + ", and is replaced; find out who changed it");
     } else if (old.record().isEmpty() && wheel.record().isPresent()) {

@@ -106,7 +106,7 @@ public final class WheelOwnership {
   }
 
   /// Whether an earlier sync wrote this exact file, according to the cache or the verified file.
-  boolean wrote(WheelFile wheel) {
+  public boolean wrote(WheelFile wheel) {
     return remembered.contains(identity(wheel)) || isNoted(wheel);
   }
 

@@ -67,6 +67,7 @@ public record WriteStep(BuildService engine, SyncLog log) {
       OutputFormat.write(verified.path(), verified.text());
       log.wrote(verified.path(), new SyncChange.Listed(verified.path(), listed.changedBy(wheels)));
       warnOfMissingDependencies(plan);
+      plan.warnOfSharedHashes(log);
       warnOfUploads(plan, wheels.stream().filter(wheel -> !listed.has(wheel)).toList());
     }
     folder.remove(outdated);
@@ -101,7 +102,7 @@ public record WriteStep(BuildService engine, SyncLog log) {
             .sorted()
             .toList();
     if (request.sources().hasWheelhouse() && !wrongNotes.isEmpty()) {
-      throw SyncRequest.wouldChange(verified.path(), wrongNotes);
+      throw request.wouldChange(verified.path(), wrongNotes);
     }
     return false;
   }

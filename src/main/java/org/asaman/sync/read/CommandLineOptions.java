@@ -15,12 +15,15 @@ import java.util.stream.Stream;
 import org.asaman.engine.installer.Installer;
 import org.asaman.engine.lockfile.LockKind;
 import org.asaman.engine.lockfile.LockTargets;
+import org.asaman.engine.plan.InputFiles;
+import org.asaman.engine.plan.LockStatus;
 import org.asaman.engine.plan.Planner;
 import org.asaman.engine.python.PythonRequest;
 import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.config.SyncTable;
+import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.check.installed.VirtualEnvironment;
@@ -29,15 +32,48 @@ import org.asaman.proof.check.installed.VirtualEnvironment;
 /// overrides the settings, which override files such as `.python-version`.
 ///
 /// @param environment finds the project's virtual environment, and may run Poetry or PDM to do so
-record BuildMatrixResolver(
-    SyncRequest request,
-    Planner planner,
-    PythonFinder pythons,
-    Supplier<Optional<Path>> environment) {
+public record CommandLineOptions(
+    SyncRequest request, Planner planner, Supplier<Optional<Path>> environment)
+    implements ProjectOptions {
   private static final int OLDEST_MINOR = 10;
   private static final int HIGHEST_MINOR = 40;
 
-  SyncRequest resolve() {
+  @Override
+  public InputFiles files() {
+    return planner.files();
+  }
+
+  @Override
+  public boolean tolerates(LockStatus.Difference difference, LockKind kind) {
+    return false;
+  }
+
+  @Override
+  public BuildMatrix resolve() {
+    try {
+      SyncRequest resolved = resolveRequest();
+      return new BuildMatrix(
+          resolved,
+          pythons().selector().select(resolved, files().lockOf(request.input()).readable()));
+    } catch (AsamanException e) {
+      Selection stored = request.layout().storedChoice().selection();
+      if (stored.hasNames()) {
+        planner
+            .listener()
+            .note(
+                "you chose "
+                    + String.join(" ", stored.options())
+                    + " earlier; to change that, name others, or use --group :none: or --extra :none:");
+      }
+      throw e;
+    }
+  }
+
+  private PythonFinder pythons() {
+    return new PythonFinder(request, planner);
+  }
+
+  private SyncRequest resolveRequest() {
     LockKind stored = storedKind();
     LockKind kind =
         planner.kindToLock(request.with(stored, Set.of(), true).build(), request.upgrade());
@@ -45,7 +81,7 @@ record BuildMatrixResolver(
     if (!kind.hermetic()) {
       kind =
           named || kind.pythons().isEmpty()
-              ? kind.forMinors(List.of(pythons.defaultPython().name().minor()))
+              ? kind.forMinors(List.of(pythons().defaultPython().name().minor()))
               : kind;
     } else {
       if (!named && stored.pythons().isEmpty()) {
@@ -76,7 +112,7 @@ record BuildMatrixResolver(
     Optional<LockTargets> lock = planner.files().lockOf(request.input()).readable();
     return layout.hasTable() || lock.isEmpty()
         ? resolved
-        : pythons.selector().withFullVersions(resolved, lock.get());
+        : pythons().selector().withFullVersions(resolved, lock.get());
   }
 
   /// Returns the project's saved Python versions and platforms, or the defaults for a new project.
@@ -136,12 +172,12 @@ record BuildMatrixResolver(
         List<String> supported = minors.stream().filter(this::isSupported).toList();
         throw AsamanException.badFile(
             request.input(),
-            "needs Python " + pythons.requiresPython() + ", not " + minor,
+            "needs Python " + pythons().requiresPython() + ", not " + minor,
             "run asaman sync --python "
                 + (supported.isEmpty() ? projectPython() : String.join(" --python ", supported)));
       }
     }
-    pythons
+    pythons()
         .requested()
         .filter(python ->
             !python.file().endsWith(VirtualEnvironment.CONFIG) && !minors.contains(python.minor()))
@@ -165,7 +201,7 @@ record BuildMatrixResolver(
                     .flatMap(PythonRequest::ofEnvironment)
                     .filter(_ -> request.installer() != Installer.UV)
                     .stream(),
-                pythons.requested())
+                pythons().requested())
             .filter(python -> isSupported(python.minor()))
             .findFirst();
     if (requested.isPresent()) {
@@ -185,7 +221,7 @@ record BuildMatrixResolver(
             .filter(this::isSupported)
             .toList();
     try {
-      String installed = pythons.defaultPython().minorVersion();
+      String installed = pythons().defaultPython().minorVersion();
       return supported.isEmpty() || supported.contains(installed)
           ? installed
           : supported.getFirst();
@@ -196,7 +232,7 @@ record BuildMatrixResolver(
   }
 
   private boolean isSupported(String minor) {
-    return RequirementSelector.newest(minor, pythons.requiresPython()).isPresent();
+    return RequirementSelector.newest(minor, pythons().requiresPython()).isPresent();
   }
 
   private void warn(String text) {

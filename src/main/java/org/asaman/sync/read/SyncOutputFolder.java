@@ -1,4 +1,4 @@
-package org.asaman.sync.verify;
+package org.asaman.sync.read;
 
 import java.io.File;
 import java.nio.file.Files;
@@ -23,18 +23,24 @@ import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.ProjectRoot;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.sync.read.ProjectFinder;
-import org.asaman.sync.read.ProjectLayout;
-import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.verified.OutputFormat;
 
 /// The wheel output folder of a synced project. asaman searches for the project from the current
 /// folder, and then from the output folder's parent. It ignores settings inside the output folder.
 ///
 /// @param projects the lock or requirements files whose wheels are in this folder
-/// @param hasTables whether the project's settings have a `[tool.asaman.sync]` table
 public record SyncOutputFolder(
-    Path folder, Path root, List<ProjectLayout> projects, boolean hasTables) {
+    Path folder, Path root, List<ProjectLayout> projects, StrayPolicy strays) {
+  /// What `verify wheels` does with a file in the folder that no plan has.
+  public enum StrayPolicy {
+    /// The settings describe the whole folder.
+    FAIL,
+    /// An older version synced the project, and allowed other files.
+    WARN,
+    /// `asaman build` wrote the folder, so each wheel is verified by itself.
+    IGNORE
+  }
+
   private static final int MAX_SEARCH_DEPTH = 4;
 
   /// Finds the wheel folder at `path`, and the project's other wheel folders. `path` may be missing
@@ -103,7 +109,7 @@ public record SyncOutputFolder(
                 ProjectFinder.withTables(root).stream()
                     .filter(project -> isSamePath(project.output(), folder))
                     .toList(),
-                true));
+                StrayPolicy.FAIL));
   }
 
   private static Optional<SyncOutputFolder> findByGeneratedFiles(
@@ -134,7 +140,7 @@ public record SyncOutputFolder(
                 folder,
                 first.root,
                 found.stream().flatMap(candidate -> candidate.projects.stream()).toList(),
-                false));
+                StrayPolicy.WARN));
   }
 
   private static Optional<SyncOutputFolder> withoutTables(Path folder, Path root) {
@@ -151,7 +157,9 @@ public record SyncOutputFolder(
                     isSamePath(project.output(), folder)
                         || (UserLocks.hasRecords(folder)
                             && hasAllWheels(folder, project.verifiedFile())))
-        ? Optional.of(new SyncOutputFolder(folder, root, synced, false))
+        ? Optional.of(
+            new SyncOutputFolder(
+                folder, root, synced, synced.isEmpty() ? StrayPolicy.IGNORE : StrayPolicy.WARN))
         : Optional.empty();
   }
 
@@ -196,7 +204,7 @@ public record SyncOutputFolder(
 
   /// Whether `asaman sync` wrote this folder, as opposed to `asaman build`.
   public boolean isSynced() {
-    return hasTables || !projects.isEmpty();
+    return strays != StrayPolicy.IGNORE;
   }
 
   /// Returns the path from which to search for the project's settings. The file need not exist.
@@ -204,8 +212,22 @@ public record SyncOutputFolder(
     return root.resolve("pyproject.toml");
   }
 
-  /// Returns the project's verified files that `asaman sync` does not manage.
-  List<Path> otherVerifiedFiles() {
+  /// Returns the folder of one project's wheels. Older versions did not save `--output`.
+  public Path outputOf(ProjectLayout project) {
+    return project.hasTable() ? folder : folderOf(project.verifiedFile());
+  }
+
+  /// Returns the verified files that must not exist, as the settings have no table for them.
+  public List<Path> orphanedVerifiedFiles() {
+    return strays == StrayPolicy.FAIL ? otherVerifiedFiles() : List.of();
+  }
+
+  /// Returns the verified files that `asaman-generate` wrote for the wheels of `asaman build`.
+  public List<Path> unmanagedVerifiedFiles() {
+    return strays == StrayPolicy.FAIL ? List.of() : otherVerifiedFiles();
+  }
+
+  private List<Path> otherVerifiedFiles() {
     Set<Path> known =
         Stream.concat(
                 tables(root).stream().map(SyncTable::input).filter(Files::isRegularFile),
@@ -222,7 +244,7 @@ public record SyncOutputFolder(
   }
 
   /// Returns the folder that holds all wheels of a verified file; by default, this folder.
-  Path folderOf(Path verified) {
+  public Path folderOf(Path verified) {
     return Stream.concat(Stream.of(folder), Stream.concat(subfolders(root), subfolders(folder)))
         .filter(candidate -> hasAllWheels(candidate, verified))
         .findFirst()

@@ -1,0 +1,61 @@
+package org.asaman.sync.build;
+
+import java.util.List;
+import java.util.Optional;
+import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockedInterpreter;
+import org.asaman.engine.plan.Planner;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.service.TargetPlan;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.PinFile;
+import org.asaman.sync.log.SyncLog;
+/// The builds of a sync: they need the Python of asaman's lock, and each wheel gets the load test.
+///
+/// @param announcer empty when `--fix` repeats a build
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.PythonFinder;
+import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.read.SyncTarget;
+import org.asaman.sync.write.SettingsWriter;
+
+record BuildForSync(Planner planner, SyncLog log, Optional<BuildAnnouncer> announcer)
+    implements BuildPurpose {
+  @Override
+  public void beforeDownloads() throws InterruptedException {
+    if (announcer.isPresent()) {
+      announcer.get().announce();
+    }
+  }
+
+  @Override
+  public void beforeBuilds(SyncProject project, SyncRequest request) {
+    SettingsWriter.savePending(project, request, log);
+  }
+
+  @Override
+  public boolean needs(PlannedWheel planned) {
+    return planned.isMissing();
+  }
+
+  @Override
+  public BuildRequest request(SyncPlan plan, SyncTarget target) {
+    return new PythonFinder(plan.request(), planner).buildRequest(List.of(target.python()));
+  }
+
+  @Override
+  public TargetPlan.Destination destination(SyncPlan plan, SyncTarget target, Interpreter python) {
+    BuildLock lock = target.lock();
+    PinFile file = planner.files().lockOf(plan.request().input()).file();
+    if (!lock.isFor(python)) {
+      throw AsamanException.staleLock(
+          file,
+          "it is for " + lock.interpreter() + ", and this is " + LockedInterpreter.of(python));
+    }
+    lock.otherPython(python).ifPresent(text -> log.warn(file.path() + " " + text));
+    return new TargetPlan.ToCache(plan.finished(target));
+  }
+}

@@ -1,0 +1,84 @@
+package org.asaman.sync.build;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.engine.plan.Planner;
+import org.asaman.engine.run.Outcome;
+import org.asaman.engine.service.BuildService;
+import org.asaman.formats.config.Config;
+import org.asaman.sync.log.SyncLog;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.write.SettingsWriter;
+import org.asaman.sync.write.WriteStep;
+
+/// Gets every missing wheel of a sync. It runs [BuildStep], repeats it for `--fix`, and checks the
+/// new wheels.
+///
+/// @param command the command line, for hints that add an option to it
+public record SyncBuilder(BuildService engine, SyncLog log, List<String> command) {
+  /// Reads and plans the project again, after its settings have changed.
+  public interface Replanner {
+    SyncPlan plan(Config settings) throws InterruptedException;
+  }
+
+  /// Returns the plan with all its wheels. It writes asaman's lock as soon as every package is
+  /// pinned, so that a failed build loses no pins.
+  ///
+  /// @throws AsamanException with every failure, and a command that helps
+  public SyncPlan build(SyncPlan plan, Replanner replanner) throws InterruptedException {
+    SyncRequest request = plan.request();
+    Planner planner = engine.planner(plan.project().files(), log);
+    PublishedWheelFinder published = new PublishedWheelFinder(plan, planner);
+    BuildAnnouncer announcer = new BuildAnnouncer(plan, published, engine.store(), log.console());
+    log.setObserver(announcer);
+    published.requireForNewNames();
+    BuildResults results =
+        new BuildStep(engine, planner, new BuildForSync(planner, log, Optional.of(announcer)))
+            .run(BuildResults.start(plan));
+    if (request.mode() == SyncRequest.Mode.FIX) {
+      results =
+          new FailedBuildFixer(
+                  Path.of(request.layout().rootSettings().orNewFile().file()),
+                  (settings, failedOn) ->
+                      retry(new BuildResults(replanner.plan(settings), List.of(), failedOn)),
+                  log)
+              .run(results);
+    }
+    SyncProject project = results.plan().project();
+    List<Outcome.Failed> unloadable =
+        project.needsNewLock()
+            ? List.of()
+            : new SharedWheelCheck(engine, engine.planner(project.files(), log)).run(results);
+    if (unloadable.isEmpty()) {
+      WriteStep.writeLock(results.plan(), log);
+    } else if (!request.locked() && !request.kind().equals(request.kind().oldestFirst())) {
+      log.note(
+          unloadable.getFirst().subject()
+              + " does not load in every Python, so the oldest one builds first from now on");
+      return build(
+          replanner.plan(SettingsWriter.saveAndRead(project, project.request().oldestFirst(), log)),
+          replanner);
+    }
+    List<Outcome.Failed> failures =
+        Stream.of(results.failures(), unloadable, ReproducibilityCheck.failures(results.plan()))
+            .flatMap(List::stream)
+            .toList();
+    if (!failures.isEmpty()) {
+      announcer.rememberFinished(results.outcomes());
+      throw new FailureSummary(request, command, published, results.failedOn()).of(failures);
+    }
+
+    new WheelSdistComparison(engine, log).run(results.plan());
+    return new BuildTagStep(engine.store()).run(results.plan());
+  }
+
+  private BuildResults retry(BuildResults start) throws InterruptedException {
+    Planner planner = engine.planner(start.plan().project().files(), log);
+    return new BuildStep(engine, planner, new BuildForSync(planner, log, Optional.empty()))
+        .run(start);
+  }
+}

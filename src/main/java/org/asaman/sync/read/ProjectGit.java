@@ -1,0 +1,70 @@
+package org.asaman.sync.read;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+/// Asks git about a project's generated files. Without git or a repository, it finds nothing.
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.asaman.engine.git.Git;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.project.RealPath;
+import org.asaman.formats.toml.Table;
+
+public record ProjectGit(Path root, Map<String, String> environment) {
+  /// Returns the untracked files that git ignores, each with its rule, such as `.gitignore:17`.
+  public Map<Path, String> ignored(Collection<Path> files) {
+    if (files.isEmpty()) {
+      return Map.of();
+    }
+    Map<String, Path> byName = new LinkedHashMap<>();
+    files.forEach(file -> byName.put(file.toAbsolutePath().normalize().toString(), file));
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    try {
+      git().stream(
+          String.join("\0", byName.keySet()) + "\0",
+          in -> in.transferTo(output),
+          "check-ignore",
+          "-z",
+          "--verbose",
+          "--stdin");
+    } catch (AsamanException _) {
+      // git also fails if it ignores nothing, or if this is no repository.
+    }
+    // Each match has four fields: the file of the rule, its line, its pattern, and the path.
+    String[] fields = output.toString(StandardCharsets.UTF_8).split("\0");
+    Map<Path, String> rules = new LinkedHashMap<>();
+    for (int at = 0; at + 3 < fields.length; at += 4) {
+      if (!fields[at + 2].startsWith("!") && byName.containsKey(fields[at + 3])) {
+        rules.put(byName.get(fields[at + 3]), fields[at] + ":" + fields[at + 1]);
+      }
+    }
+    return rules;
+  }
+
+  /// Whether the verified file had this wheel's hash in a commit of any branch, or of the reflog.
+  public boolean hasEverListed(Path verifiedFile, WheelFile wheel) {
+    return Attempt.get(() ->
+            git()
+                .text(
+                    "log",
+                    "-1",
+                    "--all",
+                    "--reflog",
+                    "--no-textconv",
+                    "--no-show-signature",
+                    "--format=%H",
+                    "-S" + wheel.digest().hash(),
+                    "--",
+                    RealPath.ofEntry(verifiedFile).toString()))
+        .filter(commit -> !commit.isBlank())
+        .isPresent();
+  }
+
+  private Git git() {
+    return new Git(root.toAbsolutePath(), environment, Duration.ofMinutes(1), Table.LOCK_LIMIT);
+  }
+}

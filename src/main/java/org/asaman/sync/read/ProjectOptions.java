@@ -1,0 +1,25 @@
+package org.asaman.sync.read;
+
+import java.util.List;
+import org.asaman.engine.lockfile.LockKind;
+import org.asaman.engine.plan.InputFiles;
+import org.asaman.engine.plan.LockStatus;
+
+/// Gives [ProjectReader] the Pythons, platforms and packages that a command works on.
+
+public sealed interface ProjectOptions permits CommandLineOptions, SavedOptions {
+  /// A request with all its choices made, and the requirements of each of its targets.
+  record BuildMatrix(SyncRequest request, List<SyncTarget> targets) {}
+
+  /// The request before its Pythons and platforms are chosen.
+  SyncRequest request();
+
+  /// The parsed files of this run.
+  InputFiles files();
+
+  /// Makes the choices. The reader calls it after it has opened the project's files.
+  BuildMatrix resolve() throws InterruptedException;
+
+  /// Whether the command accepts asaman's lock in spite of this difference.
+  boolean tolerates(LockStatus.Difference difference, LockKind kind);
+}

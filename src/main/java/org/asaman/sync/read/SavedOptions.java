@@ -1,0 +1,113 @@
+package org.asaman.sync.read;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.asaman.engine.lockfile.LockKind;
+import org.asaman.engine.lockfile.LockTargets;
+import org.asaman.engine.lockfile.LockedInterpreter;
+import org.asaman.engine.lockfile.PackageChoice;
+import org.asaman.engine.plan.InputFiles;
+import org.asaman.engine.plan.LockStatus;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.records.RecordedWheel;
+import org.asaman.engine.request.BuildRequest;
+/// Takes all choices from the project's own files, for the commands that check or describe what a
+// sync
+/// has made. No command-line option can override them.
+///
+/// @param host this machine's Python, which is started only if a marker needs it
+import org.asaman.engine.request.Settings;
+import org.asaman.engine.system.Repair;
+import org.asaman.formats.config.PythonName;
+import org.asaman.formats.problem.AsamanException;
+
+public record SavedOptions(SyncRequest request, InputFiles files, Supplier<Interpreter> host)
+    implements ProjectOptions {
+  /// Creates the options. `base` supplies the general ones, such as the output folder and the
+  /// index.
+  public static SavedOptions of(
+      ProjectLayout layout,
+      BuildRequest base,
+      SyncRequest.Mode mode,
+      Map<String, String> variables,
+      Supplier<Interpreter> host) {
+    PackageChoice choice = layout.storedChoice();
+    boolean noHash =
+        !layout.hasTable() || base.noHash() || layout.settings().option("--no-hash").isPresent();
+    BuildRequest build =
+        base.with(List.of(layout.input()), base.settings().with(layout.settings()))
+            .with(choice, noHash);
+    return new SavedOptions(
+        SyncRequest.of(layout, build, mode), new InputFiles(variables, choice.selection()), host);
+  }
+
+  /// The result must be the same on a machine with another Python, or other settings of pip and uv.
+  @Override
+  public boolean tolerates(LockStatus.Difference difference, LockKind kind) {
+    return difference.mayDependOnMachine(kind);
+  }
+
+  @Override
+  public BuildMatrix resolve() throws InterruptedException {
+    LockTargets lock =
+        files.lockOf(request.input()).content().get().orElseThrow(() -> unusableLock("is missing"));
+    PackageChoice choice = request.build().packages();
+    LockKind kind =
+        choice.stated().map(PackageChoice.Stated::kind).orElseGet(() -> LockKind.of(lock));
+    ProjectLayout layout = request.layout();
+    if (layout.source() == ProjectLayout.ChoiceSource.DELETED_TABLE
+        || kind.pythons().isEmpty()
+        || !kind.pythons().stream().allMatch(PythonName::isValid)) {
+      throw unusableLock(
+          "was made from choices that " + layout.rootSettings().file() + " does not have");
+    }
+    // A proof must not let the lock name the system that markers see.
+    RequirementSelector selector =
+        new RequirementSelector(
+            files,
+            () ->
+                request.verifies() ? LockedInterpreter.of(host.get()) : lock.first().interpreter(),
+            host);
+    SyncRequest resolved =
+        layout.hasTable()
+            ? request.with(kind, choice.onlyBinary(), true)
+            : selector.withFullVersions(
+                withRecordedOptions().with(kind, choice.onlyBinary(), true), lock);
+    return new BuildMatrix(resolved, selector.select(resolved, Optional.of(lock)));
+  }
+
+  private AsamanException unusableLock(String problem) {
+    return AsamanException.outdated(request.lockFile(), problem, List.of(), "run asaman sync");
+  }
+
+  /// Recovers `--source-date-epoch` and `--repair`, which older versions saved only with each
+  /// wheel.
+  private SyncRequest withRecordedOptions() throws InterruptedException {
+    List<RecordedWheel> recorded =
+        WheelFile.readAll(request.output()).values().stream()
+            .flatMap(List::stream)
+            .filter(ProjectReader.verifiedFile(request)::has)
+            .flatMap(wheel -> wheel.recorded().stream())
+            .toList();
+    if (recorded.isEmpty()) {
+      return request;
+    }
+    BuildRequest build = request.build();
+    Settings settings =
+        build
+            .settings()
+            .toRebuild(
+                request.output(),
+                recorded.getFirst().record().inputs().sourceDateEpoch(),
+                build.settings().buildDeps(),
+                recorded.stream()
+                    .map(RecordedWheel::repair)
+                    .filter(repair -> !repair.isNone())
+                    .findFirst()
+                    .orElse(Repair.NONE));
+    return SyncRequest.of(
+        request.layout(), build.with(build.requirements(), settings), request.mode());
+  }
+}

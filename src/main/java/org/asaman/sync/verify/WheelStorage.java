@@ -1,0 +1,47 @@
+package org.asaman.sync.verify;
+
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.asaman.engine.service.BuildService;
+import org.asaman.sync.read.ProjectGit;
+import org.asaman.sync.read.SyncProject;
+/// Says whether a project commits its wheels, or keeps only local copies of them.
+///
+/// @param isOutsideGit whether a wheel may be missing from the output folder
+/// @param outdated the git-ignored wheels of another commit, as `git pull` leaves them behind
+import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.read.WheelFile;
+import org.asaman.sync.write.WheelOwnership;
+
+record WheelStorage(boolean isOutsideGit, Set<Path> outdated) {
+  /// @param neighbours all projects that share the output folder, including this one
+  static WheelStorage of(SyncProject project, List<SyncProject> neighbours, BuildService engine) {
+    SyncRequest request = project.request();
+    ProjectGit git = new ProjectGit(request.root(), engine.environment());
+    Set<Path> ignored =
+        git.ignored(project.allWheels().stream().map(WheelFile::file).toList()).keySet();
+    WheelOwnership ownership = new WheelOwnership(project, engine.store());
+    Set<Path> outdated =
+        project.allWheels().stream()
+            .filter(wheel ->
+                ignored.contains(wheel.file())
+                    && neighbours.stream().noneMatch(other -> other.listed().has(wheel))
+                    && (ownership.wrote(wheel) || git.hasEverListed(request.verifiedFile(), wheel)))
+            .map(WheelFile::file)
+            .collect(Collectors.toCollection(TreeSet::new));
+    // If the folder was replaced by a file, pip would read links from that file.
+    boolean isFolder =
+        Files.isDirectory(request.output())
+            || Files.notExists(request.output(), LinkOption.NOFOLLOW_LINKS);
+    boolean commitsWheels =
+        request.layout().settings().option("--wheels-from").isEmpty()
+            && project.allWheels().stream()
+                .anyMatch(wheel -> project.listed().has(wheel) && !ignored.contains(wheel.file()));
+    return new WheelStorage(isFolder && !commitsWheels, outdated);
+  }
+}
