@@ -2,20 +2,22 @@ package org.asaman.apps.report;
 
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.asaman.formats.config.ResultWord;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Screening;
+import org.asaman.proof.recipe.InputsUsed;
 
 /// What to do about some failures.
 ///
-/// @param rebuild whether a rebuild may explain one
+/// @param rebuild how to get a rebuild, if that may explain one
 /// @param hints settings that help with a repository
 /// @param rules the ids of the rules and causes behind them, the worst first
 /// @param accept whether one can be accepted
-record Advice(boolean rebuild, Set<String> hints, Set<String> rules, boolean accept) {
-  static final String REBUILD = "A rebuild may explain it: run asaman verify without --quick.";
+record Advice(Optional<String> rebuild, Set<String> hints, Set<String> rules, boolean accept) {
+
   static final String ACCEPT =
       "To accept a finding after a look, run asaman verify again with --accept.";
 
@@ -33,10 +35,23 @@ record Advice(boolean rebuild, Set<String> hints, Set<String> rules, boolean acc
     hints.remove("");
     rules.removeIf(id -> RuleGuide.of(id).isEmpty());
     boolean accept = failures.stream().anyMatch(one -> !one.decision().review().open().isEmpty());
-    return new Advice(failures.stream().anyMatch(Advice::rebuildMayHelp), hints, rules, accept);
+    return new Advice(
+        failures.stream().flatMap(group -> rebuildHint(group).stream()).findFirst(),
+        hints,
+        rules,
+        accept);
   }
 
-  static boolean rebuildMayHelp(WheelGroup group) {
+  static Optional<String> rebuildHint(WheelGroup group) {
+    String option =
+        group.first().hasInputs(InputsUsed.Kind.PUBLISHED)
+            ? "again with --require compiled"
+            : "without --quick";
+    return Optional.of("A rebuild may explain it: run asaman verify " + option + ".")
+        .filter(_ -> rebuildMayHelp(group));
+  }
+
+  private static boolean rebuildMayHelp(WheelGroup group) {
     return group.word() == ResultWord.UNEXPLAINED
         || (group.repository().isPresent()
             && group.first().outcome() instanceof Screening

@@ -122,10 +122,17 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
 
   /// Without an sdist, only the tag shows that a wheel has machine code.
   private void uncheckedCode() {
-    List<VerificationResult> withSource =
+    List<VerificationResult> unchecked =
         all()
-            .filter(wheel -> wheel.deepestCheck() instanceof Screening one && one.hasMachineCode())
+            .filter(wheel ->
+                wheel.deepestCheck() instanceof Screening screening && screening.hasMachineCode())
             .toList();
+    Predicate<VerificationResult> isOnlyBinary =
+        wheel -> wheel.hasInputs(InputsUsed.Kind.PUBLISHED);
+    name(
+        "machine code and bundled libraries are not proved, only checked by hash: ",
+        unchecked.stream().filter(isOnlyBinary));
+    List<VerificationResult> withSource = unchecked.stream().filter(isOnlyBinary.negate()).toList();
     if (!withSource.isEmpty()) {
       lines.add(
           "%s hold%s machine code, which was not checked: %s"

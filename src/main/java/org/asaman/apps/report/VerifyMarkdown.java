@@ -87,9 +87,7 @@ public final class VerifyMarkdown {
   }
 
   private void advise(Advice advice) {
-    if (advice.rebuild()) {
-      paragraph(Advice.REBUILD);
-    }
+    advice.rebuild().ifPresent(this::paragraph);
     advice.hints().forEach(this::paragraph);
     for (String id : advice.rules()) {
       paragraph(

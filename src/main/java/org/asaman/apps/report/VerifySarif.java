@@ -189,9 +189,7 @@ public final class VerifySarif {
     group.source().ifPresent(lines::add);
     listedAt.filter(_ -> place.isEmpty()).ifPresent(origin -> lines.add("listed at " + origin));
     lines.addAll(item.code());
-    if (Advice.rebuildMayHelp(group)) {
-      lines.add(Advice.REBUILD);
-    }
+    Advice.rebuildHint(group).ifPresent(lines::add);
     message(result, "error", lines.stream().map(line -> Printable.cut(line, WIDTH)).toList());
     ObjectNode location = result.putArray("locations").addObject();
     location

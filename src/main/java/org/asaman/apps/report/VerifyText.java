@@ -79,9 +79,9 @@ public record VerifyText(Consumer<String> out, boolean quiet, boolean verbose) {
   }
 
   private void advise(Advice advice) {
-    if (advice.rebuild()) {
-      paragraph(Advice.REBUILD + (verbose ? "" : " -v shows the whole files."));
-    }
+    advice
+        .rebuild()
+        .ifPresent(hint -> paragraph(hint + (verbose ? "" : " -v shows the whole files.")));
     advice.hints().forEach(this::paragraph);
     if (!advice.rules().isEmpty()) {
       paragraph(RuleGuide.links(advice.rules()));

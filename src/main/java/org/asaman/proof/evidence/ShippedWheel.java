@@ -3,6 +3,9 @@ package org.asaman.proof.evidence;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.crates.Crate;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.IndexOptions;
+import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.toolchain.CondaPackage;
 import org.asaman.engine.toolchain.WrapFile;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -25,14 +28,25 @@ public record ShippedWheel(
     boolean isPublished) {
   /// A wheel of which nobody knows how it was built.
   public static ShippedWheel withoutBuild(Part wheel, boolean isPublished) {
+    return withoutBuild(wheel, Optional.empty(), isPublished);
+  }
+
+  /// A wheel that was at most compared with its sdist.
+  public static ShippedWheel withoutBuild(
+      Part wheel, Optional<Recipe.ListedFile> sdist, boolean isPublished) {
     return new ShippedWheel(
-        wheel,
-        Optional.empty(),
-        List.of(),
-        List.of(),
-        List.of(),
-        List.of(),
-        List.of(),
-        isPublished);
+        wheel, sdist, List.of(), List.of(), List.of(), List.of(), List.of(), isPublished);
+  }
+
+  /// Describes an sdist without a login or a local path. Returns empty if its SHA-256 is unknown.
+  public static Optional<Recipe.ListedFile> listed(DistributionFile sdist) {
+    return sdist
+        .sha256()
+        .map(sha256 ->
+            new Recipe.ListedFile(
+                sdist.filename(),
+                sha256,
+                PackageIndex.publicUrl(sdist.url())
+                    .filter(url -> IndexOptions.path(url).isEmpty())));
   }
 }

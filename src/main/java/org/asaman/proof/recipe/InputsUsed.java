@@ -11,8 +11,18 @@ import org.asaman.formats.buildrecord.BuildRecord;
 /// @param options of `asaman build` that only its record names
 /// @param rebuilt the record of a rebuild that gave this wheel. Evidence uses it, and never the
 ///   wheel's own
+/// @param sdist what a published wheel was compared with
 public record InputsUsed(
-    Kind kind, String file, List<String> options, Optional<BuildRecord> rebuilt) {
+    Kind kind,
+    String file,
+    List<String> options,
+    Optional<BuildRecord> rebuilt,
+    Optional<Recipe.ListedFile> sdist) {
+  /// For a wheel that the user did not build.
+  public static InputsUsed ofPublished(Kind kind, Optional<Recipe.ListedFile> sdist) {
+    return new InputsUsed(kind, "", List.of(), Optional.empty(), sdist);
+  }
+
   /// How much the user's files say of the wheel.
   public enum Kind {
     /// asaman's lock has it.

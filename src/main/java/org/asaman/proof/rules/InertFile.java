@@ -48,8 +48,7 @@ public final class InertFile {
     }
     return sides.isAdded(path)
         && isInPlace(sides, path)
-        && ((FOR_DEVELOPERS.matcher(path).matches() && isText(sides, path))
-            || marksHeaders(sides, path));
+        && ((isForDevelopers(path) && isText(sides, path)) || marksHeaders(sides, path));
   }
 
   /// What a file manager leaves beside other files. No parser takes such a start for its own
@@ -63,6 +62,11 @@ public final class InertFile {
         && sides.expected.hasFolder(FilePaths.folder(path))
         && hasLitterName(name)
         && sides.foundIs(path, content -> hasLitterContent(name, content));
+  }
+
+  /// Whether a file is named like a type stub, a header or another input of a compiler.
+  public static boolean isForDevelopers(String path) {
+    return FOR_DEVELOPERS.matcher(path).matches();
   }
 
   public static boolean hasLitterName(String name) {

@@ -305,6 +305,7 @@ record BuildRecordCheck(
                     kind,
                     expected.deciding().toString(),
                     build.wheel().ownOptions(expected),
-                    rebuilt)));
+                    rebuilt,
+                    Optional.empty())));
   }
 }

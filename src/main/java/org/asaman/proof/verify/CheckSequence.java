@@ -45,11 +45,17 @@ record CheckSequence(
   enum Depth {
     /// By the screen, or by a rebuild that is already known.
     SCREEN,
+    /// By the screen alone. A known rebuild would fail the wheel for its bundled libraries.
+    SCREEN_ONLY,
     REBUILD,
     /// Ignores a cached rebuild.
     REBUILD_AGAIN,
     /// A server cannot build it. It stays unknown, as a server offers only what was rebuilt.
-    OTHER_SYSTEM
+    OTHER_SYSTEM;
+
+    boolean needsScreen() {
+      return this == SCREEN || this == SCREEN_ONLY;
+    }
   }
 
   List<VerificationResult> run(
@@ -65,7 +71,7 @@ record CheckSequence(
             plan -> {
               List<Original> wheels = new ArrayList<>(plan.wheels());
               wheels.removeIf(
-                  one -> depth.apply(one) != Depth.SCREEN && !rebuilds.searchesHere(one));
+                  one -> !depth.apply(one).needsScreen() && !rebuilds.searchesHere(one));
               wheels.forEach(
                   one -> screens.cached(one).ifPresent(found -> screened.put(one, found)));
               wheels.removeIf(screened::containsKey);
@@ -165,6 +171,7 @@ record CheckSequence(
       VerificationResult result =
           switch (depth) {
             case SCREEN -> withKnownRebuild(wheel, screened.orElseThrow());
+            case SCREEN_ONLY -> screened.orElseThrow();
             case REBUILD -> rebuilds.check(wheel, siblings, screening);
             case REBUILD_AGAIN -> rebuilds.withoutCache(wheel, siblings, screening);
             case OTHER_SYSTEM ->

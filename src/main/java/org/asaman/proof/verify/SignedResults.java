@@ -91,7 +91,11 @@ public record SignedResults(
 
   /// Whether it is a published wheel among the user's own.
   public boolean isForeign(VerificationResult wheel) {
-    return !recorded.isEmpty() && !wheel.artifact().filename().isEmpty() && built(wheel).isEmpty();
+    return wheel.hasInputs(InputsUsed.Kind.PUBLISHED)
+        || wheel.hasInputs(InputsUsed.Kind.HASH_ONLY)
+        || (!recorded.isEmpty()
+            && !wheel.artifact().filename().isEmpty()
+            && built(wheel).isEmpty());
   }
 
   public Optional<RecordedWheel> built(VerificationResult wheel) {

@@ -19,6 +19,7 @@ import org.asaman.proof.model.Dependency;
 import org.asaman.proof.model.Failure;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.recipe.InputsUsed;
+import org.asaman.proof.recipe.RebuildAttempt;
 
 /// A published wheel of a synced project. The application's lock says which wheel and which sdist
 /// count.
@@ -97,19 +98,13 @@ record TakenWheel(SyncedWheels.Published wheel) {
             selected.yanked());
   }
 
-  /// Marks its result, so that the summary counts it apart.
-  static VerificationResult marked(VerificationResult result, InputsUsed.Kind kind) {
-    return result.attempt().inputs().isPresent()
-        ? result
-        : result.with(result.attempt().with(new InputsUsed(kind, "", List.of(), Optional.empty())));
-  }
-
   private ReleasePlan byHash() {
     return settled(
-        marked(
-            VerificationResult.unknown(
-                artifact(), "has no source distribution; your settings take it by its hash"),
-            InputsUsed.Kind.HASH_ONLY));
+        VerificationResult.unknown(
+                artifact(), "has no source distribution; your settings take it by its hash")
+            .with(
+                RebuildAttempt.NONE.with(
+                    InputsUsed.ofPublished(InputsUsed.Kind.HASH_ONLY, Optional.empty()))));
   }
 
   private ReleasePlan refused(String why) {

@@ -46,7 +46,7 @@ record UnrecordedWheel(Original.OnDisk wheel, ExpectedInputs expected) {
         expected.line().isEmpty() ? InputsUsed.Kind.NOT_IN_LOCK : InputsUsed.Kind.PUBLISHED;
     return result.artifact().filename().equals(wheel.name().fileName())
             && !result.has(Cause.OTHER_INPUTS)
-        ? result.with(result.attempt().with(new InputsUsed(kind, "", List.of(), Optional.empty())))
+        ? result.with(result.attempt().with(InputsUsed.ofPublished(kind, Optional.empty())))
         : result;
   }
 }

@@ -10,10 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.Lazy;
@@ -54,7 +51,6 @@ import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.Votes;
 import org.asaman.proof.policy.DecidedWheel;
 import org.asaman.proof.policy.Verification;
-import org.asaman.proof.recipe.InputsUsed;
 import org.asaman.proof.verify.CheckSequence.Depth;
 
 /// The one way to verify wheels, for `asaman verify`, `evidence` and `serve`.
@@ -130,10 +126,9 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
   }
 
   private List<VerificationResult> verifySynced(SyncedWheels wheels) throws InterruptedException {
+    OnlyBinaryChecks onlyBinary = new OnlyBinaryChecks(wheels.published(), options);
     // The project's own wheels are already rebuilt, so they need no search for other Pythons.
-    boolean allPythons =
-        options.policy().requiresRepository()
-            || wheels.published().stream().anyMatch(SyncedWheels.Published::rebuilds);
+    boolean allPythons = options.policy().requiresRepository() || onlyBinary.rebuildsAny();
     try (BuildService.HostedBuilds builds =
         service.hosted(wheels.request(), wheels.input(), allPythons, listener)) {
       WheelSelector selector = selector(builds);
@@ -148,29 +143,15 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
               wheels.published(),
               wheel ->
                   new TakenWheel(wheel).plan(selector, options.policy().requiresRepository())));
-      Set<String> taken =
-          wheels.published().stream()
-              .map(wheel -> wheel.name().name().value())
-              .collect(Collectors.toSet());
+
       List<VerificationResult> settled =
           plans.stream().flatMap(plan -> plan.settled().stream()).toList();
       plans.removeIf(plan -> !plan.settled().isEmpty());
-      Set<String> screened =
-          wheels.published().stream()
-              .filter(wheel -> !wheel.rebuilds())
-              .map(wheel -> wheel.name().fileName())
-              .collect(Collectors.toSet());
-      Function<Original, Depth> depth =
-          wheel ->
-              wheel instanceof Original.Published one && screened.contains(one.filename())
-                  ? Depth.SCREEN
-                  : Depth.REBUILD;
+      HostedWheels index = new HostedWheels(service.store(), builds.index());
       return Stream.concat(
-              checks(builds, own).run(plans, depth, listener).stream(), settled.stream())
-          .map(result ->
-              taken.contains(result.artifact().project())
-                  ? TakenWheel.marked(result, InputsUsed.Kind.PUBLISHED)
-                  : result)
+              checks(builds, own).run(plans, onlyBinary::depth, listener).stream(),
+              settled.stream())
+          .map(result -> onlyBinary.complete(result, plans, index))
           .toList();
     }
   }

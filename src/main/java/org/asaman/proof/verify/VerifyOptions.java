@@ -5,6 +5,7 @@ import org.asaman.engine.request.BuildRequest;
 import org.asaman.formats.config.TrustConfig;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.proof.input.HostedWheels;
+import org.asaman.proof.model.Strictness;
 import org.asaman.proof.policy.Policy;
 
 /// How a [Verifier] works.
@@ -14,6 +15,7 @@ import org.asaman.proof.policy.Policy;
 /// @param quick whether wheels are only compared with their source distributions, and not rebuilt
 /// @param allPlatforms whether wheels for other systems and Pythons are compared too
 /// @param machineCode whether to prove machine code with the publisher's compiler
+/// @param namesResult whether `--require` or its setting is given, also with the default value
 /// @param tries how many recipes are tried for one wheel
 public record VerifyOptions(
     String program,
@@ -23,11 +25,17 @@ public record VerifyOptions(
     boolean quick,
     boolean allPlatforms,
     boolean machineCode,
+    boolean namesResult,
     int tries,
     RebuildMode rebuild,
     Optional<TrustConfig> trust,
     Policy policy) {
   public static final int TRIES = 24;
+
+  /// Whether `verify wheels` also compiles the packages that `only-binary` names.
+  boolean compilesPublishedWheels() {
+    return machineCode || namesResult || policy.strictness() != Strictness.DEFAULT;
+  }
 
   /// A server rebuilds everything itself: its users need not trust the builders that its checkout
   /// trusts.
@@ -45,6 +53,7 @@ public record VerifyOptions(
         false,
         false,
         machineCode,
+        true,
         TRIES,
         RebuildMode.ALWAYS,
         Optional.empty(),

@@ -200,6 +200,8 @@ public final class EvidenceCommand extends VerifyCommand {
                 List.of(),
                 wheel.attempt().rebuilt().map(Rebuilt::libraries).orElse(List.of()),
                 isPublished))
-        .orElseGet(() -> ShippedWheel.withoutBuild(part, isPublished));
+        .orElseGet(() ->
+            ShippedWheel.withoutBuild(
+                part, wheel.attempt().inputs().flatMap(InputsUsed::sdist), isPublished));
   }
 }

@@ -355,6 +355,7 @@ public class VerifyCommand extends ProgramCommand {
             quick,
             allPlatforms,
             machineCode.enabled,
+            required.or(config.verify()::require).isPresent(),
             tries,
             when(),
             trust,
