@@ -4,14 +4,8 @@ import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Predicate;
-import org.asaman.engine.environment.BuildPin;
 import org.asaman.engine.event.Listener;
-import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexOptions;
-import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockKind;
 import org.asaman.engine.platform.Platform;
 import org.asaman.engine.service.BuildService;
@@ -20,15 +14,13 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.proof.evidence.BillOfMaterials;
-import org.asaman.proof.evidence.Part;
-import org.asaman.proof.evidence.ShippedWheel;
-import org.asaman.proof.recipe.Recipe;
 import org.asaman.sync.build.FetchStep;
+import org.asaman.sync.describe.LockedBuilds;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.SyncTarget;
-import org.asaman.sync.read.WheelFile;
+import org.asaman.sync.render.GeneratedFiles;
 
 /// `asaman sbom`: describes the wheels that a sync would install. It reads the locks and the
 /// wheels, and builds nothing.
@@ -41,7 +33,7 @@ public record ProjectSbom(
     InstallPart part,
     List<String> pythons,
     List<Platform> platforms) {
-  /// Returns the bill of materials. The request must have `--locked` and `--no-build`.
+  /// Returns the bill of materials. The request must have the mode `DESCRIBE`, and allow no build.
   public BillOfMaterials describe(SyncRequest request) throws InterruptedException {
     if (!request.layout().isSynced()) {
       throw AsamanException.badFile(
@@ -50,6 +42,9 @@ public record ProjectSbom(
     SyncPlan plan = Sync.plan(request, engine, listener);
     List<SyncTarget> targets = targets(plan);
     SyncPlan complete = withAllWheels(plan);
+    // An installer could take any other hash in the verified file, which this list would then lack.
+    String _ =
+        GeneratedFiles.render(complete).verified().requireSameMeaning("asaman sync", _ -> {});
     List<PlannedWheel> wheels = new ArrayList<>();
     for (SyncTarget target : targets) {
       Predicate<RequirementLine> isInstalled =
@@ -60,13 +55,15 @@ public record ProjectSbom(
                   target.markers()));
       complete.wheels(target).stream()
           .filter(planned -> isInstalled.test(planned.line()))
-          .map(planned -> builder(planned, complete))
+          .map(complete::original)
           .forEach(wheels::add);
     }
     return new BillOfMaterials(
         BillOfMaterials.Application.in(
             request.root(), String.valueOf(request.input().getFileName())),
-        wheels.stream().map(ProjectSbom::shipped).toList());
+        wheels.stream()
+            .map(planned -> LockedBuilds.describe(planned, planned.chosenWheel().hash()))
+            .toList());
   }
 
   private List<SyncTarget> targets(SyncPlan plan) {
@@ -89,8 +86,7 @@ public record ProjectSbom(
     try {
       SyncPlan fetched =
           new FetchStep(plan, engine.planner(plan.project().files(), listener)).run();
-      if (fetched.hasAllWheels()
-          && fetched.wheels().stream().noneMatch(PlannedWheel::needsBuildTag)) {
+      if (fetched.hasAllWheels()) {
         return fetched;
       }
     } catch (AsamanException e) {
@@ -104,62 +100,5 @@ public record ProjectSbom(
         "lacks wheels of your lock",
         reasons,
         "run asaman sync, or name your wheelhouse with --wheels-from");
-  }
-
-  /// A wheel that several targets share was built with the pins of the first one.
-  private static PlannedWheel builder(PlannedWheel planned, SyncPlan plan) {
-    return planned.action() != PlannedWheel.Action.SHARE
-        ? planned
-        : plan.wheels(PlannedWheel.Action.KEEP).stream()
-            .filter(other -> other.wheel().equals(planned.wheel()))
-            .findFirst()
-            .orElseThrow();
-  }
-
-  private static ShippedWheel shipped(PlannedWheel planned) {
-    WheelFile file = planned.chosenWheel();
-    Part wheel =
-        new Part(
-            file.release().name().value(),
-            file.release().version().toString(),
-            file.digest().hash(),
-            Optional.of(file.file()),
-            Optional.empty());
-    BuildLock lock = planned.target().lock();
-    return planned
-        .entry()
-        .map(entry ->
-            new ShippedWheel(
-                wheel,
-                Optional.of(
-                    new Recipe.ListedFile(
-                        entry.sdist().filename(),
-                        entry.sdist().sha256().orElseThrow(),
-                        PackageIndex.publicUrl(entry.sdist().url())
-                            .filter(url -> IndexOptions.path(url).isEmpty()))),
-                lock.pins(entry).stream().map(pin -> tool(pin, lock)).toList(),
-                lock.toolchain()
-                    .map(shared -> shared.with(entry.pins()).packages())
-                    .orElse(List.of()),
-                entry.crates().crates(),
-                entry.pins().wraps(),
-                List.of(),
-                false))
-        .orElseGet(() -> ShippedWheel.withoutBuild(wheel, true));
-  }
-
-  /// A build tool gets a hash only if the lock allows a single wheel of it.
-  private static Part tool(BuildPin pin, BuildLock lock) {
-    List<String> hashes =
-        lock.files(pin).orElse(List.of()).stream()
-            .filter(DistributionFile::isWheel)
-            .flatMap(file -> file.sha256().stream())
-            .toList();
-    return new Part(
-        pin.name().value(),
-        pin.version().toString(),
-        hashes.size() == 1 ? hashes.getFirst() : "",
-        Optional.empty(),
-        Optional.empty());
   }
 }

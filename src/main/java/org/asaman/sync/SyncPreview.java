@@ -102,8 +102,7 @@ public record SyncPreview(
         plan.subjects(PlannedWheel.Action.DOWNLOAD),
         fetch,
         build,
-        new WheelOwnership(project, engine.store())
-            .outdated(plan).stream().map(WheelFile::file).toList(),
+        new WheelOwnership(project, engine).outdated(plan).stream().map(WheelFile::file).toList(),
         Optional.of(request.verifiedFile()).filter(_ -> rewrites),
         InstallTarget.of(plan, engine, listener).map(target -> target.environment().folder()));
   }

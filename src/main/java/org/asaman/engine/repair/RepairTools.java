@@ -25,7 +25,7 @@ public record RepairTools(
           .map(line -> line.split(" # ", 2))
           .map(parts -> new Tool(BuildPin.parse(parts[0]), parts[1]))
           .toList();
-  private static final List<BuildPin> PINS = TOOLS.stream().map(Tool::pin).toList();
+  public static final List<BuildPin> PINS = TOOLS.stream().map(Tool::pin).toList();
   private static final Version OLDEST_PYTHON = Version.parse("3.10");
 
   private static Stream<ToolWheel> stored(Tool tool, Store store) {

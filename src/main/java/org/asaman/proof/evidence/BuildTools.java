@@ -11,6 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.output.WheelFolder;
+import org.asaman.engine.repair.RepairTools;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.RefusedException;
@@ -24,41 +25,75 @@ import org.asaman.formats.sbom.UpstreamProject;
 import org.asaman.formats.sbom.WheelSbom;
 import tools.jackson.databind.JsonNode;
 
-/// What a wheel was built with, as its build record or a statement on it says.
+/// What a wheel was built with, as asaman's lock, its build record or a statement on it says.
 ///
 /// @param isPublished whether the wheel was built by somebody else, and only rebuilt with these
-/// @param packages as package URLs; empty if nothing is known of the build
-/// @param declared what its own bill of materials names, which may be incomplete
+/// @param packages as package URLs
+/// @param isComplete whether `packages` and `candidates` name everything that went into the wheel
+/// @param candidates the libraries that its build could bundle, if the wheel is not there to tell
+/// @param declared what the wheel itself names, which may be incomplete
 public record BuildTools(
     String wheel,
     String sha256,
     boolean isPublished,
-    Optional<List<String>> packages,
+    List<String> packages,
+    boolean isComplete,
+    List<Component> candidates,
     List<Component> declared) {
   private static final Pattern PURL = Pattern.compile("pkg:([a-z]+)/(?:[^@/]*/)?([^@]+)@([^?]+).*");
 
-  /// All that the files below a folder say.
-  public static List<BuildTools> in(Path folder) {
-    try (Stream<Path> files = Files.walk(folder.toRealPath())) {
-      return files.filter(Files::isRegularFile).flatMap(file -> of(file).stream()).toList();
-    } catch (IOException e) {
-      throw AsamanException.unreadable(folder, e);
+  /// Describes a wheel of a synced project by its pins and, if its file is there, by its content.
+  ///
+  /// @param isRepaired whether its build bundled the libraries that it needs
+  public static BuildTools of(String fileName, ShippedWheel shipped, boolean isRepaired) {
+    Part wheel = shipped.wheel();
+    if (shipped.isPublished()) {
+      return unknown(fileName, wheel.sha256(), wheel.file());
     }
+    List<Component> embedded = new EmbeddedComponents(shipped).all();
+    List<String> packages =
+        Stream.of(
+                shipped.tools().stream()
+                    .map(tool -> Component.purl("pypi", tool.name(), tool.version())),
+                RepairTools.PINS.stream()
+                    .filter(_ -> isRepaired)
+                    .map(tool ->
+                        Component.purl("pypi", tool.name().value(), tool.version().toString())),
+                embedded.stream().map(Component::purl))
+            .flatMap(purls -> purls)
+            .toList();
+    boolean hidesLibraries = isRepaired && wheel.file().isEmpty();
+    List<Component> candidates =
+        shipped.toolchain().stream()
+            .filter(_ -> hidesLibraries)
+            .map(pin -> Component.of(pin.name(), pin.version().orElse(""), ""))
+            .toList();
+    // Only a hermetic build, which pins its Python too, takes no library from its machine.
+    boolean isHermetic = shipped.toolchain().stream().anyMatch(pin -> pin.name().equals("python"));
+    return new BuildTools(
+        fileName,
+        wheel.sha256(),
+        false,
+        packages,
+        !hidesLibraries || isHermetic,
+        candidates,
+        embedded.stream().filter(component -> !PURL.matcher(component.purl()).matches()).toList());
   }
 
-  private static BuildTools unknown(Path file, String sha256) {
+  private static BuildTools unknown(String fileName, String sha256, Optional<Path> wheel) {
     return new BuildTools(
-        String.valueOf(file.getFileName()),
+        fileName,
         sha256,
         false,
-        Optional.empty(),
-        sha256.isEmpty() || WheelFolder.hasRecord(file)
-            ? List.of()
-            : WheelSbom.read(file).components());
+        List.of(),
+        false,
+        List.of(),
+        wheel.map(WheelSbom::read).map(WheelSbom::components).orElse(List.of()));
   }
 
-  /// Empty for a file that says nothing of a build.
-  private static Optional<BuildTools> of(Path file) {
+  /// Reads a build record, a signed result or a wheel. Returns empty for any other file.
+  public static Optional<BuildTools> read(Path file) {
+    String fileName = String.valueOf(file.getFileName());
     try {
       Statement statement;
       if (file.toString().endsWith(BuildRecord.SUFFIX)) {
@@ -66,7 +101,11 @@ public record BuildTools(
       } else if (file.toString().endsWith(Statement.SUFFIX)) {
         statement = Statement.unverified(Files.readAllBytes(file));
       } else if (file.toString().endsWith(".whl")) {
-        return Optional.of(unknown(file, Digest.ofFile(file).hash()));
+        return Optional.of(
+            unknown(
+                fileName,
+                Digest.ofFile(file).hash(),
+                Optional.of(file).filter(wheel -> !WheelFolder.hasRecord(wheel))));
       } else {
         return Optional.empty();
       }
@@ -85,17 +124,22 @@ public record BuildTools(
                   Statement.text(published, "/name"),
                   Statement.text(published, "/digest/sha256"),
                   true,
-                  Optional.of(packages),
+                  packages,
+                  true,
+                  List.of(),
                   List.of())
               : new BuildTools(
                   statement.file(),
                   statement.sha256(),
                   false,
-                  Optional.of(packages).filter(_ -> files.isArray()),
+                  packages,
+                  files.isArray(),
+                  List.of(),
                   List.of()));
     } catch (RefusedException _) {
-      boolean ours = EvidenceFolder.isStatement(String.valueOf(file.getFileName()));
-      return ours ? Optional.of(unknown(file, "")) : Optional.empty();
+      return EvidenceFolder.isStatement(fileName)
+          ? Optional.of(unknown(fileName, "", Optional.empty()))
+          : Optional.empty();
     } catch (IOException e) {
       throw AsamanException.unreadable(file, e);
     }
@@ -103,11 +147,7 @@ public record BuildTools(
 
   /// The packages among them that are meant, such as `setuptools 80.9.0`.
   public List<String> matching(Requirement wanted) {
-    return packages.stream()
-        .flatMap(List::stream)
-        .flatMap(purl -> matching(purl, wanted).stream())
-        .distinct()
-        .toList();
+    return packages.stream().flatMap(purl -> matching(purl, wanted).stream()).distinct().toList();
   }
 
   private static Optional<String> matching(String purl, Requirement wanted) {
@@ -130,7 +170,16 @@ public record BuildTools(
 
   /// The same for its own bill of materials.
   public List<String> declaring(Requirement wanted) {
-    return declared.stream()
+    return describe(declared, wanted);
+  }
+
+  /// Returns the matching libraries among those that the wheel may bundle.
+  public List<String> matchingCandidates(Requirement wanted) {
+    return describe(candidates, wanted);
+  }
+
+  private static List<String> describe(List<Component> components, Requirement wanted) {
+    return components.stream()
         .filter(
             part -> hasName(part.purl(), part.name(), wanted) && isMeant(part.version(), wanted))
         .map(part -> (part.is("cargo") ? "crate " : "") + part.name() + " " + part.version())

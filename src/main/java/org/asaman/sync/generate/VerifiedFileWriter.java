@@ -12,15 +12,10 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import org.asaman.engine.event.Listener;
-import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.lockfile.PackageChoice;
 import org.asaman.engine.output.WheelFolder;
-import org.asaman.engine.plan.InputFiles;
-import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.store.Owners;
@@ -31,17 +26,13 @@ import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.proof.evidence.Witnesses;
 import org.asaman.proof.model.Result;
-import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.describe.ListedPlan;
 import org.asaman.sync.read.ProjectLayout;
-import org.asaman.sync.read.ProjectReader;
-import org.asaman.sync.read.SavedOptions;
-import org.asaman.sync.read.SyncRequest;
-import org.asaman.sync.render.GeneratedFiles;
 import org.asaman.sync.verified.OutputFormat;
 import org.asaman.sync.verified.VerifiedFile;
 import org.asaman.sync.verified.VerifiedFileCheck;
@@ -68,46 +59,31 @@ public record VerifiedFileWriter(
   public record Generated(Path path, VerifiedFile content) {}
 
   /// The requirements that apply to one Python.
-  ///
-  /// @param target its version and platform, if asaman's lock pins the interpreter
   private record Selected(
-      RequirementsFile file,
-      Supplier<Map<String, String>> markers,
-      Optional<PythonTarget> target,
-      Omissions omissions) {}
+      MarkerEnvironment environment, RequirementsFile file, Omissions omissions) {}
 
   /// Writes the verified file for a lock or requirements file.
   ///
   /// @param options applies `--group` and `--extra` to the groups and extras in the settings
   public Generated write(Path input, UnaryOperator<Selection> options) throws InterruptedException {
-    Selection selection = options.apply(syncedSelection(input).orElse(Selection.TO_BUILD));
-    Optional<SyncPlan> plan = plan(input);
-    List<Selected> targets = read(input, selection);
+    HashSource source =
+        source(input, format == OutputFormat.PYLOCK || wheels.isPresent() || quorum.isPresent());
+    Selection selection = options.apply(source.savedSelection().orElse(Selection.TO_BUILD));
+    List<Selected> targets = select(source, selection);
     Path path = path(targets.getFirst().file());
-    // A part takes its hashes from the verified file, which `verify wheels` proves.
-    boolean fromVerified =
-        isPart(input, selection)
-            && format == OutputFormat.REQUIREMENTS
-            && wheels.isEmpty()
-            && quorum.isEmpty();
-    VerifiedFile content =
-        generate(
-            targets,
-            selection,
-            path,
-            fromVerified
-                ? listed(
-                    new VerifiedFileCheck(format.beside(input), format, "asaman sync"), targets)
-                : ownWheels(input, plan));
-    if (fromVerified && output.isEmpty()) {
+    VerifiedFile content = generate(source, targets, selection, source::wheels);
+    String text = format.text(content, path);
+    if (source instanceof SyncedHashes
+        && RealPath.ofEntry(path)
+            .equals(RealPath.ofEntry(OutputFormat.REQUIREMENTS.beside(input)))) {
+      if (format.means(new VerifiedFileCheck(path, format, "asaman sync").text(), text)) {
+        return new Generated(path, content); // Writing it again would lose the notes of the sync.
+      }
       listener.warn(
           path
               + " no longer fits your settings; run asaman sync, and write a part to another file with -o");
     }
-    if (syncedSelection(input).isPresent() && (!fromVerified || output.isEmpty())) {
-      content = content.replacing(ProjectFiles.text(path));
-    }
-    OutputFormat.write(path, format.text(content, path));
+    OutputFormat.write(path, text);
     return new Generated(path, content);
   }
 
@@ -118,56 +94,44 @@ public record VerifiedFileWriter(
   public Generated check(
       Path input, UnaryOperator<Selection> options, boolean withoutWheels, String command)
       throws InterruptedException {
+    HashSource source = source(input, !withoutWheels);
     Selection selection =
         options.apply(
-            syncedSelection(input)
+            source
+                .savedSelection()
                 .orElseGet(
                     () -> VerifiedNotes.selection(output.orElseGet(() -> format.beside(input)))));
-    Optional<SyncPlan> plan = plan(input);
-    List<Selected> targets = read(input, selection);
+    List<Selected> targets = select(source, selection);
     Path path = path(targets.getFirst().file());
     VerifiedFileCheck file = new VerifiedFileCheck(path, format, command);
     Owners.require(path, input);
-    Function<Selected, WheelFolder> listed = listed(file, targets);
-    VerifiedFile content =
-        generate(targets, selection, path, withoutWheels ? listed : ownWheels(input, plan));
+    Function<MarkerEnvironment, WheelFolder> folders =
+        withoutWheels && source instanceof FolderHashes
+            ? environment -> environment.listedIn(file)
+            : source::wheels;
+    VerifiedFile content = generate(source, targets, selection, folders);
     Supplier<VerifiedFile> olderForm =
         () ->
-            generate(
-                targets,
-                selection,
-                path,
-                withoutWheels ? listed : ownWheels(input, Optional.empty()));
+            generate(source, targets, selection, folders.compose(MarkerEnvironment::forAllTargets));
     String _ = file.check(format.text(content, path), () -> format.text(olderForm.get(), path));
     return new Generated(path, content);
   }
 
-  private static Function<Selected, WheelFolder> listed(
-      VerifiedFileCheck file, List<Selected> targets) {
-    return target ->
-        file.listedWheels(
-            marker -> targets.size() == 1 || marker.evaluate(target.markers().get(), Map.of()));
-  }
+  /// @param needsFiles whether the wheels of a synced project must be in their folder
+  private HashSource source(Path input, boolean needsFiles) throws InterruptedException {
 
-  /// Returns which wheel belongs to which Python and platform. Empty for a project that has one
-  /// Python and does not use `asaman sync`.
-  private Optional<SyncPlan> plan(Path input) throws InterruptedException {
-    Optional<PackageChoice.Stated> table = PackageChoice.of(input).stated();
-    InputFiles.Lock lock = lock(input);
-    if (table.isPresent() ? lock.content().get().isEmpty() : lock.hermetic().size() < 2) {
-      return Optional.empty();
-    }
     ProjectLayout layout = ProjectLayout.of(input);
-    BuildRequest base =
-        BuildRequest.of(input, wheels.orElseGet(layout::output)).with(PackageChoice.DEFAULT, true);
-    return Optional.of(
-        SyncPlan.of(
-            ProjectReader.read(
-                SavedOptions.of(layout, base, SyncRequest.Mode.VERIFY, variables, host()))));
-  }
-
-  private InputFiles.Lock lock(Path input) {
-    return new InputFiles(variables, Selection.TO_BUILD).lockOf(input);
+    return layout.isManaged()
+        ? new SyncedHashes(
+            ListedPlan.read(layout, wheels.orElseGet(layout::output), variables, host()),
+            needsFiles,
+            listener)
+        : new FolderHashes(
+            layout,
+            wheels.orElseGet(() -> Owners.settings(input).forInput(input).output()),
+            variables,
+            host(),
+            listener);
   }
 
   /// Returns this machine's Python lazily, as it must only be started to evaluate a marker.
@@ -176,78 +140,29 @@ public record VerifiedFileWriter(
         () -> Interpreter.probe(python.orElse(BuildRequest.DEFAULT_PYTHON), variables));
   }
 
-  private List<Selected> read(Path input, Selection selection) {
-    Supplier<Interpreter> host = host();
-    InputFiles.Lock lock = lock(input);
-    return python.isPresent() || lock.hermetic().isEmpty()
-        ? List.of(read(input, selection, () -> host.get().markers(), Optional.empty()))
-        : lock.content().get().orElseThrow().all().stream()
-            .map(target ->
-                read(
-                    input,
-                    selection,
-                    new Lazy<>(() -> target.interpreter().markers(host)),
-                    Optional.of(target.target())))
-            .toList();
-  }
-
-  private Selected read(
-      Path input,
-      Selection selection,
-      Supplier<Map<String, String>> markers,
-      Optional<PythonTarget> target) {
-    List<Problem> problems = new ArrayList<>();
-    InputReader.Input requirements =
-        new InputReader(variables, markers, selection).readWithOmissions(input, problems);
-    AsamanException.throwIfAny(problems);
-    requirements.omissions().notes(input).forEach(listener::note);
-    return new Selected(requirements.file(), markers, target, requirements.omissions());
-  }
-
-  /// The dependency groups and extras that `asaman sync` uses for this lock or requirements file.
-  private static Optional<Selection> syncedSelection(Path input) {
-    return Optional.of(PackageChoice.of(input))
-        .filter(PackageChoice::synced)
-        .map(PackageChoice::selection);
-  }
-
-  private static boolean isPart(Path input, Selection selection) {
-    return syncedSelection(input)
-        .filter(stored -> !stored.equals(selection) && stored.includes(selection))
-        .isPresent();
-  }
-
-  /// Returns a function that lists the folder's wheels for one Python and platform.
-  private Function<Selected, WheelFolder> ownWheels(Path input, Optional<SyncPlan> plan) {
-    if (wheels.filter(Files::notExists).isPresent()) {
-      throw AsamanException.badFile(wheels.get(), "not found", "name the folder of your wheels");
+  private List<Selected> select(HashSource source, Selection selection) {
+    List<Selected> targets = new ArrayList<>();
+    for (MarkerEnvironment environment :
+        python.isPresent() ? List.of(MarkerEnvironment.of(host())) : source.environments()) {
+      List<Problem> problems = new ArrayList<>();
+      InputReader.Input requirements =
+          new InputReader(variables, environment.markers(), selection)
+              .select(source.input(), problems);
+      AsamanException.throwIfAny(problems);
+      requirements.omissions().notes(source.input().file()).forEach(listener::note);
+      targets.add(new Selected(environment, requirements.file(), requirements.omissions()));
     }
-    // A package may be built from source on one platform, and `only-binary` on another.
-    Set<String> published =
-        plan.map(SyncPlan::wheels).orElse(List.of()).stream()
-            .filter(planned -> !planned.line().wheelHashes().isEmpty())
-            .flatMap(planned -> planned.published().stream())
-            .map(DistributionFile::filename)
-            .collect(Collectors.toSet());
-    WheelFolder folder =
-        WheelFolder.in(
-            wheels.orElseGet(() -> Owners.settings(input).forInput(input).output()),
-            input,
-            VerifiedNotes.noted(List.of(OutputFormat.REQUIREMENTS.beside(input)))
-                .or(file -> published.contains(String.valueOf(file.getFileName()))));
-    return selected ->
-        plan.isEmpty() || selected.target().isEmpty()
-            ? folder
-            : folder.only((release, wheel) ->
-                GeneratedFiles.isForTarget(
-                    plan.get(), selected.target().get(), release, wheel.hash()));
+    return targets;
   }
 
   private VerifiedFile generate(
+      HashSource source,
       List<Selected> targets,
       Selection selection,
-      Path path,
-      Function<Selected, WheelFolder> folders) {
+      Function<MarkerEnvironment, WheelFolder> folders) {
+    if (wheels.filter(Files::notExists).isPresent()) {
+      throw AsamanException.badFile(wheels.get(), "not found", "name the folder of your wheels");
+    }
     skipped.stream()
         .filter(name ->
             targets.stream()
@@ -259,25 +174,21 @@ public record VerifiedFileWriter(
       // The wheel of 2+cpu must not stand for the version 2 of another extra.
       WheelFolder folder =
           folders
-              .apply(target)
+              .apply(target.environment())
               .without(release ->
                   !release.equals(release.withoutLocal()) && target.omissions().has(release));
       files.add(
-          new VerifiedFileGenerator(folder, skipped, target.markers(), listener)
-              .generate(target.file(), path));
-      new WheelProvenanceCheck(target.file(), variables, target.markers(), listener)
-          .require(files.getLast(), quorum.map(count -> builders(target.file().path(), count)));
+          new VerifiedFileGenerator(folder, skipped, target.environment().markers(), listener)
+              .generate(target.file(), path(target.file())));
+      source.checkProvenance(
+          files.getLast(),
+          target.file(),
+          target.environment(),
+          quorum.map(count -> builders(target.file().path(), count)));
     }
-    VerifiedFile joined =
-        VerifiedFile.join(files, index -> targets.get(index).markers().get(), selection);
-    Path input = targets.getFirst().file().path();
-    return isPart(input, selection)
-        ? joined.beside(
-            lock(input).content().get().stream()
-                .flatMap(pins -> pins.all().stream())
-                .flatMap(target -> target.releases().stream())
-                .toList())
-        : joined;
+    return VerifiedFile.join(
+            files, index -> targets.get(index).environment().markers().get(), selection)
+        .beside(source.releasesBeside(selection));
   }
 
   private Witnesses builders(Path input, int count) {

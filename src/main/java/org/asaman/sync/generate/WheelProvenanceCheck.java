@@ -109,10 +109,10 @@ public final class WheelProvenanceCheck {
         .map(Problem.class::cast)
         .or(() ->
             builders.flatMap(trusted ->
-                checkQuorum(name, trusted.ask(Witnesses.Question.of(record, expected)))));
+                checkQuorum(name, trusted.ask(Witnesses.Question.of(record, expected)), listener)));
   }
 
-  private Optional<Problem> checkQuorum(String wheel, Votes votes) {
+  static Optional<Problem> checkQuorum(String wheel, Votes votes, Listener listener) {
     if (!votes.suffice()) {
       return Optional.of(new Problem.BadWheel(wheel, "", votes.toString()));
     }

@@ -288,4 +288,15 @@ public final class SyncPlan {
       }
     }
   }
+
+  /// Returns the entry of the target that gets this wheel first. A shared wheel was built with the
+  /// pins of that target.
+  public PlannedWheel original(PlannedWheel planned) {
+    return planned.action() != PlannedWheel.Action.SHARE
+        ? planned
+        : wheels.stream()
+            .filter(other -> other.wheel().equals(planned.wheel()))
+            .findFirst()
+            .orElseThrow();
+  }
 }

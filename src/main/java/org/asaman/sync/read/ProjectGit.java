@@ -45,8 +45,9 @@ public record ProjectGit(Path root, Map<String, String> environment) {
     return rules;
   }
 
-  /// Whether the verified file had this wheel's hash in a commit of any branch, or of the reflog.
-  public boolean hasEverListed(Path verifiedFile, WheelFile wheel) {
+  /// Whether a line of this file matched a POSIX regular expression in a commit of any branch, or
+  /// of the reflog.
+  public boolean hasEverMatched(Path file, String pattern) {
     return Attempt.get(() ->
             git()
                 .text(
@@ -57,9 +58,9 @@ public record ProjectGit(Path root, Map<String, String> environment) {
                     "--no-textconv",
                     "--no-show-signature",
                     "--format=%H",
-                    "-S" + wheel.digest().hash(),
+                    "-G" + pattern,
                     "--",
-                    RealPath.ofEntry(verifiedFile).toString()))
+                    RealPath.ofEntry(file).toString()))
         .filter(commit -> !commit.isBlank())
         .isPresent();
   }

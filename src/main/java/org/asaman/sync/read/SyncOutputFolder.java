@@ -68,6 +68,16 @@ public record SyncOutputFolder(
     }
   }
 
+  /// Returns the wheel folders that the settings of the enclosing project name. They need not
+  /// exist.
+  public static List<Path> ofCurrentProject() {
+    return ProjectRoot.upwards(Path.of("")).stream()
+        .filter(root -> Files.isReadable(root) && ProjectRoot.hasSettings(root))
+        .findFirst()
+        .map(SyncOutputFolder::outputs)
+        .orElse(List.of());
+  }
+
   private static Optional<SyncOutputFolder> findByTable(Path folder, boolean isLikelyOutput) {
     Path parent = folder.resolve("..").normalize();
     Optional<Path> currentRoot =

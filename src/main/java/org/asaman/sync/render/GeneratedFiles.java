@@ -68,7 +68,7 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
   private static String text(SyncPlan plan, OutputFormat format, boolean withMarkers) {
     Path file = format.beside(plan.request().input());
     List<SyncTarget> targets = plan.project().targets();
-    WheelFolder all = wheels(plan);
+    WheelFolder all = wheels(plan, "run asaman sync --upgrade");
     List<VerifiedFile> parts = new ArrayList<>();
     for (SyncTarget target : targets) {
       WheelFolder wheels =
@@ -81,7 +81,7 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
     Selection selection = plan.request().build().packages().selection();
     VerifiedFile merged =
         VerifiedFile.join(parts, index -> targets.get(index).markers(), selection);
-    return format.text(merged.with(notes(plan), true), file);
+    return format.text(merged.withNotes(notes(plan)), file);
   }
 
   /// Whether this hash is listed under the marker of this Python and platform. Each gets only its
@@ -97,13 +97,16 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
   }
 
   /// Returns the planned wheels, with their paths in the output folder.
-  private static WheelFolder wheels(SyncPlan plan) {
+  ///
+  /// @param hint what to do about a wheel that the plan lacks
+  public static WheelFolder wheels(SyncPlan plan, String hint) {
     Path output = plan.request().output();
-    WheelFolder folder = new WheelFolder(output, "run asaman sync --upgrade");
+    WheelFolder folder = new WheelFolder(output, hint);
     Set<Path> published =
         plan.wheels().stream()
             .filter(planned -> planned.published().isPresent())
-            .map(planned -> planned.chosenWheel().file())
+            .flatMap(planned -> planned.wheel().stream())
+            .map(WheelFile::file)
             .collect(Collectors.toSet());
     for (WheelFile wheel : plan.files()) {
       folder.add(

@@ -28,14 +28,13 @@ import org.asaman.formats.toml.TomlText;
 
 /// The content of a verified file: pip options, then pinned requirements with their wheel hashes.
 ///
-/// @param notes the data of the `# wheel:` comments, by file name; empty to write no such comments
-/// @param bySync whether the header names `asaman sync` instead of `asaman-generate`
+/// @param notes the data of the `# wheel:` comments, by file name; empty for `asaman-generate`,
+///   which writes none
 public record VerifiedFile(
     List<String> options,
     SortedSet<Line> lines,
     Selection selection,
-    Optional<Map<String, WheelNote>> notes,
-    boolean bySync) {
+    Optional<Map<String, WheelNote>> notes) {
   private static final String BY_SYNC = InputReader.GENERATED + " sync";
 
   static final Comparator<Line> ORDER =
@@ -126,7 +125,7 @@ public record VerifiedFile(
               line.published(),
               line.exact()));
     }
-    return new VerifiedFile(files.getFirst().options, lines, selection, Optional.empty(), false);
+    return new VerifiedFile(files.getFirst().options, lines, selection, Optional.empty());
   }
 
   /// Returns a copy for a folder or index that also has these releases. For `==2`, pip would pick
@@ -146,20 +145,12 @@ public record VerifiedFile(
               line.published(),
               exact));
     }
-    return new VerifiedFile(options, pinned, selection, notes, bySync);
+    return new VerifiedFile(options, pinned, selection, notes);
   }
 
-  /// Returns a copy that keeps the header and `# wheel:` comments of the file that it replaces.
-  public VerifiedFile replacing(String text) {
-    return with(
-        VerifiedNotes.wheels(text).stream()
-            .collect(Collectors.toMap(WheelNote::fileName, note -> note, (first, _) -> first)),
-        text.startsWith(BY_SYNC));
-  }
-
-  /// Returns a copy with these `# wheel:` comments, which are keyed by file name.
-  public VerifiedFile with(Map<String, WheelNote> newNotes, boolean writtenBySync) {
-    return new VerifiedFile(options, lines, selection, Optional.of(newNotes), writtenBySync);
+  /// Returns the file as a sync writes it, with these `# wheel:` comments by file name.
+  public VerifiedFile withNotes(Map<String, WheelNote> newNotes) {
+    return new VerifiedFile(options, lines, selection, Optional.of(newNotes));
   }
 
   public List<Release> published() {
@@ -173,7 +164,7 @@ public record VerifiedFile(
   }
 
   private String header() {
-    return (bySync ? BY_SYNC : InputReader.GENERATED + "-generate")
+    return (notes.isPresent() ? BY_SYNC : InputReader.GENERATED + "-generate")
         + ": the hashes are those of wheels that were built from source.\n"
         + VerifiedNotes.of(selection)
         + published().stream().map(VerifiedFile::publishedComment).collect(Collectors.joining());

@@ -70,7 +70,7 @@ public record VerifiedFileGenerator(
       }
     }
     AsamanException.throwIfAny(problems.stream().distinct().toList());
-    return new VerifiedFile(options, lines, Selection.TO_BUILD, Optional.empty(), false);
+    return new VerifiedFile(options, lines, Selection.TO_BUILD, Optional.empty());
   }
 
   /// Returns an option line for the verified file. `--no-binary` is dropped, since pip would ignore

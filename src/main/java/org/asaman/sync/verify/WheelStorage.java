@@ -25,13 +25,13 @@ record WheelStorage(boolean isOutsideGit, Set<Path> outdated) {
     ProjectGit git = new ProjectGit(request.root(), engine.environment());
     Set<Path> ignored =
         git.ignored(project.allWheels().stream().map(WheelFile::file).toList()).keySet();
-    WheelOwnership ownership = new WheelOwnership(project, engine.store());
+    WheelOwnership ownership = new WheelOwnership(project, engine);
     Set<Path> outdated =
         project.allWheels().stream()
             .filter(wheel ->
                 ignored.contains(wheel.file())
                     && neighbours.stream().noneMatch(other -> other.listed().has(wheel))
-                    && (ownership.wrote(wheel) || git.hasEverListed(request.verifiedFile(), wheel)))
+                    && ownership.wrote(wheel))
             .map(WheelFile::file)
             .collect(Collectors.toCollection(TreeSet::new));
     // If the folder was replaced by a file, pip would read links from that file.

@@ -15,12 +15,14 @@ import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.plan.LockStatus;
 import org.asaman.engine.plan.OutputInputs;
+import org.asaman.engine.service.BuildService;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.RealPath;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.ProjectGit;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.VerifiedFileIndex;
@@ -35,12 +37,13 @@ public final class WheelOwnership {
   private final List<BuildLock> locks;
   private final OutputInputs folder;
   private final Store store;
+  private final ProjectGit git;
   private final Digest key;
 
   /// The wheels that earlier syncs wrote, as a `git pull` can drop them from the verified file.
   private final Set<String> remembered;
 
-  public WheelOwnership(SyncProject project, Store store) {
+  public WheelOwnership(SyncProject project, BuildService engine) {
     this.project = project;
     this.request = project.request();
     this.listed = project.listed();
@@ -52,7 +55,8 @@ public final class WheelOwnership {
                     .map(LockStatus::lock))
             .toList();
     this.folder = new OutputInputs(request.output(), project.buildableLines());
-    this.store = store;
+    this.store = engine.store();
+    this.git = new ProjectGit(request.root(), engine.environment());
     this.key =
         Digest.ofUtf8(
             "wheels of a lock 2\n"
@@ -105,9 +109,21 @@ public final class WheelOwnership {
             .collect(Collectors.joining("\n")));
   }
 
-  /// Whether an earlier sync wrote this exact file, according to the cache or the verified file.
+  /// Whether an earlier sync wrote this exact file, according to the cache, the verified file or
+  /// its history.
   public boolean wrote(WheelFile wheel) {
-    return remembered.contains(identity(wheel)) || isNoted(wheel);
+    return remembered.contains(identity(wheel))
+        || isNoted(wheel)
+        || (!listed.has(wheel) && isOfAnotherCommit(wheel));
+  }
+
+  /// Whether a commit lists this wheel as built or downloaded. One that the user supplied does not
+  /// count, as it may be the only copy.
+  private boolean isOfAnotherCommit(WheelFile wheel) {
+    String name = wheel.fileName().replaceAll("[^\\w-]", ".");
+    return git.hasEverMatched(request.verifiedFile(), wheel.digest().hash())
+        && (git.hasEverMatched(request.verifiedFile(), "# wheel: " + name)
+            || git.hasEverMatched(request.lockFile(), "https?://.*/" + name));
   }
 
   private boolean isNoted(WheelFile wheel) {

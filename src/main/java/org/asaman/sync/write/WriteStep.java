@@ -58,7 +58,7 @@ public record WriteStep(BuildService engine, SyncLog log) {
     log.on(new Event.Stage("writing " + request.output()));
     requireUniqueNames(wheels);
     boolean rewrites = needsRewrite(plan, verified, log);
-    WheelOwnership ownership = new WheelOwnership(plan.project(), engine.store());
+    WheelOwnership ownership = new WheelOwnership(plan.project(), engine);
     WheelFolderUpdate folder = new WheelFolderUpdate(engine, plan.project(), ownership, log);
     List<WheelFile> outdated = ownership.outdated(plan);
     folder.addWheels(plan, outdated);

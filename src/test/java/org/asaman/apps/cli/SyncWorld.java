@@ -166,14 +166,20 @@ final class SyncWorld implements AutoCloseable {
 
   /// Runs `asaman-generate` for the project.
   Commands.Result generate(String... options) {
+    return runWithoutCache(
+        "asaman-generate",
+        Stream.concat(Stream.of(options), Stream.of(app.resolve("requirements.txt").toString()))
+            .toArray(String[]::new));
+  }
+
+  /// Runs a command that has no option `--cache-dir`.
+  Commands.Result runWithoutCache(String program, String... commandLine) {
     return new Commands(
             files.folder,
             Optional.empty(),
             (variables, out, err, arguments) ->
-                new Program("asaman-generate", new Console(variables, out, err)).run(arguments))
-        .runWithoutStore(
-            Stream.concat(Stream.of(options), Stream.of(app.resolve("requirements.txt").toString()))
-                .toArray(String[]::new));
+                new Program(program, new Console(variables, out, err)).run(arguments))
+        .runWithoutStore(commandLine);
   }
 
   /// Puts the marked wheel in the honest one's place, with its hash in the honest record and the

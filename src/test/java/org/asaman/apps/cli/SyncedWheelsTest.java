@@ -58,7 +58,7 @@ final class SyncedWheelsTest {
 
   @Test
   void aChangedWheelIsNamedWithItsLineAndCannotBeAccepted() throws Exception {
-    world.shell(world.forgery());
+    world.shell(world.forgery() + "; sed -i '/^demo/,/^$/{/# wheel:/d}' " + VERIFIED);
     ends(0, world.sync("--locked"));
     assertThat(ends(1, world.verify(), "was changed", "demo.py", "MARKER = 1"))
         .doesNotContain("--accept", "random");

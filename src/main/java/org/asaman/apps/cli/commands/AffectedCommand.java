@@ -2,18 +2,17 @@ package org.asaman.apps.cli.commands;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.proof.evidence.BuildTools;
+import org.asaman.sync.describe.BuildInventory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -23,7 +22,7 @@ import picocli.CommandLine.Parameters;
     customSynopsis = "asaman affected REQUIREMENT [FOLDER...]",
     header = "List the wheels that were built with a package.",
     description =
-        "Reads build records, signed results and the bills of materials in published wheels. Use it when a build tool, a crate or a bundled library turns out to be"
+        "In a synced project, reads asaman's lock and the wheels that the verified file lists. Elsewhere, reads build records, signed results and the bills of materials in published wheels. Use it when a build tool, a crate or a bundled library turns out to be"
             + " malicious or broken.",
     exitCodeList = {"0:no wheel was built with it", "1:at least one wheel was, or may have been"},
     footer = {
@@ -45,18 +44,15 @@ public final class AffectedCommand extends ProgramCommand {
   private List<Path> folders = List.of();
 
   @Override
-  public Integer call() {
+  public Integer call() throws InterruptedException {
     Requirement wanted =
         Attempt.parseArgument(
             () -> Requirement.parse(requirement), "", "write it like setuptools==80.9.0");
-    List<Path> places =
-        folders.isEmpty()
-            ? Stream.of("wheels", "evidence").map(Path::of).filter(Files::isDirectory).toList()
-            : folders;
+    List<Path> places = folders.isEmpty() ? BuildInventory.defaultFolders() : folders;
     refuseIf(
         places.isEmpty(), "there is neither a folder wheels nor evidence here", "name a folder");
-    List<BuildTools> builds =
-        places.stream().flatMap(place -> BuildTools.in(place).stream()).toList();
+    BuildInventory inventory = BuildInventory.read(places, console.environment());
+    List<BuildTools> builds = inventory.all();
     refuseIf(
         builds.isEmpty(),
         "there is neither a build record nor a signed result",
@@ -67,13 +63,12 @@ public final class AffectedCommand extends ProgramCommand {
       String verb = build.isPublished() ? "  rebuilt with " : "  built with ";
       build.declaring(wanted).forEach(part -> lines.add(wheel + "  declares " + part));
       build.matching(wanted).forEach(tool -> lines.add(wheel + verb + tool));
+      build
+          .matchingCandidates(wanted)
+          .forEach(library -> lines.add(wheel + "  may bundle " + library));
     }
     lines.forEach(console::line);
-    Set<String> known =
-        builds.stream()
-            .filter(build -> build.packages().isPresent())
-            .map(BuildTools::sha256)
-            .collect(Collectors.toSet());
+    Set<String> known = inventory.knownHashes();
     String unknown =
         builds.stream()
             .filter(build -> !known.contains(build.sha256()))

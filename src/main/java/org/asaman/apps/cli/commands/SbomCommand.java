@@ -143,7 +143,7 @@ public final class SbomCommand extends ProgramCommand {
         build.with(build.requirements(), build.settings().with(layout.settings())),
         LockChoice.USUAL,
         LockKind.PLAIN,
-        SyncRequest.Mode.LOCKED,
+        SyncRequest.Mode.DESCRIBE,
         Optional.empty(),
         new WheelSources(wheelhouses.stream().map(SyncCommand::wheelhouse).toList(), false));
   }

@@ -1,0 +1,136 @@
+package org.asaman.sync.describe;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.index.Lazy;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.project.RealPath;
+import org.asaman.proof.evidence.BuildTools;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.ProjectFinder;
+import org.asaman.sync.read.ProjectLayout;
+import org.asaman.sync.read.SyncOutputFolder;
+import org.asaman.sync.read.WheelFile;
+
+/// What `asaman affected` knows about the builds of the wheels in some folders.
+///
+/// The wheels of a synced project are those that its verified file lists, and its lock describes
+/// them. Elsewhere, build records and signed results do.
+///
+/// @param synced the wheels of synced projects
+/// @param claimed what the other files say, which nothing has verified
+public record BuildInventory(List<BuildTools> synced, List<BuildTools> claimed) {
+  /// Returns the folders to search if the user names none.
+  public static List<Path> defaultFolders() {
+    return Stream.concat(
+            SyncOutputFolder.ofCurrentProject().stream(),
+            Stream.of("wheels", "evidence").map(Path::of).filter(Files::isDirectory))
+        .distinct()
+        .toList();
+  }
+
+  /// Reads these folders and their subfolders.
+  public static BuildInventory read(List<Path> folders, Map<String, String> variables)
+      throws InterruptedException {
+    Map<Path, SyncOutputFolder> outputs = new TreeMap<>();
+    List<Path> files = new ArrayList<>();
+    for (Path folder : folders) {
+      if (!addOutput(folder, outputs)) {
+        files.addAll(filesBelow(folder));
+        ProjectFinder.withTables(folder).forEach(project -> addOutput(project.output(), outputs));
+      }
+    }
+    files.stream()
+        .filter(file ->
+            file.toString().endsWith(".whl") || file.toString().endsWith(BuildRecord.SUFFIX))
+        .map(file -> file.resolveSibling(""))
+        .distinct()
+        .forEach(folder -> addOutput(folder, outputs));
+    Lazy<Interpreter> host =
+        new Lazy<>(() -> Interpreter.probe(BuildRequest.DEFAULT_PYTHON, variables));
+    List<BuildTools> synced = new ArrayList<>();
+    for (SyncOutputFolder output : outputs.values()) {
+      for (ProjectLayout project : output.projects()) {
+        SyncPlan plan = ListedPlan.read(project, output.outputOf(project), variables, host);
+        plan.wheels().stream()
+            .filter(planned -> planned.action() != PlannedWheel.Action.SHARE)
+            .forEach(planned -> synced.addAll(describe(planned, plan)));
+      }
+    }
+    return new BuildInventory(
+        synced,
+        files.stream()
+            .filter(file -> outputs.keySet().stream().noneMatch(file::startsWith))
+            .flatMap(file -> BuildTools.read(file).stream())
+            .toList());
+  }
+
+  /// Adds the folder if `asaman sync` manages it, and returns whether it does.
+  private static boolean addOutput(Path folder, Map<Path, SyncOutputFolder> outputs) {
+    Optional<SyncOutputFolder> output =
+        SyncOutputFolder.find(folder).stream()
+            .findFirst()
+            .filter(candidate -> candidate.projects().stream().anyMatch(ProjectLayout::isManaged));
+    output.ifPresent(found -> outputs.putIfAbsent(RealPath.of(found.folder()), found));
+    return output.isPresent();
+  }
+
+  private static List<Path> filesBelow(Path folder) {
+    try (Stream<Path> files = Files.walk(folder.toRealPath())) {
+      return files.filter(Files::isRegularFile).toList();
+    } catch (IOException e) {
+      throw AsamanException.unreadable(folder, e);
+    }
+  }
+
+  private static List<BuildTools> describe(PlannedWheel planned, SyncPlan plan) {
+    boolean repairs = plan.request().repair().platform().isPresent();
+    if (planned.isMissing()) {
+      // An older verified file has only hashes, so any of them may belong to this target.
+      return plan.fetchable(planned).stream()
+          .map(wheel ->
+              BuildTools.of(
+                  planned.subject(), LockedBuilds.describe(planned, wheel.hash()), repairs))
+          .toList();
+    }
+    WheelFile wheel = planned.chosenWheel();
+    return List.of(
+        BuildTools.of(
+            wheel.fileName(),
+            LockedBuilds.describe(planned, wheel.hash()),
+            repairs && !wheel.name().isForAnyPlatform()));
+  }
+
+  public List<BuildTools> all() {
+    return Stream.concat(synced.stream(), claimed.stream()).toList();
+  }
+
+  /// Returns the hashes of the wheels whose inputs are all known. A claim can add an input to a
+  /// wheel of a synced project, but cannot clear it.
+  public Set<String> knownHashes() {
+    Set<String> known =
+        all().stream()
+            .filter(BuildTools::isComplete)
+            .map(BuildTools::sha256)
+            .collect(Collectors.toCollection(HashSet::new));
+    synced.stream()
+        .filter(build -> !build.isComplete())
+        .map(BuildTools::sha256)
+        .forEach(known::remove);
+    return known;
+  }
+}

@@ -1,0 +1,65 @@
+package org.asaman.sync.describe;
+
+import java.util.List;
+/// Describes how a wheel was built, from asaman's lock. `verify wheels` proves that lock, but no
+// build record.
+import java.util.Optional;
+import org.asaman.engine.environment.BuildPin;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.evidence.Part;
+import org.asaman.proof.evidence.ShippedWheel;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.read.WheelFile;
+
+public final class LockedBuilds {
+  private LockedBuilds() {}
+
+  /// Describes the wheel with this hash. Its file need not be there.
+  public static ShippedWheel describe(PlannedWheel planned, Hash hash) {
+    Release release = planned.wheel().map(WheelFile::release).orElseGet(planned::lockedRelease);
+    Part wheel =
+        new Part(
+            release.name().value(),
+            release.version().toString(),
+            hash.hex(),
+            planned
+                .wheel()
+                .filter(file -> file.exists() && file.hash().equals(hash))
+                .map(WheelFile::file),
+            Optional.empty());
+    BuildLock lock = planned.target().lock();
+    return planned
+        .entry()
+        .map(entry ->
+            new ShippedWheel(
+                wheel,
+                ShippedWheel.listed(entry.sdist()),
+                lock.pins(entry).stream().map(pin -> tool(pin, lock)).toList(),
+                lock.toolchain()
+                    .map(shared -> shared.with(entry.pins()).packages())
+                    .orElse(List.of()),
+                entry.crates().crates(),
+                entry.pins().wraps(),
+                List.of(),
+                false))
+        .orElseGet(() -> ShippedWheel.withoutBuild(wheel, true));
+  }
+
+  /// A build tool gets a hash only if the lock allows a single wheel of it.
+  private static Part tool(BuildPin pin, BuildLock lock) {
+    List<String> hashes =
+        lock.files(pin).orElse(List.of()).stream()
+            .filter(DistributionFile::isWheel)
+            .flatMap(file -> file.sha256().stream())
+            .toList();
+    return new Part(
+        pin.name().value(),
+        pin.version().toString(),
+        hashes.size() == 1 ? hashes.getFirst() : "",
+        Optional.empty(),
+        Optional.empty());
+  }
+}

@@ -1,0 +1,135 @@
+package org.asaman.sync.generate;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.Lazy;
+import org.asaman.engine.output.WheelFolder;
+import org.asaman.engine.plan.InputFiles;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.otherlocks.Selection;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementsFile;
+import org.asaman.proof.evidence.Witnesses;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.ProjectLayout;
+import org.asaman.sync.read.ProjectReader;
+import org.asaman.sync.read.SavedOptions;
+import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.render.GeneratedFiles;
+import org.asaman.sync.verified.VerifiedFile;
+import org.asaman.sync.verified.VerifiedNotes;
+
+/// The hashes of the wheels that `asaman build` wrote into a folder, in a project that does not use
+/// `asaman sync`.
+
+final class FolderHashes implements HashSource {
+  private final InputReader.Parsed input;
+  private final InputFiles.Lock lock;
+  private final Map<String, String> variables;
+  private final Supplier<Interpreter> host;
+  private final Listener listener;
+  private final Lazy<WheelFolder> folder;
+
+  /// Says which wheel belongs to which target. Empty unless asaman's lock has several.
+  private final Optional<SyncPlan> plan;
+
+  FolderHashes(
+      ProjectLayout layout,
+      Path wheels,
+      Map<String, String> variables,
+      Supplier<Interpreter> host,
+      Listener listener)
+      throws InterruptedException {
+    InputFiles files = new InputFiles(variables, Selection.TO_BUILD);
+    this.input = files.parsed(layout.input());
+    this.lock = files.lockOf(layout.input());
+    this.variables = variables;
+    this.host = host;
+    this.listener = listener;
+    this.plan =
+        lock.hermetic().size() < 2 || layout.isSynced()
+            ? Optional.empty()
+            : Optional.of(
+                SyncPlan.of(
+                    ProjectReader.read(
+                        SavedOptions.of(
+                            layout,
+                            BuildRequest.of(layout.input(), wheels),
+                            SyncRequest.Mode.VERIFY,
+                            variables,
+                            host))));
+    this.folder = new Lazy<>(() -> open(wheels, layout));
+  }
+
+  private WheelFolder open(Path wheels, ProjectLayout layout) {
+    // A package may be built from source on one platform, and `only-binary` on another.
+    Set<String> published =
+        plan.map(SyncPlan::wheels).orElse(List.of()).stream()
+            .filter(planned -> !planned.line().wheelHashes().isEmpty())
+            .flatMap(planned -> planned.published().stream())
+            .map(DistributionFile::filename)
+            .collect(Collectors.toSet());
+    return WheelFolder.in(
+        wheels,
+        layout.input(),
+        VerifiedNotes.noted(List.of(layout.verifiedFile()))
+            .or(file -> published.contains(String.valueOf(file.getFileName()))));
+  }
+
+  @Override
+  public InputReader.Parsed input() {
+    return input;
+  }
+
+  @Override
+  public Optional<Selection> savedSelection() {
+    return Optional.empty();
+  }
+
+  @Override
+  public List<MarkerEnvironment> environments() {
+    return lock.hermetic().isEmpty()
+        ? List.of(MarkerEnvironment.of(host))
+        : lock.content().get().orElseThrow().all().stream()
+            .map(target ->
+                new MarkerEnvironment(
+                    new Lazy<>(() -> target.interpreter().markers(host)),
+                    Optional.of(target.target())))
+            .toList();
+  }
+
+  @Override
+  public WheelFolder wheels(MarkerEnvironment environment) {
+    return plan.isEmpty() || environment.target().isEmpty()
+        ? folder.get()
+        : folder
+            .get()
+            .only((release, wheel) ->
+                GeneratedFiles.isForTarget(
+                    plan.get(), environment.target().get(), release, wheel.hash()));
+  }
+
+  @Override
+  public List<Release> releasesBeside(Selection selection) {
+    return List.of();
+  }
+
+  @Override
+  public void checkProvenance(
+      VerifiedFile content,
+      RequirementsFile requirements,
+      MarkerEnvironment environment,
+      Optional<Witnesses> builders) {
+    new WheelProvenanceCheck(requirements, variables, environment.markers(), listener)
+        .require(content, builders);
+  }
+}

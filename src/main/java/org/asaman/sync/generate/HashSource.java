@@ -1,0 +1,35 @@
+package org.asaman.sync.generate;
+
+import java.util.List;
+/// Where `asaman-generate` gets the requirements and the hashes that it lists.
+import java.util.Optional;
+import org.asaman.engine.output.WheelFolder;
+import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.otherlocks.Selection;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementsFile;
+import org.asaman.proof.evidence.Witnesses;
+import org.asaman.sync.verified.VerifiedFile;
+
+sealed interface HashSource permits FolderHashes, SyncedHashes {
+  /// The application's lock or requirements file.
+  InputReader.Parsed input();
+
+  /// The groups and extras that the project builds, if its settings say so.
+  Optional<Selection> savedSelection();
+
+  /// The Pythons to select requirements for, unless `--python` names one.
+  List<MarkerEnvironment> environments();
+
+  WheelFolder wheels(MarkerEnvironment environment);
+
+  /// The releases that an installer may find beside those of this selection.
+  List<Release> releasesBeside(Selection selection);
+
+  /// Throws if a wheel of this file has other inputs than the locks pin, or too few signatures.
+  void checkProvenance(
+      VerifiedFile content,
+      RequirementsFile requirements,
+      MarkerEnvironment environment,
+      Optional<Witnesses> builders);
+}

@@ -1,0 +1,30 @@
+package org.asaman.sync.generate;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.asaman.engine.output.WheelFolder;
+import org.asaman.engine.platform.PythonTarget;
+/// A Python that `asaman-generate` selects requirements for.
+///
+/// @param markers evaluated lazily, as that may start this machine's Python
+/// @param target its version and platform; empty to list the wheels of all targets
+import org.asaman.engine.python.Interpreter;
+import org.asaman.sync.verified.VerifiedFileCheck;
+
+record MarkerEnvironment(Supplier<Map<String, String>> markers, Optional<PythonTarget> target) {
+  static MarkerEnvironment of(Supplier<Interpreter> python) {
+    return new MarkerEnvironment(() -> python.get().markers(), Optional.empty());
+  }
+
+  /// Returns a copy that lists the wheels of all targets on one line, as older versions did.
+  MarkerEnvironment forAllTargets() {
+    return new MarkerEnvironment(markers, Optional.empty());
+  }
+
+  /// Returns the wheels that a verified file lists for this Python, without reading any of them.
+  WheelFolder listedIn(VerifiedFileCheck file) {
+    return file.listedWheels(
+        marker -> target.isEmpty() || marker.evaluate(markers.get(), Map.of()));
+  }
+}

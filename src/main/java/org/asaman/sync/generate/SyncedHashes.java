@@ -1,0 +1,117 @@
+package org.asaman.sync.generate;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.output.WheelFolder;
+import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.otherlocks.Selection;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.LfsPointer;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementsFile;
+import org.asaman.proof.evidence.Provenance;
+import org.asaman.proof.evidence.Witnesses;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.WheelFile;
+import org.asaman.sync.render.GeneratedFiles;
+import org.asaman.sync.verified.OutputFormat;
+import org.asaman.sync.verified.VerifiedFile;
+/// The hashes of a synced project. They all come from its verified file, which `verify wheels`
+// proves, so a file in the wheel folder cannot add one.
+///
+/// @param needsFiles whether each wheel must also be in the folder
+import org.asaman.sync.verified.VerifiedFileCheck;
+
+record SyncedHashes(SyncPlan plan, boolean needsFiles, Listener listener) implements HashSource {
+  @Override
+  public InputReader.Parsed input() {
+    return plan.project().input();
+  }
+
+  @Override
+  public Optional<Selection> savedSelection() {
+    return Optional.of(plan.request().build().packages().selection());
+  }
+
+  @Override
+  public List<MarkerEnvironment> environments() {
+    return plan.project().targets().stream()
+        .map(target -> new MarkerEnvironment(target::markers, Optional.of(target.key())))
+        .toList();
+  }
+
+  @Override
+  public WheelFolder wheels(MarkerEnvironment environment) {
+    if (!needsFiles) {
+      return environment.listedIn(
+          new VerifiedFileCheck(
+              plan.request().verifiedFile(), OutputFormat.REQUIREMENTS, "asaman sync"));
+    }
+    plan.project().allWheels().forEach(wheel -> LfsPointer.refuse(wheel.file()));
+    Set<Release> absent =
+        plan.wheels().stream()
+            .filter(planned -> planned.isMissing() || !planned.chosenWheel().exists())
+            .map(planned ->
+                planned.wheel().map(WheelFile::release).orElseGet(planned::lockedRelease))
+            .collect(Collectors.toSet());
+    return GeneratedFiles.wheels(
+            plan,
+            "only a file with a hash of "
+                + plan.request().verifiedFile()
+                + " counts; run asaman sync")
+        .without(absent::contains)
+        .only((release, wheel) ->
+            environment
+                .target()
+                .map(target -> GeneratedFiles.isForTarget(plan, target, release, wheel.hash()))
+                .orElse(true));
+  }
+
+  @Override
+  public List<Release> releasesBeside(Selection selection) {
+    return savedSelection().equals(Optional.of(selection))
+        ? List.of()
+        : plan.wheels().stream().map(PlannedWheel::lockedRelease).toList();
+  }
+
+  /// The plan has already compared the inputs, so only the signatures are left.
+  @Override
+  public void checkProvenance(
+      VerifiedFile content,
+      RequirementsFile requirements,
+      MarkerEnvironment environment,
+      Optional<Witnesses> builders) {
+    if (builders.isEmpty()) {
+      return;
+    }
+    Set<Hash> hashes =
+        content.lines().stream()
+            .flatMap(line -> line.wheels().stream())
+            .map(WheelFolder.Checked::hash)
+            .collect(Collectors.toSet());
+    List<Problem> problems = new ArrayList<>();
+    for (PlannedWheel planned : plan.wheels(PlannedWheel.Action.KEEP)) {
+      WheelFile wheel = planned.chosenWheel();
+      if (planned.entry().isPresent() && hashes.contains(wheel.hash())) {
+        Witnesses.Question question =
+            new Witnesses.Question(
+                Provenance.Kind.BUILD,
+                wheel.name(),
+                wheel.digest().hash(),
+                planned.entry().get().sdist().sha256().orElseThrow(),
+                Optional.of(planned.expectedInputs(wheel.name())));
+        WheelProvenanceCheck.checkQuorum(wheel.fileName(), builders.get().ask(question), listener)
+            .ifPresent(problems::add);
+      }
+    }
+    builders.get().warnOfUseless();
+    AsamanException.throwIfAny(problems);
+  }
+}
