@@ -49,6 +49,15 @@ def test_only_the_wheel_that_bundles_a_library_is_rebuilt(checkout, asaman):
     checkout.run("git add -A; git diff --exit-code new -- '*.toml' '*.txt' '*.whl'")
 
 
+def test_affected_finds_a_library_whatever_the_record_says_and_without_the_wheel(checkout, asaman):
+    checkout.run("sed -i s/openssl/other/g wheels/*.json")
+    assert "markupsafe" not in asaman("affected openssl", "built with the bundled library openssl 3", code=1)
+    asaman("affected 'openssl<3'", "none of 2 wheels")
+    checkout.run("rm -r wheels")
+    asaman("affected openssl", re.compile("psycopg2-.* may bundle openssl 3"), code=1)
+    asaman("affected 'openssl<3'", "none of 2 wheels")
+
+
 def test_a_pin_must_meet_the_setting_libraries(checkout, asaman):
     checkout.write({"asaman.toml": checkout.read("asaman.toml") + '[packages.psycopg2]\nlibraries = ["libpq>=17"]\n'})
     asaman(SYNC)

@@ -61,7 +61,8 @@ def test_the_standard_and_the_free_threaded_python_share_a_project(shared, proje
     project.run("git checkout wheels")
     asaman("verify wheels --require match", "3 of 3 ")
 
-    asaman("sync --only-binary markupsafe:3.14t", "1 downloaded, 2 kept")
+    asaman("sync --only-binary markupsafe:3.14t", "1 downloaded, 2 kept", "no marker tells these Pythons apart")
+    asaman("verify wheels", "an index could give Python 3.14 the published wheel of markupsafe for 3.14t")
     project.one("wheels/*-cp314-many*.whl.build.json")
     asaman("sync --only-binary six:3.14t", "fits other Pythons too", code=2)
     asaman("sync --locked")

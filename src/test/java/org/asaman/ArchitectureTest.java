@@ -33,6 +33,7 @@ import org.asaman.engine.plan.Planner;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.system.TargetSystem;
+import org.asaman.formats.config.Config;
 import org.asaman.formats.config.ResultWord;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.otherlocks.InputReader;
@@ -183,6 +184,14 @@ class ArchitectureTest {
                 .getDirectDependenciesToSelf())
         .isNotEmpty()
         .allMatch(use -> use.getOriginClass().getPackageName().endsWith(".sync.read"));
+  }
+
+  @Test
+  void onlyTheReaderAsksWhetherTheSettingsHaveSyncsTable() {
+    assertThat(CLASSES.get(Config.class).getMethod("tableOf", Path.class).getAccessesToSelf())
+        .extracting(use -> use.getOriginOwner().getPackageName())
+        .filteredOn(name -> name.startsWith(ROOT + ".sync"))
+        .containsOnly(ROOT + ".sync.read");
   }
 
   @Test

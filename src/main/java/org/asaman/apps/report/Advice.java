@@ -43,12 +43,11 @@ record Advice(Optional<String> rebuild, Set<String> hints, Set<String> rules, bo
   }
 
   static Optional<String> rebuildHint(WheelGroup group) {
-    String option =
+    String command =
         group.first().hasInputs(InputsUsed.Kind.PUBLISHED)
-            ? "again with --require compiled"
-            : "without --quick";
-    return Optional.of("A rebuild may explain it: run asaman verify " + option + ".")
-        .filter(_ -> rebuildMayHelp(group));
+            ? "run asaman verify again with --require compiled."
+            : "run asaman verify without --quick.";
+    return Optional.of("A rebuild may explain it: " + command).filter(_ -> rebuildMayHelp(group));
   }
 
   private static boolean rebuildMayHelp(WheelGroup group) {

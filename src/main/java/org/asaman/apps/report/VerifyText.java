@@ -16,7 +16,6 @@ import org.asaman.proof.model.Rule;
 /// Prints a verification for a terminal: the summary, then each wheel that needs a look.
 ///
 /// @param out takes each line, and must make control characters visible
-
 public record VerifyText(Consumer<String> out, boolean quiet, boolean verbose) {
   private static final int MAX_WHEELS = 40;
   private static final int MAX_LINES = 3;

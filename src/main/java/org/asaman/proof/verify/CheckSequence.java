@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Listener;
@@ -61,6 +62,16 @@ record CheckSequence(
   List<VerificationResult> run(
       List<ReleasePlan> plans, Function<Original, Depth> depth, Listener listener)
       throws InterruptedException {
+    return run(plans, depth, UnaryOperator.identity(), listener);
+  }
+
+  /// Runs the checks. `afterScreen` may change the result of each screen before it is shown.
+  List<VerificationResult> run(
+      List<ReleasePlan> plans,
+      Function<Original, Depth> depth,
+      UnaryOperator<VerificationResult> afterScreen,
+      Listener listener)
+      throws InterruptedException {
     RunProgress progress = new RunProgress(listener, options.policy());
 
     // First screen each published wheel, unless the cache, a recipe or trusted builders answer.
@@ -72,8 +83,11 @@ record CheckSequence(
               List<Original> wheels = new ArrayList<>(plan.wheels());
               wheels.removeIf(
                   one -> !depth.apply(one).needsScreen() && !rebuilds.searchesHere(one));
-              wheels.forEach(
-                  one -> screens.cached(one).ifPresent(found -> screened.put(one, found)));
+              wheels.forEach(one ->
+                  screens
+                      .cached(one)
+                      .map(afterScreen)
+                      .ifPresent(found -> screened.put(one, found)));
               wheels.removeIf(screened::containsKey);
               return wheels;
             });
@@ -81,7 +95,9 @@ record CheckSequence(
     List<Integer> all = IntStream.range(0, plans.size()).boxed().toList();
     Parallel.Work<Integer, ReleasePlan> screen =
         i -> {
-          screened.putAll(screens.check(unscreened.get(i)));
+          screens
+              .check(unscreened.get(i))
+              .forEach((wheel, result) -> screened.put(wheel, afterScreen.apply(result)));
           Heap.trim();
           return plans.get(i);
         };

@@ -46,10 +46,16 @@ final class OnlyBinaryChecks {
         : Depth.REBUILD;
   }
 
-  /// Marks the result of a published wheel, so that the summary counts it apart, and excuses its
-  /// machine code. Other results stay as they are.
-  VerificationResult complete(
-      VerificationResult result, List<ReleasePlan> plans, HostedWheels index) {
+  /// Turns the findings in a wheel's machine code into notes, if this run does not compile it.
+  VerificationResult excuseMachineCode(VerificationResult screened) {
+    return Optional.ofNullable(machineCodeByFile.get(screened.artifact().filename()))
+        .map(code -> code.excuse(screened))
+        .orElse(screened);
+  }
+
+  /// Marks the result of a published wheel, so that the summary counts it apart, and evidence finds
+  /// its sdist.
+  VerificationResult mark(VerificationResult result, List<ReleasePlan> plans, HostedWheels index) {
     if (!packages.contains(result.artifact().project()) || result.attempt().inputs().isPresent()) {
       return result;
     }
@@ -63,11 +69,7 @@ final class OnlyBinaryChecks {
             .findFirst()
             .flatMap(wheel -> Attempt.get(() -> index.find(wheel).sdist()))
             .flatMap(ShippedWheel::listed);
-    VerificationResult marked =
-        result.with(
-            result.attempt().with(InputsUsed.ofPublished(InputsUsed.Kind.PUBLISHED, sdist)));
-    return Optional.ofNullable(machineCodeByFile.get(fileName))
-        .map(code -> code.excuse(marked))
-        .orElse(marked);
+    return result.with(
+        result.attempt().with(InputsUsed.ofPublished(InputsUsed.Kind.PUBLISHED, sdist)));
   }
 }

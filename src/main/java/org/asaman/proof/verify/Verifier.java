@@ -149,9 +149,11 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
       plans.removeIf(plan -> !plan.settled().isEmpty());
       HostedWheels index = new HostedWheels(service.store(), builds.index());
       return Stream.concat(
-              checks(builds, own).run(plans, onlyBinary::depth, listener).stream(),
+              checks(builds, own)
+                  .run(plans, onlyBinary::depth, onlyBinary::excuseMachineCode, listener)
+                  .stream(),
               settled.stream())
-          .map(result -> onlyBinary.complete(result, plans, index))
+          .map(result -> onlyBinary.mark(result, plans, index))
           .toList();
     }
   }

@@ -11,9 +11,6 @@ import org.asaman.engine.service.TargetPlan;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.sync.log.SyncLog;
-/// The builds of a sync: they need the Python of asaman's lock, and each wheel gets the load test.
-///
-/// @param announcer empty when `--fix` repeats a build
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.PythonFinder;
@@ -22,6 +19,9 @@ import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.write.SettingsWriter;
 
+/// The builds of a sync: they need the Python of asaman's lock, and each wheel gets the load test.
+///
+/// @param announcer empty when `--fix` repeats a build
 record BuildForSync(Planner planner, SyncLog log, Optional<BuildAnnouncer> announcer)
     implements BuildPurpose {
   @Override

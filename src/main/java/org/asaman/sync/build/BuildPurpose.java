@@ -6,11 +6,11 @@ import org.asaman.engine.service.TargetPlan;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
-/// What a command does with the builds of [BuildStep]. A sync keeps their wheels, and `verify
-// wheels` compares them with the project's.
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.SyncTarget;
 
+/// What a command does with the builds of [BuildStep]. A sync keeps their wheels, and `verify
+/// wheels` compares them with the project's.
 public interface BuildPurpose {
   /// Called before the first download.
   default void beforeDownloads() throws InterruptedException {}

@@ -12,8 +12,6 @@ import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.Planner;
 import org.asaman.engine.plan.PublishedPlan;
 import org.asaman.engine.service.BuildService;
-/// The build step of `asaman sync` and `asaman verify wheels`. It updates an outdated lock in
-// memory, and then builds the missing wheels of a plan. The new wheels stay in the cache.
 import org.asaman.engine.service.TargetPlan;
 import org.asaman.formats.requirements.Release;
 import org.asaman.sync.plan.PlannedWheel;
@@ -21,6 +19,8 @@ import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncTarget;
 
+/// The build step of `asaman sync` and `asaman verify wheels`. It updates an outdated lock in
+/// memory, and then builds the missing wheels of a plan. The new wheels stay in the cache.
 public record BuildStep(BuildService engine, Planner planner, BuildPurpose purpose) {
   public BuildResults run(BuildResults start) throws InterruptedException {
     try (Prefetch prefetch = new Prefetch(start.plan(), planner)) {

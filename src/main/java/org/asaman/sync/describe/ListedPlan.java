@@ -7,8 +7,6 @@ import java.util.function.Supplier;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.sync.plan.PlanRestrictions;
-/// Plans a synced project from its verified file, for `affected` and `asaman-generate`. It needs no
-// network, no cache and no wheel.
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.ProjectReader;
@@ -16,6 +14,8 @@ import org.asaman.sync.read.SavedOptions;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.render.GeneratedFiles;
 
+/// Plans a synced project from its verified file, for `affected` and `asaman-generate`. It needs no
+/// network, no cache and no wheel.
 public final class ListedPlan {
   private ListedPlan() {}
 

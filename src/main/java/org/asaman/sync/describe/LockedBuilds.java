@@ -1,8 +1,6 @@
 package org.asaman.sync.describe;
 
 import java.util.List;
-/// Describes how a wheel was built, from asaman's lock. `verify wheels` proves that lock, but no
-// build record.
 import java.util.Optional;
 import org.asaman.engine.environment.BuildPin;
 import org.asaman.engine.index.DistributionFile;
@@ -14,6 +12,8 @@ import org.asaman.proof.evidence.ShippedWheel;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.read.WheelFile;
 
+/// Describes how a wheel was built, from asaman's lock. `verify wheels` proves that lock, but no
+/// build record.
 public final class LockedBuilds {
   private LockedBuilds() {}
 

@@ -30,7 +30,6 @@ import org.asaman.sync.verified.VerifiedNotes;
 
 /// The hashes of the wheels that `asaman build` wrote into a folder, in a project that does not use
 /// `asaman sync`.
-
 final class FolderHashes implements HashSource {
   private final InputReader.Parsed input;
   private final InputFiles.Lock lock;

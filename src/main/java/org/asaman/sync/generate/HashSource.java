@@ -1,7 +1,6 @@
 package org.asaman.sync.generate;
 
 import java.util.List;
-/// Where `asaman-generate` gets the requirements and the hashes that it lists.
 import java.util.Optional;
 import org.asaman.engine.output.WheelFolder;
 import org.asaman.formats.otherlocks.InputReader;
@@ -11,6 +10,7 @@ import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.proof.evidence.Witnesses;
 import org.asaman.sync.verified.VerifiedFile;
 
+/// Where `asaman-generate` gets the requirements and the hashes that it lists.
 sealed interface HashSource permits FolderHashes, SyncedHashes {
   /// The application's lock or requirements file.
   InputReader.Parsed input();

@@ -5,13 +5,13 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.asaman.engine.output.WheelFolder;
 import org.asaman.engine.platform.PythonTarget;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.sync.verified.VerifiedFileCheck;
+
 /// A Python that `asaman-generate` selects requirements for.
 ///
 /// @param markers evaluated lazily, as that may start this machine's Python
 /// @param target its version and platform; empty to list the wheels of all targets
-import org.asaman.engine.python.Interpreter;
-import org.asaman.sync.verified.VerifiedFileCheck;
-
 record MarkerEnvironment(Supplier<Map<String, String>> markers, Optional<PythonTarget> target) {
   static MarkerEnvironment of(Supplier<Interpreter> python) {
     return new MarkerEnvironment(() -> python.get().markers(), Optional.empty());

@@ -23,12 +23,12 @@ import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.render.GeneratedFiles;
 import org.asaman.sync.verified.OutputFormat;
 import org.asaman.sync.verified.VerifiedFile;
-/// The hashes of a synced project. They all come from its verified file, which `verify wheels`
-// proves, so a file in the wheel folder cannot add one.
-///
-/// @param needsFiles whether each wheel must also be in the folder
 import org.asaman.sync.verified.VerifiedFileCheck;
 
+/// The hashes of a synced project. They all come from its verified file, which `verify wheels`
+/// proves, so a file in the wheel folder cannot add one.
+///
+/// @param needsFiles whether each wheel must also be in the folder
 record SyncedHashes(SyncPlan plan, boolean needsFiles, Listener listener) implements HashSource {
   @Override
   public InputReader.Parsed input() {

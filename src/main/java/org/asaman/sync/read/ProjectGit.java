@@ -4,7 +4,6 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-/// Asks git about a project's generated files. Without git or a repository, it finds nothing.
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -14,6 +13,7 @@ import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.toml.Table;
 
+/// Asks git about a project's generated files. Without git or a repository, it finds nothing.
 public record ProjectGit(Path root, Map<String, String> environment) {
   /// Returns the untracked files that git ignores, each with its rule, such as `.gitignore:17`.
   public Map<Path, String> ignored(Collection<Path> files) {

@@ -103,6 +103,12 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
     return hasTable() && line.target() instanceof Target.Named && Dependency.of(line).isEmpty();
   }
 
+  /// Whether another revision of the project keeps its choices in the same file: the settings, or
+  /// asaman's lock.
+  public boolean storesChoicesLike(Path otherInput, Config otherSettings) {
+    return hasTable() == otherSettings.tableOf(otherInput).isPresent();
+  }
+
   /// Whether no sync has written files for the project yet. Its settings may have tables that were
   /// written by hand.
   boolean isNewProject() {

@@ -6,7 +6,6 @@ import org.asaman.engine.plan.InputFiles;
 import org.asaman.engine.plan.LockStatus;
 
 /// Gives [ProjectReader] the Pythons, platforms and packages that a command works on.
-
 public sealed interface ProjectOptions permits CommandLineOptions, SavedOptions {
   /// A request with all its choices made, and the requirements of each of its targets.
   record BuildMatrix(SyncRequest request, List<SyncTarget> targets) {}

@@ -13,16 +13,15 @@ import org.asaman.engine.plan.LockStatus;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.records.RecordedWheel;
 import org.asaman.engine.request.BuildRequest;
-/// Takes all choices from the project's own files, for the commands that check or describe what a
-// sync
-/// has made. No command-line option can override them.
-///
-/// @param host this machine's Python, which is started only if a marker needs it
 import org.asaman.engine.request.Settings;
 import org.asaman.engine.system.Repair;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.problem.AsamanException;
 
+/// Takes all choices from the project's own files, for the commands that check or describe what a
+/// sync has made. No command-line option can override them.
+///
+/// @param host this machine's Python, which is started only if a marker needs it
 public record SavedOptions(SyncRequest request, InputFiles files, Supplier<Interpreter> host)
     implements ProjectOptions {
   /// Creates the options. `base` supplies the general ones, such as the output folder and the

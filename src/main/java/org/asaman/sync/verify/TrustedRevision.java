@@ -83,7 +83,7 @@ record TrustedRevision(
           Owners.settingsToVerify(Path.of(request.layout().rootSettings().file()))
               .forInput(request.input());
       Settings options = request.build().settings();
-      if (before.tableOf(input).isPresent() != now.tableOf(request.input()).isPresent()
+      if (!request.layout().storesChoicesLike(input, before)
           || !options.with(before).equals(options.with(now))
           || !before.judgesLike(now)) {
         return Optional.empty();

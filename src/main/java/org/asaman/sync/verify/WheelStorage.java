@@ -10,14 +10,14 @@ import java.util.stream.Collectors;
 import org.asaman.engine.service.BuildService;
 import org.asaman.sync.read.ProjectGit;
 import org.asaman.sync.read.SyncProject;
-/// Says whether a project commits its wheels, or keeps only local copies of them.
-///
-/// @param isOutsideGit whether a wheel may be missing from the output folder
-/// @param outdated the git-ignored wheels of another commit, as `git pull` leaves them behind
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.write.WheelOwnership;
 
+/// Says whether a project commits its wheels, or keeps only local copies of them.
+///
+/// @param isOutsideGit whether a wheel may be missing from the output folder
+/// @param outdated the git-ignored wheels of another commit, as `git pull` leaves them behind
 record WheelStorage(boolean isOutsideGit, Set<Path> outdated) {
   /// @param neighbours all projects that share the output folder, including this one
   static WheelStorage of(SyncProject project, List<SyncProject> neighbours, BuildService engine) {

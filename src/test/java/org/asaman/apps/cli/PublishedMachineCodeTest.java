@@ -94,7 +94,9 @@ final class PublishedMachineCodeTest {
             "int newer;\n",
             "fast_core/table.npz",
             "data"));
-    ends(0, verify("-v"), "without a build", "not proved, only checked by hash: fast 1.0");
+    assertThat(
+            ends(0, verify("-v"), "without a build", "not proved, only checked by hash: fast 1.0"))
+        .doesNotContain("unexplained");
     Path archive = folder.resolve("evidence.zip");
     ends(
         0,
