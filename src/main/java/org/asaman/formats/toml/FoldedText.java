@@ -16,7 +16,8 @@ import org.tomlj.internal.antlr.v4.runtime.Token;
 /// A TOML text in which one short comment stands for each long run of comments and blank lines.
 ///
 /// tomlj 2.2 needs cubic time for such a run. Its own lexer says which lines are inside a string,
-/// so no value changes.
+/// so no value changes. The text also loses its byte order mark, which uv accepts and tomlj
+/// rejects.
 final class FoldedText {
   /// The line before a run and its first lines stay, this many in all. Its last line stays too.
   private static final int KEPT = 4;
@@ -34,9 +35,12 @@ final class FoldedText {
   /// How many lines are missing above each line that follows a placeholder.
   private final NavigableMap<Integer, Integer> missing = new TreeMap<>(Map.of(0, 0));
 
+  private final String byteOrderMark;
   private final String text;
 
-  private FoldedText(String original, boolean everyComment) {
+  private FoldedText(String content, boolean everyComment) {
+    byteOrderMark = content.startsWith("\uFEFF") ? "\uFEFF" : "";
+    String original = content.substring(byteOrderMark.length());
     List<String> lines = new ArrayList<>(List.of(original.split("\n", -1)));
     if (everyComment) {
       hideComments(original, lines);
@@ -55,6 +59,11 @@ final class FoldedText {
 
   String text() {
     return text;
+  }
+
+  /// Returns the byte order mark that the original starts with, or an empty string.
+  String byteOrderMark() {
+    return byteOrderMark;
   }
 
   /// The number that a line of the folded text has in the original.

@@ -56,7 +56,8 @@ public record TomlEdit(List<String> table, Map<String, Object> values) {
     }
     // tomlj does not see the line ends inside a value, which may be the only ones.
     boolean isCrlf = text.contains("\n") && !text.replace("\r\n", "").contains("\n");
-    return source.unfold(isCrlf ? changed.replaceAll("\r?\n", "\r\n") : changed);
+    return source.byteOrderMark()
+        + source.unfold(isCrlf ? changed.replaceAll("\r?\n", "\r\n") : changed);
   }
 
   private static String edited(String text, Consumer<MutableTomlTable> edit) {

@@ -50,7 +50,7 @@ final class TomlEditTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"tool = 1", "[project", "\ufeff# Python refuses a byte order mark.\n"})
+  @ValueSource(strings = {"tool = 1", "[project", "\n\ufeff# This mark is not at the start.\n"})
   void aFileThatCannotTakeTheTableIsRefused(String text) {
     assertThatThrownBy(() -> EDIT.applyTo(Path.of("file"), text))
         .isInstanceOf(AsamanException.class);
