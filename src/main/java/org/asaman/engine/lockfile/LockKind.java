@@ -1,17 +1,22 @@
 package org.asaman.engine.lockfile;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.platform.Platform;
 import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.toolchain.BuildRules;
+import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.config.SyncTable;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.project.ProjectFiles;
 
 /// The choices that hold for a whole lock.
 ///
@@ -28,6 +33,9 @@ public record LockKind(
   /// That of `asaman lock` without options.
   public static final LockKind PLAIN =
       new LockKind(List.of(), List.of(), false, BuildRules.FIRST, false);
+
+  private static final Pattern TOOLCHAIN_SPEC =
+      Pattern.compile("\\n\\h*+spec\\h*+=\\h*+[\"']([^\"'\\n]++)");
 
   public LockKind {
     platforms =
@@ -75,6 +83,28 @@ public record LockKind(
       throw AsamanException.badFile(
           settings.file(), String.valueOf(e.getMessage()), "check the table of " + table.name());
     }
+  }
+
+  /// Sorts the Pythons in the settings of `input` as asaman's lock has them. The first Python
+  /// builds the shared wheels, and a formatter that sorts the settings must not change those.
+  public static Config withLockedOrder(Config settings, Path input) {
+    return settings
+        .tableOf(input)
+        .filter(table -> table.pythons().size() > 1 && !table.inBuildOrder())
+        .map(table -> settings.with(table.withBuildOrder(lockedMinors(LockFile.of(input)))))
+        .orElse(settings);
+  }
+
+  /// Scans the lock's text, as parsing it would slow down a sync that has nothing to do. A wrong
+  /// answer makes the parsed lock count as outdated.
+  private static List<String> lockedMinors(Path lock) {
+    return TOOLCHAIN_SPEC
+        .matcher(ProjectFiles.text(lock))
+        .results()
+        .flatMap(match -> Attempt.parse(() -> ToolchainSpec.parse(match.group(1))).stream())
+        .filter(ToolchainSpec::isHermetic)
+        .map(ToolchainSpec::python)
+        .toList();
   }
 
   /// The version that `[tool.asaman]` names, if it names one.

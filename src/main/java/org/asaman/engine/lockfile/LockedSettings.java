@@ -59,7 +59,7 @@ public record LockedSettings(Store store, PinFile file) {
         now.only(
             InstallerSettings.Kind.BUILD_CONSTRAINT_DEPENDENCIES,
             InstallerSettings.Kind.NO_BINARY_PACKAGE);
-    return locked.additions().equals(now.additions()) && locked.all().containsAll(limits.all())
+    return locked.additions().isEquivalentTo(now.additions()) && locked.containsAll(limits)
         ? Optional.empty()
         : Optional.of(
             new Problem.StaleLock(

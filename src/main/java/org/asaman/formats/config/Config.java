@@ -134,6 +134,12 @@ public record Config(
         .orElse(this);
   }
 
+  /// Returns a copy in which this table replaces the one of the same name.
+  public Config with(SyncTable table) {
+    return with(
+        options, sync.stream().map(old -> old.name().equals(table.name()) ? table : old).toList());
+  }
+
   Config with(List<String> words, List<SyncTable> tables) {
     return new Config(
         file, entries, seeds, binaries, onlyBinary, verify, trust, words, remote, tables);
@@ -146,7 +152,8 @@ public record Config(
 
   /// Whether both call the same wheels good.
   public boolean judgesLike(Config other) {
-    return verify.with(List.of()).equals(other.verify.with(List.of())) && trust.equals(other.trust);
+    return verify.unordered().equals(other.verify.unordered())
+        && trust.map(TrustConfig::unordered).equals(other.trust.map(TrustConfig::unordered));
   }
 
   public Config with(VerifyConfig other) {

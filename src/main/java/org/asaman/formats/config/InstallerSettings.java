@@ -1,5 +1,6 @@
 package org.asaman.formats.config;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -76,6 +77,25 @@ public record InstallerSettings(List<Setting> all) {
       return kind == Kind.EXTRA_BUILD_DEPENDENCIES
           ? Requirement.parse(value).name().value() + Requirement.parse(value).extras()
           : left(value);
+    }
+
+    /// Settings with equal keys keep their order: the first one wins, or they form a list.
+    private String sortKey() {
+      return switch (kind) {
+        case BUILD_CONSTRAINT_DEPENDENCIES, EXTRA_BUILD_DEPENDENCIES, NO_BINARY_PACKAGE -> value;
+        case EXTRA_BUILD_VARIABLES, CONFIG_SETTINGS_PACKAGE -> left(value);
+        case EXCLUDE_NEWER_PACKAGE -> ProjectName.normalise(left(value));
+        case EXCLUDE_NEWER -> "";
+      };
+    }
+
+    private Setting withSortedHashes() {
+      if (kind != Kind.BUILD_CONSTRAINT_DEPENDENCIES) {
+        return this;
+      }
+      Constraint constraint = Constraint.parse(value);
+      List<Hash> hashes = constraint.hashes().stream().sorted().toList();
+      return new Setting(kind, new Constraint(constraint.requirement(), hashes).toString());
     }
 
     public static Setting parse(String line) {
@@ -162,6 +182,22 @@ public record InstallerSettings(List<Setting> all) {
   /// Whether a build tool must be built from source.
   public boolean isNoBinary(ProjectName tool) {
     return values(Kind.NO_BINARY_PACKAGE).map(ProjectName::of).anyMatch(tool::equals);
+  }
+
+  /// Whether both have the same settings, apart from an order that has no meaning.
+  public boolean isEquivalentTo(InstallerSettings other) {
+    return equals(other) || sorted().equals(other.sorted());
+  }
+
+  public boolean containsAll(InstallerSettings other) {
+    return sorted().containsAll(other.sorted());
+  }
+
+  private List<Setting> sorted() {
+    return all.stream()
+        .map(Setting::withSortedHashes)
+        .sorted(Comparator.comparing(Setting::kind).thenComparing(Setting::sortKey))
+        .toList();
   }
 
   public InstallerSettings only(Kind... kinds) {

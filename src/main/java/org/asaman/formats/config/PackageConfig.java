@@ -65,7 +65,14 @@ public record PackageConfig(
   ///
   /// @param hashes of which its bytes must have one; at least one, sorted
   /// @param unpack whether it is an archive whose top folder becomes the folder `to`
-  public record ExtraSource(String to, URI url, List<Hash> hashes, boolean unpack) {}
+  public record ExtraSource(String to, URI url, List<Hash> hashes, boolean unpack) {
+    String fact() {
+      return "source "
+          + to
+          + (unpack ? " unpacked from " : " from ")
+          + hashes.stream().map(Hash::toString).collect(Collectors.joining(" "));
+    }
+  }
 
   /// Nothing changed.
   public static final PackageConfig NONE = of(Map.of(), "", SettingsFile.USUAL);
@@ -190,12 +197,7 @@ public record PackageConfig(
   /// What changes the source, a line each: equal lines mean equal changes.
   public List<String> sourceFacts() {
     List<String> facts = new ArrayList<>();
-    sources.forEach(source ->
-        facts.add(
-            "source "
-                + source.to()
-                + (source.unpack() ? " unpacked from " : " from ")
-                + source.hashes().stream().map(Hash::toString).collect(Collectors.joining(" "))));
+    sources.forEach(source -> facts.add(source.fact()));
     patches.forEach(
         patch -> facts.add("patch " + patch.name() + " sha256:" + patch.digest().hash()));
     if (!directory.isEmpty()) {

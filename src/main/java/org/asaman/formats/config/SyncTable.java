@@ -1,6 +1,7 @@
 package org.asaman.formats.config;
 
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -12,8 +13,9 @@ import org.asaman.formats.toml.Table;
 /// What a project has chosen for one lock or requirements file, in `[tool.asaman.sync."FILE"]`.
 ///
 /// @param name the file as the table's header spells it
-/// @param pythons in the order in which they build. A full version decides markers on the patch
-///   release
+/// @param pythons a full version decides markers on the patch release
+/// @param inBuildOrder whether `pythons` are sorted as they build, and no longer as the file has
+///   them
 /// @param keys all that the table has. They hide the keys of `[tool.asaman]`
 /// @param options those of its keys that are defaults for options, as the command line words them
 
@@ -23,6 +25,7 @@ public record SyncTable(
     Selection selection,
     Set<OnlyBinary> onlyBinary,
     List<String> pythons,
+    boolean inBuildOrder,
     List<String> platforms,
     boolean hermetic,
     long buildRules,
@@ -60,11 +63,33 @@ public record SyncTable(
             .map(text -> table.parse("python", text, SyncTable::python))
             .distinct()
             .toList(),
+        false,
         table.textOrTexts("platform"),
         !table.has("hermetic") || table.isTrue("hermetic"),
         table.numberIfAny("build-rules").orElse(USUAL_RULES),
         table.keys(),
         options.apply(table));
+  }
+
+  /// Returns a copy whose Pythons build in the order of these minor versions. Any others come last.
+  public SyncTable withBuildOrder(List<String> minors) {
+    Comparator<String> order =
+        Comparator.comparingInt(python -> {
+          int position = minors.indexOf(PythonName.of(python).minor());
+          return position < 0 ? minors.size() : position;
+        });
+    return new SyncTable(
+        name,
+        input,
+        selection,
+        onlyBinary,
+        pythons.stream().sorted(order).toList(),
+        true,
+        platforms,
+        hermetic,
+        buildRules,
+        keys,
+        options);
   }
 
   private static String python(String text) {

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.requirements.ProjectName;
 
@@ -45,6 +46,23 @@ public record TrustConfig(int quorum, List<Builder> builders) {
   public TrustConfig without(VerifyingKey own) {
     return new TrustConfig(
         quorum, builders.stream().filter(builder -> !builder.keys().contains(own)).toList());
+  }
+
+  /// Returns the settings in a form that is equal for any order of the builders and their keys.
+  List<?> unordered() {
+    return List.of(
+        quorum,
+        builders.stream()
+            .map(builder ->
+                List.of(
+                    builder.name,
+                    Set.copyOf(builder.keys),
+                    builder.evidence,
+                    builder.ossRebuild,
+                    builder.from,
+                    builder.until,
+                    builder.projects))
+            .collect(Collectors.toSet()));
   }
 
   public TrustConfig withQuorum(int other) {

@@ -77,6 +77,24 @@ public record VerifyConfig(
     return new VerifyConfig(require, switches, allow, repository, decisions);
   }
 
+  /// Returns the settings without `accepted`, in a form that is equal for any order of their
+  /// arrays.
+  List<?> unordered() {
+    Set<List<?>> exceptions =
+        allow.stream()
+            .map(entry ->
+                List.of(
+                    entry.name,
+                    entry.version,
+                    entry.result,
+                    entry.sha256,
+                    entry.reason,
+                    Set.copyOf(entry.paths)))
+            .collect(Collectors.toSet());
+    return List.of(
+        require, switches, exceptions, repository.repositories(), Set.copyOf(repository.hosts()));
+  }
+
   public boolean isOn(VerifySwitch option) {
     return switches.contains(option);
   }

@@ -25,11 +25,15 @@ public final class SettingsWriter {
         .ifPresent(update -> save(update.file(), update.edits(), log));
   }
 
-  /// Saves the options of a request, and returns the new settings.
+  /// Saves the options of a request, and returns the new settings. Their Pythons build in the
+  /// request's order, even if asaman's lock has another.
   public static Config saveAndRead(SyncProject project, SyncRequest request, SyncLog log) {
     SettingsUpdate update = SettingsUpdate.of(project, request);
     save(update.file(), update.edits(), log);
-    return ConfigReader.parse(update.file(), SettingsUpdate.edited(update.file(), List.of()));
+    Config settings =
+        ConfigReader.parse(update.file(), SettingsUpdate.edited(update.file(), List.of()));
+    return settings.with(
+        settings.tableOf(request.input()).orElseThrow().withBuildOrder(request.kind().minors()));
   }
 
   public static void save(Path file, List<TomlEdit> edits, SyncLog log) {
