@@ -121,6 +121,12 @@ final class SyncPlanTest {
   }
 
   @Test
+  void reorderedPythonsKeepTheOrderOfTheLock() throws Exception {
+    edit(SETTINGS, "[\"3.11\", \"3.12\"]", "[\"3.12\", \"3.11\"]");
+    assertNothingToDo();
+  }
+
+  @Test
   void aProjectWithoutATableKeepsItsFilesAndGetsOneWarningWithTheTable() throws Exception {
     edit(SETTINGS, TABLE, "");
     plan();
@@ -162,7 +168,7 @@ final class SyncPlanTest {
           only-binary = ["closed"] | only-binary = []      | it takes the published closed
           ["closed"]               | ["closed", "web"]     | lacks the published wheel of web
           ["3.11", "3.12"]         | ["3.12"]              | you chose Python 3.12,
-          ["3.11", "3.12"]         | ["3.12", "3.11"]      | you chose Python 3.12 and 3.11
+          ["3.11", "3.12"]         | ["3.13", "3.11"]      | you chose Python 3.11 and 3.13
           build-rules = 2          | platform = "linux-aarch64" | you chose Python 3.11 and 3.12 on linux-aarch64
           only-binary = ["closed"] | only-binary = ["closed:linux-aarch64"] | it takes the published closed
           build-rules = 2          | build-rules = 1       | build rules 1

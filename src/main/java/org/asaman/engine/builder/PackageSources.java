@@ -18,6 +18,7 @@ import org.asaman.engine.plan.ProjectPlan;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.config.LockedOrder;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
@@ -103,7 +104,8 @@ public record PackageSources(
   private SourcePackage locked(
       PinFile file, LockedPackage entry, InstallerSettings now, SourcePackage source) {
     new LockedSettings(sources.store(), file).require(entry, now);
-    return checked(file, source, entry.pins());
+    SourcePackage pinned = checked(file, source, entry.pins());
+    return pinned.with(new LockedOrder(entry.settings()).applyTo(pinned.config()));
   }
 
   private SourcePackage checked(PinFile file, SourcePackage source, PackagePins pins) {

@@ -33,7 +33,7 @@ public record PackageChoice(
 
   /// What the settings choose for a file or, without a table there, what an earlier sync recorded.
   public static PackageChoice of(Path input) {
-    Config settings = Owners.settings(input);
+    Config settings = LockKind.withLockedOrder(Owners.settings(input), input);
     return settings
         .tableOf(input)
         .map(table -> of(table, settings))

@@ -29,6 +29,7 @@ import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.Settings;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.config.LockedOrder;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
@@ -219,7 +220,10 @@ public record LockStatus(
     Release release = entry.release();
 
     List<String> now =
-        lock.defaults().under(input.config().of(release, line), entry.installer(), release).facts();
+        new LockedOrder(entry.settings())
+            .applyTo(
+                lock.defaults().under(input.config().of(release, line), entry.installer(), release))
+            .facts();
     if (!entry.settings().equals(now)) {
       add(
           Reason.SETTINGS,
@@ -251,7 +255,7 @@ public record LockStatus(
 
   private void compareTools(
       LockedPackage entry, InstallerConfig installer, InstallerSettings now, Settings settings) {
-    if (!entry.installer().equals(now)) {
+    if (!entry.installer().isEquivalentTo(now)) {
       add(
           Reason.INSTALLER_SETTINGS,
           entry,

@@ -16,6 +16,7 @@ import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.config.LockedOrder;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.PinFile;
@@ -150,12 +151,17 @@ public record ExpectedInputs(
   /// The user's settings over asaman's defaults. Without a lock, the record names the build rules.
   PackageConfig config(BuildRecord.Inputs recorded) {
     PackageConfig named = installer.config().of(wheel.release(), line);
-    return isOfProject()
-        ? named
-        : locked
-            .map(pins -> pins.lock().defaults())
-            .orElseGet(() -> toolchain(recorded).orElse(ToolchainSpec.DEFAULT).defaults())
-            .under(named, settings(), wheel.release());
+    PackageConfig config =
+        isOfProject()
+            ? named
+            : locked
+                .map(pins -> pins.lock().defaults())
+                .orElseGet(() -> toolchain(recorded).orElse(ToolchainSpec.DEFAULT).defaults())
+                .under(named, settings(), wheel.release());
+    return locked
+        .filter(_ -> !isOfProject())
+        .map(pins -> new LockedOrder(pins.entry().settings()).applyTo(config))
+        .orElse(config);
   }
 
   static BuildRules rules(BuildRecord.Inputs recorded) {

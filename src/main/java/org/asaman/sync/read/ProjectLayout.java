@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lockfile.LockKind;
 import org.asaman.engine.lockfile.PackageChoice;
 import org.asaman.engine.plan.InputFiles;
 import org.asaman.engine.store.Owners;
@@ -46,7 +47,8 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
   }
 
   /// Creates the layout from parsed settings, which need not be saved on disk.
-  public static ProjectLayout of(Path input, Config root) {
+  public static ProjectLayout of(Path input, Config parsed) {
+    Config root = LockKind.withLockedOrder(parsed, input);
     ChoiceSource source =
         root.tableOf(input).isPresent() ? ChoiceSource.TABLE : sourceWithoutTable(input);
     boolean besideInput =
