@@ -3,7 +3,6 @@ package org.asaman.engine.output;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
@@ -19,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.request.OutputLayout;
 import org.asaman.engine.store.HostFiles;
+import org.asaman.engine.store.LeftoverFiles;
 import org.asaman.engine.store.Permissions;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.store.WholeFile;
@@ -52,7 +52,7 @@ public final class OutputFolder {
     try {
       Files.createDirectories(records);
       user = Permissions.user();
-      sweep(folder, Instant.now().minus(LONG_AGO));
+      LeftoverFiles.removeOlderThan(folder, Instant.now().minus(LONG_AGO));
     } catch (IOException e) {
       throw AsamanException.badFile(folder, "cannot be written", e, HINT);
     }
@@ -144,28 +144,5 @@ public final class OutputFolder {
             Files.size(target) == content.size()
                 && HostFiles.remembered(store).digest(target).equals(content))
         .orElse(false);
-  }
-
-  /// Removes what runs left that were killed long ago. No file is opened: it may be anyone's, and a
-  /// pipe would never answer. Nothing goes but by its name, wherever a swapped link may lead.
-  private static void sweep(Path folder, Instant old) throws IOException {
-    try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder, WholeFile::isTemporary)) {
-      for (Path entry : entries) {
-        sweepEntry(entry, old);
-      }
-    }
-  }
-
-  private static void sweepEntry(Path entry, Instant old) {
-    try {
-      if (Files.getLastModifiedTime(entry, NOFOLLOW_LINKS).toInstant().isBefore(old)) {
-        if (Files.isDirectory(entry, NOFOLLOW_LINKS)) {
-          sweep(entry, old);
-        }
-        Files.deleteIfExists(entry);
-      }
-    } catch (IOException _) {
-      // Another run was faster, or it is not this user's to remove.
-    }
   }
 }

@@ -34,6 +34,9 @@ public final class Cleaning {
   /// So often a run looks whether the store has outgrown its limit.
   private static final Duration BETWEEN = Duration.ofDays(1);
 
+  /// For this long, the daily check neither counts nor removes a copy of [Store#saveCopy].
+  private static final Duration SAVED_COPY_LIFETIME = Duration.ofDays(30);
+
   /// The parts, and how deep in them the things lie that can go alone. What uv keeps is small, and
   /// its own.
   private static final Map<String, Integer> PARTS = new LinkedHashMap<>();
@@ -45,6 +48,7 @@ public final class Cleaning {
     PARTS.put("trees", 1);
     PARTS.put("roots", 1);
     PARTS.put("git", 1);
+    PARTS.put(Store.SAVED, 1);
   }
 
   private final Path root;
@@ -114,15 +118,20 @@ public final class Cleaning {
     Instant looked = Files.getLastModifiedTime(limitFile).toInstant();
     if (looked.isBefore(now.minus(BETWEEN)) || looked.isAfter(now)) {
       Files.setLastModifiedTime(limitFile, FileTime.from(now)); // the others need not look today
-      var _ = prune(Duration.between(Instant.EPOCH, now), limit());
+      var _ = prune(Duration.between(Instant.EPOCH, now), limit(), now.minus(SAVED_COPY_LIFETIME));
     }
   }
 
   /// Removes what was not used for so long, and then what was used longest ago until no more than
   /// `most` bytes are left.
   public Size prune(Duration unused, long most) throws IOException {
+    return prune(unused, most, Instant.MAX);
+  }
+
+  /// @param savedCutoff the copies that were saved after this time stay
+  private Size prune(Duration unused, long most, Instant savedCutoff) throws IOException {
     Instant old = Instant.now().minus(unused);
-    List<Thing> things = oldestFirst();
+    List<Thing> things = oldestFirst(savedCutoff);
     long before = sum(things).bytes();
     long count = 0;
     // A removed hard link leaves its share to the others, so the store is measured again.
@@ -134,15 +143,17 @@ public final class Cleaning {
         return new Size(count, Math.max(0, before - taken));
       }
       count += removed.size();
-      things = oldestFirst();
+      things = oldestFirst(savedCutoff);
     }
   }
 
-  private List<Thing> oldestFirst() throws IOException {
+  private List<Thing> oldestFirst(Instant savedCutoff) throws IOException {
     List<Thing> all = new ArrayList<>();
     for (String part : PARTS.keySet()) {
       all.addAll(things(part));
     }
+    Path saved = root.resolve(Store.SAVED);
+    all.removeIf(thing -> thing.path().startsWith(saved) && thing.used().isAfter(savedCutoff));
     all.sort(Comparator.comparing(Thing::used));
     return all;
   }

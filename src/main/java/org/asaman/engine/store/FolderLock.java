@@ -14,6 +14,8 @@ import org.asaman.formats.problem.AsamanException;
 
 /// Lets one process at a time work in a folder, whichever cache each uses. It leaves no file there.
 public final class FolderLock implements AutoCloseable {
+  private static final String FILE = WholeFile.TEMPORARY + "running";
+
   private final Path file;
   private final Optional<FileChannel> held;
 
@@ -22,9 +24,14 @@ public final class FolderLock implements AutoCloseable {
     this.held = held;
   }
 
+  /// Whether a run is working in this folder, or was killed there.
+  public static boolean hasUnfinishedRun(Path folder) {
+    return Files.exists(folder.resolve(FILE), LinkOption.NOFOLLOW_LINKS);
+  }
+
   /// Takes no lock on a folder that this user cannot change.
   public static FolderLock await(Path folder, Runnable beforeWaiting) throws InterruptedException {
-    Path file = folder.resolve(WholeFile.TEMPORARY + "running");
+    Path file = folder.resolve(FILE);
     while (Files.isWritable(folder.toAbsolutePath())) {
       FileChannel channel = null;
       try {

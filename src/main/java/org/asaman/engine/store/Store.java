@@ -35,6 +35,9 @@ public final class Store implements AutoCloseable {
   /// Files up to this size are read before they are written: most are in the store already.
   private static final int SMALL = 1 << 20;
 
+  /// The folder of [#saveCopy].
+  static final String SAVED = "saved";
+
   /// Bytes of a SHA-256.
   private static final int HASH = 32;
 
@@ -184,6 +187,23 @@ public final class Store implements AutoCloseable {
           : put(new SequenceInputStream(new ByteArrayInputStream(start), in));
     } catch (IOException e) {
       throw failed(e);
+    }
+  }
+
+  /// Backs up a file of the user as `saved/SHA256/NAME`, and returns that path. It always writes a
+  /// new copy, as an existing one could be damaged or be a hard link to the original.
+  public Path saveCopy(Path file) {
+    Path temporary = workspace.newFile();
+    try {
+      Files.copy(file, temporary);
+      Path copy =
+          root.resolve(SAVED, Digest.ofFile(temporary).hash(), String.valueOf(file.getFileName()));
+      move(temporary, copy);
+      return copy;
+    } catch (IOException e) {
+      throw AsamanException.badFile(file, "cannot be saved in the cache", e, HINT);
+    } finally {
+      workspace.delete(temporary);
     }
   }
 

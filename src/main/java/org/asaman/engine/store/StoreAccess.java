@@ -34,7 +34,7 @@ record StoreAccess(Path root, Optional<Path> exposed) {
   private static final Set<String> NOTHING = Set.of("lost+found", ".gitkeep");
 
   private static final List<String> PARTS =
-      List.of("ac", "cas", "git", "logs", "roots", "tmp", "trees", "uv");
+      List.of("ac", "cas", "git", "logs", "roots", Store.SAVED, "tmp", "trees", "uv");
 
   /// Makes a store of a folder that is empty or not there; any other must be one.
   static StoreAccess open(Path named) throws IOException {

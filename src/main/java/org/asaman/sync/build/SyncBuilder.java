@@ -54,7 +54,7 @@ public record SyncBuilder(BuildService engine, SyncLog log, List<String> command
             ? List.of()
             : new SharedWheelCheck(engine, engine.planner(project.files(), log)).run(results);
     if (unloadable.isEmpty()) {
-      WriteStep.writeLock(results.plan(), log);
+      new WriteStep(engine, log).writeLock(results.plan());
     } else if (!request.locked() && !request.kind().equals(request.kind().oldestFirst())) {
       log.note(
           unloadable.getFirst().subject()

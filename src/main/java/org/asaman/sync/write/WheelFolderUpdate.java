@@ -4,28 +4,22 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.asaman.engine.git.Git;
+import java.util.stream.Stream;
 import org.asaman.engine.output.OutputFolder;
 import org.asaman.engine.output.WheelFolder;
 import org.asaman.engine.plan.OutputInputs;
-import org.asaman.engine.plan.ProjectPython;
 import org.asaman.engine.records.RecordedWheel;
-import org.asaman.engine.service.BuildService;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.buildrecord.BuildRecord;
-import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.project.RealPath;
-import org.asaman.formats.toml.Table;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.PlannedWheel;
@@ -37,7 +31,7 @@ import org.asaman.sync.read.WheelFile;
 /// Copies new wheels into the output folder, and removes the outdated ones. Before it deletes or
 /// replaces a wheel, it saves a copy in the cache.
 record WheelFolderUpdate(
-    BuildService engine, SyncProject project, WheelOwnership ownership, SyncLog log) {
+    Store store, TrackedFiles tracked, SyncProject project, WheelOwnership ownership, SyncLog log) {
   /// Copies new wheels into the folder, after checking that each may be written.
   void addWheels(SyncPlan plan, List<WheelFile> outdated) {
     AsamanException.throwIfAny(
@@ -63,27 +57,30 @@ record WheelFolderUpdate(
         changed.add(WheelFolder.record(destination(wheel)));
       }
     }
-    List<Path> committed = project.request().locked() ? committed(changed) : List.of();
+    List<Path> committed = project.request().locked() ? tracked.among(changed) : List.of();
     if (!committed.isEmpty()) {
       throw project
           .request()
           .wouldChange(output(), committed.stream().map(file -> file + " would change").toList());
     }
+    // This comes first, so that the next sync knows these wheels if this one is killed.
+    ownership.remember(Stream.concat(plan.files().stream(), outdated.stream()));
     if (added.isEmpty()) {
       return;
     }
-    OutputFolder folder = new OutputFolder(output(), engine.store());
+    OutputFolder folder = new OutputFolder(output(), store);
     for (WheelFile wheel : added) {
-      existing(wheel).ifPresent(old -> saveCopy(old.file()));
+      Path file = destination(wheel);
+      if (Files.isRegularFile(file) && !RecordedWheel.digest(file).equals(wheel.digest())) {
+        saveCopy(file);
+      }
       Path _ =
-          wheel.record().isEmpty()
-              ? folder.placeWithoutRecord(wheel.fileName(), wheel.digest())
-              : hasEqualRecord(wheel)
-                  ? folder.place(wheel.fileName(), wheel.digest())
+          hasEqualRecord(wheel)
+              ? folder.place(wheel.fileName(), wheel.digest())
+              : wheel.record().isEmpty()
+                  ? folder.placeWithoutRecord(wheel.fileName(), wheel.digest())
                   : folder.place(
-                      wheel.fileName(),
-                      wheel.digest(),
-                      engine.store().put(wheel.record().get().toBytes()));
+                      wheel.fileName(), wheel.digest(), store.put(wheel.record().get().toBytes()));
     }
     log.memory().wrote(output());
   }
@@ -102,14 +99,12 @@ record WheelFolderUpdate(
     }
   }
 
-  /// Backs a file up in the cache, and tells the user if this is now its only copy.
+  /// Backs a file up in the cache, and says where unless git can restore the same bytes.
   private void saveCopy(Path file) {
     if (Files.isRegularFile(file)) {
-      Store store = engine.store();
-      boolean cached = store.has(RecordedWheel.digest(file));
-      Digest copy = store.putFile(RealPath.of(file));
-      if (!cached && committed(List.of(file)).isEmpty()) {
-        log.note("saved a copy of " + file + " as " + store.path(copy));
+      Path copy = store.saveCopy(file);
+      if (!tracked.canRestore(file)) {
+        log.note("saved a copy of " + file + " as " + copy);
       }
     }
   }
@@ -173,13 +168,13 @@ record WheelFolderUpdate(
 
   private void warnOfReplacing(WheelFile old, WheelFile wheel) {
     if ((old.inputs().equals(wheel.inputs()) && (old.isOwn() || !ownership.wrote(old)))
-        || (old.record().isEmpty() && old.hasRecordFile())) {
+        || (old.record().isEmpty() && old.hasRecordFile() && !wasInterrupted(old, wheel))) {
       String problem = old.file() + " is not the wheel that its inputs give";
       if (project.request().locked()) {
         throw project.request().wouldChange(output(), List.of(problem));
       }
       log.warn(problem + ", and is replaced; find out who changed it");
-    } else if (old.record().isEmpty() && wheel.record().isPresent()) {
+    } else if (!old.hasRecordFile() && wheel.record().isPresent()) {
       log.note("your own wheel replaces " + old.file());
     }
     ownership
@@ -192,34 +187,31 @@ record WheelFolderUpdate(
                     + " lists it; give each lock its own --output"));
   }
 
+  /// Whether a sync was killed while it replaced `old`. The wheel and the JSON file beside it are
+  /// then both from asaman, but from different runs.
+  private boolean wasInterrupted(WheelFile old, WheelFile wheel) {
+    return (ownership.wrote(old) || project.listed().has(old))
+        && (hasEqualRecord(wheel)
+            || existingRecord(wheel).filter(ownership::wroteWheelOf).isPresent());
+  }
+
+  private Optional<BuildRecord> existingRecord(WheelFile wheel) {
+    return Attempt.get(() -> BuildRecord.read(WheelFolder.record(destination(wheel))));
+  }
+
   /// Whether the JSON file beside the existing wheel lists the same hash and build inputs. It is
   /// then kept, so that a sync on another machine causes no diff.
   private boolean hasEqualRecord(WheelFile wheel) {
-    Optional<BuildRecord> old =
-        Attempt.get(() -> BuildRecord.read(WheelFolder.record(destination(wheel))));
+    Optional<BuildRecord> old = existingRecord(wheel);
+    if (wheel.origin() == WheelFile.Origin.TAGGED && wheel.record().isEmpty()) {
+      // A killed sync may have written the tagged wheel's record, and deleted the untagged one's.
+      return old.filter(record ->
+              record.wheel().sha256().equals(wheel.digest().hash())
+                  && wheel.inputs().equals(Optional.of(record.inputs().lockedDigest())))
+          .isPresent();
+    }
     return old.isPresent()
         && old.map(BuildRecord::wheel).equals(wheel.record().map(BuildRecord::wheel))
         && old.map(BuildRecord::inputs).equals(wheel.record().map(BuildRecord::inputs));
-  }
-
-  /// Returns the given files that git tracks.
-  private List<Path> committed(List<Path> files) {
-    if (files.isEmpty()
-        || ProjectPython.projectFolders(files.getFirst()).stream()
-            .noneMatch(folder -> Files.exists(folder.resolve(".git")))) {
-      return List.of();
-    }
-    List<String> tracked =
-        List.of(
-            new Git(
-                    output().toAbsolutePath(),
-                    engine.environment(),
-                    Duration.ofMinutes(1),
-                    Table.LOCK_LIMIT)
-                .text("ls-files", "-z")
-                .split("\0"));
-    return files.stream()
-        .filter(file -> tracked.contains(String.valueOf(file.getFileName())))
-        .toList();
   }
 }

@@ -17,6 +17,7 @@ import org.asaman.engine.plan.LockStatus;
 import org.asaman.engine.plan.OutputInputs;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.store.Store;
+import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.RealPath;
@@ -95,18 +96,41 @@ public final class WheelOwnership {
   }
 
   /// Records in the cache which wheels asaman wrote. It leaves out copies of local files, as the
-  /// original may be gone by the next run.
+  /// original may be gone by the next run. Earlier wheels stay recorded while they are in the
+  /// folder.
   void remember(Stream<WheelFile> wheels) {
     store.cache(
         key,
-        wheels
+        Stream.concat(
+                wheels,
+                project.allWheels().stream().filter(old -> remembered.contains(identity(old))))
             .filter(wheel ->
                 wheel.isOwn()
                     || isNoted(wheel)
                     || remembered.contains(identity(wheel))
-                    || origins(wheel).anyMatch(url -> IndexOptions.path(url).isEmpty()))
+                    || isDownload(wheel))
             .map(WheelOwnership::identity)
+            .distinct()
             .collect(Collectors.joining("\n")));
+  }
+
+  /// Records the published wheels in the folder. Only asaman's lock shows that they were
+  /// downloaded, so call this before that lock is replaced.
+  void rememberDownloads() {
+    Stream<String> downloads =
+        project.allWheels().stream().filter(this::isDownload).map(WheelOwnership::identity);
+    store.cache(
+        key,
+        Stream.concat(remembered.stream(), downloads).distinct().collect(Collectors.joining("\n")));
+  }
+
+  private boolean isDownload(WheelFile wheel) {
+    return origins(wheel).anyMatch(url -> IndexOptions.path(url).isEmpty());
+  }
+
+  /// Whether an earlier sync wrote, or was about to write, the wheel that a record describes.
+  boolean wroteWheelOf(BuildRecord record) {
+    return remembered.contains(identity(record.wheel().filename(), record.wheel().sha256()));
   }
 
   /// Whether an earlier sync wrote this exact file, according to the cache, the verified file or
@@ -182,7 +206,11 @@ public final class WheelOwnership {
   }
 
   private static String identity(WheelFile wheel) {
-    return wheel.file().getFileName() + " " + wheel.hash();
+    return identity(wheel.fileName(), wheel.digest().hash());
+  }
+
+  private static String identity(String fileName, String sha256) {
+    return fileName + " sha256:" + sha256;
   }
 
   /// Finds another verified file that lists the wheel, as requirements files may share a folder.

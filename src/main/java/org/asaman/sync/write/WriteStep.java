@@ -5,16 +5,17 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.output.MissingDependencies;
 import org.asaman.engine.service.BuildService;
+import org.asaman.engine.store.LeftoverFiles;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
@@ -34,7 +35,7 @@ public record WriteStep(BuildService engine, SyncLog log) {
   private static final long LARGEST_IN_GIT = 50L << 20;
 
   /// Writes asaman's lock if every package is pinned, and the file on disk is out of date.
-  public static void writeLock(SyncPlan plan, SyncLog log) {
+  public void writeLock(SyncPlan plan) {
     SyncProject project = plan.project();
     if (project.request().locked() || project.needsNewLock()) {
       return;
@@ -44,14 +45,14 @@ public record WriteStep(BuildService engine, SyncLog log) {
     if (project.newLock().isPresent()
         ? !lock.isCurrent(actual)
         : lock.unknownComment(actual).isPresent()) {
+      new WheelOwnership(project, engine).rememberDownloads();
       OutputFormat.write(lock.path(), lock.text());
-
       log.wrote(lock.path(), new SyncChange.Locked(lock.path(), plan.lockChanges()));
     }
   }
 
   /// Writes the plan's wheels and the verified file, and removes outdated wheels.
-  public void run(SyncPlan plan, GeneratedFile verified) {
+  public void run(SyncPlan plan, GeneratedFile verified) throws InterruptedException {
     SyncRequest request = plan.request();
     VerifiedFileIndex listed = plan.project().listed();
     List<WheelFile> wheels = plan.files();
@@ -59,10 +60,18 @@ public record WriteStep(BuildService engine, SyncLog log) {
     requireUniqueNames(wheels);
     boolean rewrites = needsRewrite(plan, verified, log);
     WheelOwnership ownership = new WheelOwnership(plan.project(), engine);
-    WheelFolderUpdate folder = new WheelFolderUpdate(engine, plan.project(), ownership, log);
+    WheelFolderUpdate folder =
+        new WheelFolderUpdate(
+            engine.store(),
+            new TrackedFiles(request.output(), engine.environment()),
+            plan.project(),
+            ownership,
+            log);
     List<WheelFile> outdated = ownership.outdated(plan);
+    removeLeftovers(request);
     folder.addWheels(plan, outdated);
-    ownership.remember(Stream.concat(wheels.stream(), outdated.stream()));
+    // The old verified file shows that asaman wrote the outdated wheels, so it is replaced last.
+    folder.remove(outdated);
     if (rewrites) {
       OutputFormat.write(verified.path(), verified.text());
       log.wrote(verified.path(), new SyncChange.Listed(verified.path(), listed.changedBy(wheels)));
@@ -70,10 +79,20 @@ public record WriteStep(BuildService engine, SyncLog log) {
       plan.warnOfSharedHashes(log);
       warnOfUploads(plan, wheels.stream().filter(wheel -> !listed.has(wheel)).toList());
     }
-    folder.remove(outdated);
     folder.warnOfStrays(wheels);
     if (listed.text().isEmpty()) {
       log.report(FilesToCommit.of(request, wheels, engine.environment()));
+    }
+  }
+
+  /// Removes the temporary files of a killed sync, from each folder that a sync writes to.
+  private void removeLeftovers(SyncRequest request) throws InterruptedException {
+    Path settings = RealPath.of(Path.of(request.layout().rootSettings().file()));
+    for (Path file : List.of(settings, request.lockFile())) {
+      boolean _ = LeftoverFiles.removeAll(file.toAbsolutePath().resolveSibling(""));
+    }
+    if (LeftoverFiles.removeAll(request.output())) {
+      log.memory().wrote(request.output());
     }
   }
 

@@ -49,6 +49,8 @@ public final class CacheCommand extends ProgramCommand {
           "root file systems",
           "git",
           "repositories",
+          "saved",
+          "copies of deleted wheels",
           "logs",
           "build logs");
 

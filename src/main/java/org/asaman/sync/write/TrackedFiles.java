@@ -1,0 +1,68 @@
+package org.asaman.sync.write;
+
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.git.BlobId;
+import org.asaman.engine.git.Git;
+import org.asaman.engine.index.Lazy;
+import org.asaman.engine.plan.ProjectPython;
+import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.toml.Table;
+
+/// What git has of the files in the wheel folder.
+final class TrackedFiles {
+  private final Git git;
+  private final Supplier<Map<String, String>> blobIds;
+
+  TrackedFiles(Path folder, Map<String, String> environment) {
+    git = new Git(folder.toAbsolutePath(), environment, Duration.ofMinutes(1), Table.LOCK_LIMIT);
+    blobIds = new Lazy<>(this::readBlobIds);
+  }
+
+  /// Returns the given files that git tracks.
+  List<Path> among(List<Path> files) {
+    if (files.isEmpty() || !isInRepository(files.getFirst())) {
+      return List.of();
+    }
+    List<String> names = List.of(git.text("ls-files", "-z").split("\0"));
+    return files.stream()
+        .filter(file -> names.contains(String.valueOf(file.getFileName())))
+        .toList();
+  }
+
+  /// Whether the current commit has this file with exactly its present bytes.
+  boolean canRestore(Path file) {
+    String id = isInRepository(file) ? blobIds.get().get(String.valueOf(file.getFileName())) : null;
+    return id != null && hasBlobId(file, id);
+  }
+
+  private static boolean hasBlobId(Path file, String id) {
+    return Attempt.read(
+        file,
+        () -> {
+          try (InputStream content = Files.newInputStream(file)) {
+            return BlobId.names(id, Files.size(file), content);
+          }
+        });
+  }
+
+  /// Maps file names to git's blob IDs. It is empty if git fails, as before the first commit.
+  private Map<String, String> readBlobIds() {
+    return Stream.of(Attempt.get(() -> git.text("ls-tree", "-z", "HEAD")).orElse("").split("\0"))
+        .map(entry -> entry.split("[ \t]", 4)) // mode, type, ID, name
+        .filter(fields -> fields.length == 4)
+        .collect(Collectors.toMap(fields -> fields[3], fields -> fields[2], (first, _) -> first));
+  }
+
+  private static boolean isInRepository(Path file) {
+    return ProjectPython.projectFolders(file).stream()
+        .anyMatch(folder -> Files.exists(folder.resolve(".git")));
+  }
+}
