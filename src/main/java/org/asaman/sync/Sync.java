@@ -100,7 +100,8 @@ public record Sync(
   public String run(ProjectLayout layout, List<String> arguments) throws InterruptedException {
     listener.on(new Event.Stage("reading " + layout.input()));
     RunMemory memory = memory(layout, arguments);
-    Optional<String> summary = memory.find(Optional::of);
+    Optional<String> summary =
+        FolderLock.hasUnfinishedRun(layout.root()) ? Optional.empty() : memory.find(Optional::of);
     if (summary.isPresent()) {
       return summary.get();
     }

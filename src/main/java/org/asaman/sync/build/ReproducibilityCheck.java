@@ -27,6 +27,8 @@ final class ReproducibilityCheck {
       if (wheel.record().isPresent()
           && !listed.has(wheel)
           && listed.has(wheel.release())
+          // A published wheel had no build. Its hash outlasts the old lock if a sync is killed.
+          && !planned.line().wheelHashes().containsAll(listed.hashesOf(wheel.release()))
           && !planned.usesOwnTool()
           && !plan.changesBuildTag(planned)
           && hasSameInputs(plan.project(), planned, wheel)) {
