@@ -47,14 +47,34 @@ url = "INDEX"
 [tool.asaman]
 wheels-from = ["WHEELHOUSE"]
 """
+TAGGED = """[project]
+name = "app"
+version = "1"
+requires-python = ">=3.11"
+dependencies = ["fast", "plain"]
+
+[tool.uv]
+build-constraint-dependencies = ["wheel<1", "setuptools<100"]
+
+[[tool.uv.index]]
+url = "INDEX"
+
+[tool.asaman]
+build-tag = "auto"
+
+[tool.asaman.packages.fast]
+libraries = ["zlib", "yaml"]
+system-libraries = ["libodbc", "libcups"]
+"""
 # This backend needs no build tool. It compiles NAME.c if there is one, and else packs NAME.py.
-BACKEND = r"""import base64, hashlib, os, pathlib, subprocess, sysconfig, zipfile
+BACKEND = r"""import base64, hashlib, os, pathlib, subprocess, sys, sysconfig, zipfile
 
 def build_wheel(folder, *_, **__):
     module, tag = "NAME.py", "py3-none-any"
     if os.path.exists("NAME.c"):
         python = "cp" + sysconfig.get_config_var("py_version_nodot")
-        module, tag = "NAME" + sysconfig.get_config_var("EXT_SUFFIX"), f"{python}-{python}-{sysconfig.get_platform().replace('-', '_')}"
+        abi = python + sys.abiflags
+        module, tag = "NAME" + sysconfig.get_config_var("EXT_SUFFIX"), f"{python}-{abi}-{sysconfig.get_platform().replace('-', '_')}"
         subprocess.run(["cc", "-shared", "-fPIC", "-O2", "-I", sysconfig.get_path("include"), "NAME.c", "-o", module], check=True)
     info, name = "NAME-1.0.dist-info/", f"NAME-1.0-{tag}.whl"
     files = {module: pathlib.Path(module).read_bytes(), info + "METADATA": pathlib.Path("PKG-INFO").read_bytes()}
@@ -146,6 +166,17 @@ def record_platforms(folder, target):
     shutil.copytree(folder, target)
 
 
+def record_tagged(folder, target):
+    """A project with automatic build tags, a free-threaded Python and unsorted settings. Its index and its SBOM lie beside it."""
+    project = folder.at("project")
+    with index_of(folder.at("index").write(platform_packages()).path) as index:
+        project.write({"pyproject.toml": TAGGED.replace("INDEX", index.url)})
+        # An added Python comes last, so 3.14t builds the wheel that both share.
+        project.run("uv lock; asaman sync --no-install --python 3.14t; asaman sync --no-install --python 3.14t --python 3.11")
+        project.run("asaman-generate --format pylock; asaman sbom -o ../sbom.cdx.json")
+    shutil.copytree(folder, target)
+
+
 if __name__ == "__main__":
     if len(sys.argv) != 3:
         sys.exit(__doc__)
@@ -157,7 +188,9 @@ if __name__ == "__main__":
         project.env["PATH"] = f"{programs}:{next(programs.glob('.tools/uv-*'))}:{os.environ['PATH']}"
         application = project.at("application", PIP_FIND_LINKS=None)
         team = project.at("team", PIP_FIND_LINKS=None)
+        tagged = project.at("tagged", PIP_FIND_LINKS=None)
         prepare(project, index)
         record(project.at(XDG_CACHE_HOME=f"{folder}/cache"), SAMPLES / sys.argv[2])
         record_sync(application, SAMPLES / sys.argv[2] / "synced")
         record_platforms(team, SAMPLES / sys.argv[2] / "platforms")
+        record_tagged(tagged, SAMPLES / sys.argv[2] / "tagged")

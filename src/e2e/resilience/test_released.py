@@ -136,7 +136,7 @@ def test_the_database_and_the_routes_are_served(project):
 
 
 @pytest.mark.parametrize("release", [
-    pytest.param(release, marks=[] if release in (FIRST, "088a57c9") else [pytest.mark.heavy]) for release in each_release.args[1]
+    pytest.param(release, marks=[] if release in (FIRST, "52afb5f2") else [pytest.mark.heavy]) for release in each_release.args[1]
 ])
 def test_reports_keep_their_fields(project, release):
     first = release == FIRST

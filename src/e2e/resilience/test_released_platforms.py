@@ -1,7 +1,7 @@
 """A project that a release synced for two platforms, with its wheels outside git, keeps its lock and its wheels.
 
 `plain` is pure and in the group dev. `fast` has C. `mixed` has its own pure wheel on x86-64, and its published one on Arm.
-The release listed the hashes of both platforms on one line. That file still passes, with a warning, and a sync rewrites it.
+088a57c9 listed the hashes of both platforms on one line. That file still passes, with a warning, and a sync rewrites it.
 """
 
 import random
@@ -20,6 +20,9 @@ pytestmark = [pytest.mark.x86_64, pytest.mark.conda]
 FETCH = "sync --locked --no-build --cache-dir ../empty"
 PROOF = "4 of 4 wheels match", "as published: 1 of 1"
 WARNING = "allows the wheels of all targets on each"
+FIRST = SAMPLES / "088a57c9/platforms"
+# For later releases, CI runs the project of test_released_tagged.py.
+PROJECTS = [pytest.param(folder, marks=[] if folder == FIRST else pytest.mark.heavy) for folder in sorted(SAMPLES.glob("*/platforms"))]
 
 
 @pytest.fixture
@@ -29,7 +32,7 @@ def wheelhouse():
         yield server
 
 
-@pytest.fixture(autouse=True, params=sorted(SAMPLES.glob("*/platforms")), ids=lambda folder: folder.parent.name)
+@pytest.fixture(autouse=True, params=PROJECTS, ids=lambda folder: folder.parent.name)
 def sample(project, wheelhouse, request):
     """The project is a fresh clone, with the addresses of this run's index and wheelhouse."""
     with index_of(request.param / "index") as index:
@@ -91,9 +94,11 @@ def test_a_plain_sync_keeps_the_lock_and_every_hash(project, asaman, sample, whe
     assert listed(project.read("verified-uv.txt")) == set(hashes(sample / "wheels").values())
     assert permits_only_own_wheels(project, sample)
     assert WARNING not in asaman("sync --locked --no-install", "5 kept")
-    project.commit()
-    project.run("git checkout -q HEAD~ verified-uv.txt; asaman verify wheels --since HEAD", "is not up to date", code=1)
-    project.run("git checkout -q HEAD .")
+    if sample == FIRST:
+        project.commit()
+        project.run("git checkout -q HEAD~ verified-uv.txt; asaman verify wheels --since HEAD", "is not up to date", code=1)
+        project.run("git checkout -q HEAD .")
+    project.run(UNCHANGED)
     project.run("cp verified-uv.txt ../synced.txt; asaman-generate --check; asaman-generate; cmp verified-uv.txt ../synced.txt")
     project.run("mv wheels ../wheels; asaman-generate --check", "hashes not checked")
 
@@ -118,8 +123,8 @@ def test_its_lock_gives_the_same_wheels_without_a_wheelhouse(project, asaman, sa
     project.run(UNCHANGED)
 
 
-def test_its_hashes_are_proved_without_the_wheels_folder(project, asaman):
-    asaman("verify wheels", *PROOF, WARNING)
+def test_its_hashes_are_proved_without_the_wheels_folder(project, asaman, sample):
+    assert (WARNING in asaman("verify wheels", *PROOF)) == (sample == FIRST)
     project.run(UNCHANGED)
 
 
