@@ -104,7 +104,7 @@ def test_the_recipe_is_followed(asaman):
 def test_the_settings_are_read(project, asaman, release):
     project.at("set").write({"requirements.txt": project.read("requirements.txt"), "asaman.toml": (SAMPLES / f"settings-{release}.toml").read_text()})
     asaman("-r set/requirements.txt -o configured")
-    assert json.loads(project.read(f"configured/{WHEEL}.build.json"))["inputs"]["environment"]["GREETING"] == "hello"
+    assert json.loads(project.read("configured/tiny-1.0-*.whl.build.json"))["inputs"]["environment"]["GREETING"] == "hello"
 
 
 @releases_with("evidence")

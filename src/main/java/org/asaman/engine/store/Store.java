@@ -190,14 +190,13 @@ public final class Store implements AutoCloseable {
     }
   }
 
-  /// Backs up a file of the user as `saved/SHA256/NAME`, and returns that path. It always writes a
-  /// new copy, as an existing one could be damaged or be a hard link to the original.
+  /// Backs up a file of the user as `saved/SHA256`, and returns that path. It always writes a new
+  /// copy, as an existing one could be damaged or be a hard link to the original.
   public Path saveCopy(Path file) {
     Path temporary = workspace.newFile();
     try {
       Files.copy(file, temporary);
-      Path copy =
-          root.resolve(SAVED, Digest.ofFile(temporary).hash(), String.valueOf(file.getFileName()));
+      Path copy = root.resolve(SAVED, Digest.ofFile(temporary).hash());
       move(temporary, copy);
       return copy;
     } catch (IOException e) {

@@ -57,7 +57,7 @@ final class SavedWheelTest {
       Files.setLastModifiedTime(store.root().resolve("limit"), FileTime.fromMillis(0));
     }
     assertThat(blob).doesNotExist();
-    assertThat(copy).hasContent("edited").hasFileName("demo.whl");
+    assertThat(copy).hasContent("edited");
   }
 
   /// Syncs without `demo`, and returns the copies that the output names.
