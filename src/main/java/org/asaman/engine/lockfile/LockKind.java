@@ -91,7 +91,7 @@ public record LockKind(
     return settings
         .tableOf(input)
         .filter(table -> table.pythons().size() > 1 && !table.inBuildOrder())
-        .map(table -> settings.with(table.withBuildOrder(lockedMinors(LockFile.of(input)))))
+        .map(_ -> settings.withBuildOrder(input, lockedMinors(LockFile.of(input))))
         .orElse(settings);
   }
 

@@ -134,10 +134,14 @@ public record Config(
         .orElse(this);
   }
 
-  /// Returns a copy in which this table replaces the one of the same name.
-  public Config with(SyncTable table) {
+  /// Returns a copy in which the Pythons for `input` build in the order of these minor versions.
+  public Config withBuildOrder(Path input, List<String> minors) {
+    Optional<SyncTable> own = tableOf(input);
     return with(
-        options, sync.stream().map(old -> old.name().equals(table.name()) ? table : old).toList());
+        options,
+        sync.stream()
+            .map(table -> own.equals(Optional.of(table)) ? table.withBuildOrder(minors) : table)
+            .toList());
   }
 
   Config with(List<String> words, List<SyncTable> tables) {

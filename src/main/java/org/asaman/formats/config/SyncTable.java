@@ -72,7 +72,7 @@ public record SyncTable(
   }
 
   /// Returns a copy whose Pythons build in the order of these minor versions. Any others come last.
-  public SyncTable withBuildOrder(List<String> minors) {
+  SyncTable withBuildOrder(List<String> minors) {
     Comparator<String> order =
         Comparator.comparingInt(python -> {
           int position = minors.indexOf(PythonName.of(python).minor());

@@ -30,10 +30,8 @@ public final class SettingsWriter {
   public static Config saveAndRead(SyncProject project, SyncRequest request, SyncLog log) {
     SettingsUpdate update = SettingsUpdate.of(project, request);
     save(update.file(), update.edits(), log);
-    Config settings =
-        ConfigReader.parse(update.file(), SettingsUpdate.edited(update.file(), List.of()));
-    return settings.with(
-        settings.tableOf(request.input()).orElseThrow().withBuildOrder(request.kind().minors()));
+    return ConfigReader.parse(update.file(), SettingsUpdate.edited(update.file(), List.of()))
+        .withBuildOrder(request.input(), request.kind().minors());
   }
 
   public static void save(Path file, List<TomlEdit> edits, SyncLog log) {
