@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import org.apache.commons.io.IOUtils;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.ProjectRoot;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PortablePath;
 
@@ -53,7 +54,19 @@ public record Revision(Git git, String commit) {
     return new Revision(git, commit(git, base).orElseThrow(() -> unknown(git, base)));
   }
 
-  private static Optional<String> commit(Git git, String name) {
+  /// Whether a commit may have supplied a relative path, also through a link or a submodule.
+  public static boolean mayBeCommitted(Path path, Map<String, String> environment) {
+    Path folder = Path.of("").toAbsolutePath();
+    try {
+      return !new Git(folder, environment, TIME, MOST_BYTES)
+          .text("ls-files", "--", ":(literal,icase)" + path.getName(0))
+          .isEmpty();
+    } catch (AsamanException _) {
+      return Files.exists(ProjectRoot.upwards(folder).getLast().resolve(".git"));
+    }
+  }
+
+  static Optional<String> commit(Git git, String name) {
     return git.find("rev-parse", "--verify", "--quiet", "--end-of-options", name + "^{commit}")
         .filter(commit -> commit.matches("\\p{XDigit}+"));
   }

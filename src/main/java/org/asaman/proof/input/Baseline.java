@@ -12,12 +12,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.git.Git;
 import org.asaman.engine.git.Revision;
+import org.asaman.engine.git.RevisionName;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.config.AcceptedFile;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.project.InlineScript;
@@ -98,25 +102,32 @@ public record Baseline(String reference, Map<String, String> environment) {
     }
   }
 
-  /// A revision wins over a file of the same name, which the change itself could add.
+  /// Returns the earlier file, and reports the commit that it is from. Refuses an ambiguous name.
   ///
   /// @param input its folder is a real path
   /// @param scratch an empty folder
-  public Earlier of(Path input, Path scratch) throws IOException {
-    return of(input, scratch, folder -> Revision.find(folder, reference, environment));
+  public Earlier of(Path input, Path scratch, Listener listener) throws IOException {
+    return of(input, scratch, listener, folder -> Revision.find(folder, reference, environment));
   }
 
   /// The file as the revision itself has it, and not as its merge base with `HEAD` does.
-  public Earlier atTip(Path input, Path scratch) throws IOException {
-    return of(input, scratch, folder -> Revision.tip(folder, reference, environment));
+  public Earlier atTip(Path input, Path scratch, Listener listener) throws IOException {
+    return of(input, scratch, listener, folder -> Revision.tip(folder, reference, environment));
   }
 
-  private Earlier of(Path input, Path scratch, Function<Path, Revision> finder) throws IOException {
+  private Earlier of(Path input, Path scratch, Listener listener, Function<Path, Revision> finder)
+      throws IOException {
     Revision revision;
     try {
       revision = finder.apply(input.resolveSibling(""));
     } catch (AsamanException e) {
-      if (Files.isRegularFile(Path.of(reference))) {
+      if (isFile()) {
+        refuseIf(
+            mayMeanRevision(),
+            "--since "
+                + reference
+                + " is ambiguous: it is a file, but may mean a revision that this clone lacks",
+            "fetch the revision and delete the file, or name the file as ./" + reference);
         return ofFile(Path.of(reference), input, scratch);
       }
       throw new AsamanException(
@@ -125,6 +136,8 @@ public record Baseline(String reference, Map<String, String> environment) {
               ""),
           e);
     }
+    requireOneMeaning(revision.git());
+    listener.note("comparing with commit " + revision.commit() + " (--since " + reference + ")");
     // The search for uv's settings must end here, even if the cache lies in the project.
     Files.createFile(scratch.resolve("pyproject.toml"));
     Path root = Files.createDirectory(scratch.resolve("repository"));
@@ -138,6 +151,33 @@ public record Baseline(String reference, Map<String, String> environment) {
     InlineScript.ofLock(input).flatMap(_ -> InlineScript.scriptOf(file)).ifPresent(files::add);
     revision.copy(files, root);
     return new Earlier(file, root, Optional.of(revision));
+  }
+
+  private boolean isFile() {
+    return Attempt.parse(() -> Path.of(reference)).filter(Files::isRegularFile).isPresent();
+  }
+
+  /// The change under review could add a file named `main` to a clone that lacks this branch.
+  private boolean mayMeanRevision() {
+    Path file = Path.of(reference);
+    return !file.isAbsolute()
+        && !reference.matches("\\..*|.*\\.(txt|in|lock|toml|old|bak|orig)\\b[^/]*")
+        && (RevisionName.in(reference).stream().anyMatch(RevisionName::isConventional)
+            || Revision.mayBeCommitted(file, environment));
+  }
+
+  private void requireOneMeaning(Git git) {
+    for (RevisionName name : RevisionName.in(reference)) {
+      List<String> meanings = name.conflicts(git);
+      refuseIf(
+          !meanings.isEmpty(),
+          "--since " + reference + " is ambiguous: it can mean " + String.join(" or ", meanings),
+          "delete the tag or branch that you do not mean, or give a full ref name or commit hash");
+    }
+    refuseIf(
+        isFile(),
+        "--since " + reference + " is ambiguous: it is both a git revision and a file",
+        "give a full ref name or commit hash, or name the file as ./" + reference);
   }
 
   /// A copy such as `uv.lock.old` has the format of today's file.

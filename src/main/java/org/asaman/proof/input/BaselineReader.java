@@ -24,6 +24,7 @@ import org.asaman.engine.installer.Installer;
 import org.asaman.engine.plan.InputFiles;
 import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.service.BuildService;
 import org.asaman.engine.store.Owners;
 import org.asaman.engine.store.ScratchFolder;
 import org.asaman.engine.store.Store;
@@ -76,6 +77,7 @@ public final class BaselineReader {
     List<Dependency> known = new ArrayList<>();
     Set<Release> renewed = new HashSet<>();
     Map<Path, Set<List<?>>> byProject = new HashMap<>();
+    Listener withoutRepeats = BuildService.once(listener);
     for (RequirementsInput input : inputs) {
       try (ScratchFolder scratch = store.scratchFolder("since")) {
         Path absolute = input.path().toAbsolutePath();
@@ -84,7 +86,7 @@ public final class BaselineReader {
                 .resolveSibling("")
                 .toRealPath()
                 .resolve(String.valueOf(absolute.getFileName()));
-        Baseline.Earlier earlier = baseline.of(today, scratch.path().toRealPath());
+        Baseline.Earlier earlier = baseline.of(today, scratch.path().toRealPath(), withoutRepeats);
         List<Dependency> own =
             earlier.revision().isPresent()
                 ? ofRevision(input, today, earlier)
