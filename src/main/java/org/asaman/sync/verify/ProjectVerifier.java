@@ -67,7 +67,7 @@ public final class ProjectVerifier {
         SyncPlan.of(project.withWheels(wheel -> !storage.outdated().contains(wheel.file())));
     committed.warnOfSharedHashes(listener);
     Planner planner = engine.planner(project.files(), listener);
-    TrustedRevision trusted = TrustedRevision.read(since, project, engine.store());
+    TrustedRevision trusted = TrustedRevision.read(since, project, engine.store(), listener);
     WheelVerifier verifier = new WheelVerifier(committed, storage, trusted, planner, errors);
 
     BuildResults results = BuildResults.start(verifier.planFromScratch(options));

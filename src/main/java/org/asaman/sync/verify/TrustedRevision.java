@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.asaman.engine.event.Listener;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockKind;
@@ -49,7 +50,8 @@ record TrustedRevision(
     VerifiedFileIndex listed,
     List<RequirementLine> lines) {
 
-  static TrustedRevision read(Optional<Baseline> since, SyncProject project, Store store) {
+  static TrustedRevision read(
+      Optional<Baseline> since, SyncProject project, Store store, Listener listener) {
     TrustedRevision nothing =
         new TrustedRevision(project, Optional.empty(), VerifiedFileIndex.NONE, List.of());
     if (since.isEmpty()) {
@@ -58,7 +60,7 @@ record TrustedRevision(
     Path input = project.request().input();
     try (ScratchFolder scratch = store.scratchFolder("since")) {
       Baseline.Earlier copy =
-          since.get().atTip(RealPath.ofEntry(input), scratch.path().toAbsolutePath());
+          since.get().atTip(RealPath.ofEntry(input), scratch.path().toAbsolutePath(), listener);
       refuseIf(
           copy.revision().isEmpty(),
           "--since " + since.get() + " is a file, and says nothing of your wheels",
