@@ -5,7 +5,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -84,20 +86,15 @@ public record Environment(Digest digest, List<Entry> entries) {
     return new Environment(digest, entries);
   }
 
-  /// Whether a folder that was laid out has all files in their length: after a power cut some may
-  /// be empty.
-  boolean isIn(Path folder) {
-    try {
-      for (Entry entry : entries) {
-        if (entry instanceof Entry.File file
-            && Files.size(folder.resolve(file.path())) != file.content().size()) {
-          return false;
-        }
+  /// Returns the digest of each file, by its path in a folder.
+  Map<Path, Digest> contents(Path folder) {
+    Map<Path, Digest> contents = new HashMap<>();
+    for (Entry entry : entries) {
+      if (entry instanceof Entry.File file) {
+        contents.put(folder.resolve(file.path()), file.content());
       }
-      return true;
-    } catch (IOException _) {
-      return false;
     }
+    return contents;
   }
 
   /// The tree as a folder of an action's inputs.

@@ -6,15 +6,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import org.asaman.engine.exec.CheckedFolders;
 import org.asaman.engine.exec.InputFolder;
 import org.asaman.engine.index.Once;
 import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.store.FileDigests;
 import org.asaman.engine.store.FileTimes;
 import org.asaman.engine.store.Permissions;
 import org.asaman.engine.store.Store;
@@ -78,6 +79,7 @@ final class ToolFolders {
         Digest.ofUtf8(
                 String.join(
                     "\0",
+                    "checked tools 1",
                     part.digest().toString(),
                     interpreter.fingerprint(),
                     interpreter.site().identity(),
@@ -85,18 +87,11 @@ final class ToolFolders {
             .hash();
     return folders.get(
         name,
-        () -> {
-          Optional<Path> there = store.folder("trees", name);
-          if (there
-              .filter(part::isIn)
-              .filter(
-                  folder -> mountPoints.stream().map(folder::resolve).allMatch(Files::isDirectory))
-              .isPresent()) {
-            return there.get();
-          }
-          there.ifPresent(store::removeFolder);
-          return write(name, part, mountPoints, files);
-        });
+        () -> checked(name).find(name).orElseGet(() -> write(name, part, mountPoints, files)));
+  }
+
+  private CheckedFolders checked(String name) {
+    return new CheckedFolders(store, "trees", new FileDigests(store, name));
   }
 
   /// The folder is made beside and renamed, so that it is there as a whole or not at all.
@@ -114,7 +109,7 @@ final class ToolFolders {
       for (Path inner : made.folders()) {
         FileTimes.level(inner);
       }
-      Path folder = store.keepFolder(made.path(), "trees", name);
+      Path folder = checked(name).keep(made.path(), name, part.contents(made.path()));
       bytecode.share(part, folder);
       part.entries().forEach(entry -> written.putIfAbsent(entry, folder));
       return folder;

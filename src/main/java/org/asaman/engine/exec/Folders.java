@@ -141,26 +141,18 @@ public record Folders(Store store) {
     }
   }
 
+  /// Whether the store has the listing of a folder, and of all folders below it.
+  public boolean hasListings(Digest folder) {
+    return store.has(folder)
+        && read(folder).values().stream()
+            .allMatch(node -> !(node instanceof Node.Folder(Digest inner)) || hasListings(inner));
+  }
+
   public SortedMap<String, Node> read(Digest folder) {
     try {
       return Directory.read(store.read(folder)).nodes();
     } catch (IOException e) {
       throw new IllegalStateException("no folder: " + folder, e);
     }
-  }
-
-  /// Whether a folder on disk has every file in its full length. A power cut may leave empty ones.
-  public boolean isIn(Digest folder, Path target) {
-    return store.has(folder)
-        && read(folder).entrySet().stream()
-            .allMatch(node -> {
-              Path path = target.resolve(node.getKey());
-              return switch (node.getValue()) {
-                case Node.File(Digest content, boolean _) ->
-                    path.toFile().length() == content.size();
-                case Node.Folder(Digest inner) -> isIn(inner, path);
-                case Node.Link _ -> Files.isSymbolicLink(path);
-              };
-            });
   }
 }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.asaman.engine.exec.Directory.Node;
 import org.asaman.engine.exec.FolderWriter;
 import org.asaman.engine.exec.RootFolder;
@@ -38,6 +39,14 @@ final class RootTree implements MemberSink {
   static boolean holds(String path) {
     int slash = path.indexOf('/');
     return slash < 0 || !RootFolder.NOT_SHOWN.contains(path.substring(0, slash));
+  }
+
+  /// Returns the digest of each file, by its path in a folder.
+  Map<Path, Digest> contents(Path folder) {
+    return files.entrySet().stream()
+        .collect(
+            Collectors.toMap(
+                file -> folder.resolve(file.getKey()), file -> file.getValue().content()));
   }
 
   Digest digest() {

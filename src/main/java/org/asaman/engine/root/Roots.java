@@ -7,8 +7,10 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.asaman.engine.exec.CheckedFolders;
 import org.asaman.engine.exec.RootFolder;
 import org.asaman.engine.index.ImageRegistry;
+import org.asaman.engine.store.FileDigests;
 import org.asaman.engine.store.FileTimes;
 import org.asaman.engine.store.HostFiles;
 import org.asaman.engine.store.ScratchFolder;
@@ -149,14 +151,19 @@ public record Roots(Store store) {
       }
       Digest digest = tree.digest();
       FileTimes.fix(temporary);
-      return new RootFolder(store.keepFolder(temporary, PART, digest.hash()), digest);
+      return new RootFolder(
+          checked(digest).keep(temporary, digest.hash(), tree.contents(temporary)), digest);
     } finally {
       store.discard(temporary);
     }
   }
 
   private Optional<RootFolder> there(Digest digest) {
-    return store.folder(PART, digest.hash()).map(folder -> new RootFolder(folder, digest));
+    return checked(digest).find(digest.hash()).map(folder -> new RootFolder(folder, digest));
+  }
+
+  private CheckedFolders checked(Digest root) {
+    return new CheckedFolders(store, PART, new FileDigests(store, root.hash()));
   }
 
   private static AsamanException unusable(String where, IOException e) {

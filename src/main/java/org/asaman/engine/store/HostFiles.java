@@ -31,7 +31,7 @@ public record HostFiles(Optional<Store> memory) {
   private static final String FACTS = "unix:size,lastModifiedTime,ctime,ino,dev";
 
   /// A file that was changed just now could change again within the same tick of the clock.
-  private static final Duration TICK = Duration.ofSeconds(2);
+  static final Duration TICK = Duration.ofSeconds(2);
 
   /// What a program answered.
   ///

@@ -215,7 +215,8 @@ public final class Store implements AutoCloseable {
 
   /// Gives a read-only file a further name, or copies it if it has another mode.
   public static void link(Path content, Path target, boolean executable) throws IOException {
-    if (Permissions.isExecutable(content) == executable) {
+    FileStatus status = FileStatus.of(content);
+    if (status.hasStandardMode() && status.isExecutable() == executable) {
       try {
         Files.createLink(target, content);
         return;

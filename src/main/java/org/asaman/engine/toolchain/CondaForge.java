@@ -428,7 +428,7 @@ public final class CondaForge {
     return store.cachedDigest(rootKey(toolchain)).orElseGet(() -> root(toolchain).digest());
   }
 
-  /// The same root, laid out.
+  /// Returns the folder of that root. It is laid out again if it is missing or damaged.
   public RootFolder root(PinnedToolchain toolchain) {
     return roots.get(
         toolchain,
@@ -436,8 +436,9 @@ public final class CondaForge {
             store
                 .cachedDigest(rootKey(toolchain))
                 .flatMap(digest ->
-                    store
-                        .folder("roots", digest.hash())
+                    packageFiles
+                        .folders("roots")
+                        .find(digest.hash())
                         .map(folder -> new RootFolder(folder, digest)))
                 .orElseGet(() -> {
                   RootLayout layout = new RootLayout(store, packageFiles);

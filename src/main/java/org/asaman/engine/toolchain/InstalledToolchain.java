@@ -2,6 +2,8 @@ package org.asaman.engine.toolchain;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.asaman.engine.exec.Folders;
@@ -56,20 +58,26 @@ public final class InstalledToolchain implements InputFolder {
   }
 
   private Path layOut() {
-    Folders folders = new Folders(store);
-    Optional<Path> there = store.folder("trees", directory.hash());
-    if (there.filter(path -> folders.isIn(directory, path)).isPresent()) {
-      return there.get();
-    }
-    there.ifPresent(store::removeFolder);
-    return keep(store, directory, "trees", files::place);
+    return files
+        .folders("trees")
+        .find(directory.hash())
+        .orElseGet(() -> keep(store, directory, "trees", files));
   }
 
   /// Writes the files of a toolchain into a part of the store, and returns their folder.
-  static Path keep(Store store, Digest directory, String part, Folders.Placer files) {
+  static Path keep(Store store, Digest directory, String part, PackageFiles files) {
     try (ScratchFolder work = store.scratchFolder("toolchain")) {
-      new Folders(store).write(directory, work.resolve("tree"), files);
-      return store.keepFolder(work.resolve("tree"), part, directory.hash());
+      Path folder = work.resolve("tree");
+      Map<Path, Digest> contents = new HashMap<>();
+      new Folders(store)
+          .write(
+              directory,
+              folder,
+              (content, target, executable) -> {
+                files.place(content, target, executable);
+                contents.put(target, content);
+              });
+      return files.folders(part).keep(folder, directory.hash(), contents);
     } catch (IOException e) {
       throw AsamanException.badFile(
           store.root(), "cannot hold the toolchain", e, "choose another folder with --cache-dir");

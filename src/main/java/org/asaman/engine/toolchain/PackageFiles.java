@@ -8,15 +8,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.asaman.engine.exec.CheckedFolders;
 import org.asaman.engine.exec.Folders;
+import org.asaman.engine.store.FileDigests;
+import org.asaman.engine.store.FileStatus;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Attempt;
 
 /// Finds files in the folders of unpacked conda packages, so that the store needs no blob for each.
-/// A run hashes each file once, before it first uses it.
+/// A run checks each file once, before it first uses it.
 final class PackageFiles {
   private final Store store;
+  private final FileDigests digests;
   private final Map<Digest, Location> locations = new ConcurrentHashMap<>();
   private final Set<Path> damagedFolders = ConcurrentHashMap.newKeySet();
 
@@ -25,6 +29,17 @@ final class PackageFiles {
 
   PackageFiles(Store store) {
     this.store = store;
+    this.digests = new FileDigests(store, "conda packages");
+  }
+
+  /// Returns the folders in a part of the store that hold or link the files of packages.
+  CheckedFolders folders(String part) {
+    return new CheckedFolders(store, part, digests);
+  }
+
+  /// Returns the digest of a package's file.
+  Digest digest(Path file) throws IOException {
+    return digests.of(file, FileStatus.of(file));
   }
 
   /// Adds the files of a package.
@@ -70,7 +85,7 @@ final class PackageFiles {
       throw Store.changed(location.folder());
     }
     if (!location.hashed()) {
-      if (!Attempt.orEmpty(() -> Digest.ofFile(file)).equals(Optional.of(content))) {
+      if (!Attempt.orEmpty(() -> digest(file)).equals(Optional.of(content))) {
         damagedFolders.add(location.folder());
         store.removeFolder(location.folder());
         throw Store.changed(file);

@@ -54,9 +54,7 @@ record PackageTrees(Store store, Rattler client, PackageFiles files, boolean for
   }
 
   Optional<Digest> cached(CondaPackage one) {
-    return store
-        .cachedDigest(key(one))
-        .filter(tree -> folder(tree).filter(folder -> reuse(tree, folder)).isPresent());
+    return store.cachedDigest(key(one)).filter(this::reuse);
   }
 
   private Optional<Path> folder(Digest tree) {
@@ -67,15 +65,15 @@ record PackageTrees(Store store, Rattler client, PackageFiles files, boolean for
     return "conda-" + tree.hash();
   }
 
-  /// Takes the files of a complete folder, and removes any other.
-  private boolean reuse(Digest tree, Path folder) {
-    boolean complete = new Folders(store).isIn(tree, folder);
-    if (complete) {
-      files.add(tree, folder, false);
-    } else {
-      store.removeFolder(folder);
-    }
-    return complete;
+  /// Takes the files of an intact folder, and removes a damaged one.
+  private boolean reuse(Digest tree) {
+    Optional<Path> folder = intactFolder(tree).filter(_ -> new Folders(store).hasListings(tree));
+    folder.ifPresent(path -> files.add(tree, path, true));
+    return folder.isPresent();
+  }
+
+  private Optional<Path> intactFolder(Digest tree) {
+    return files.folders(PART).findFiles(folderName(tree), tree);
   }
 
   /// @param size counts what the toolchain has unpacked
@@ -86,7 +84,11 @@ record PackageTrees(Store store, Rattler client, PackageFiles files, boolean for
       client.unpack(work.resolve(one.fileName()), unpacked, () -> size.check(one, unpacked));
       size.add(one, unpacked);
       Digest tree = prepare(unpacked);
-      Path folder = store.keepFolder(unpacked, PART, folderName(tree));
+      Optional<Path> existing = intactFolder(tree);
+      Path folder =
+          existing.isPresent()
+              ? existing.get()
+              : store.keepFolder(unpacked, PART, folderName(tree));
       // If the new folder is still there, the store already had one, which this run has not hashed.
       files.add(tree, folder, Files.notExists(unpacked));
       store.cache(key(one), tree);
@@ -112,7 +114,7 @@ record PackageTrees(Store store, Rattler client, PackageFiles files, boolean for
           adapt(path, file, relocation);
           Permissions.readOnly(file, executable);
           Files.setLastModifiedTime(file, now);
-          tree.file(path, Digest.ofFile(file), executable);
+          tree.file(path, files.digest(file), executable);
         } else if (Files.isSymbolicLink(file)) {
           tree.symlink(path, Files.readSymbolicLink(file).toString());
         }

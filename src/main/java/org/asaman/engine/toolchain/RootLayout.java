@@ -179,6 +179,6 @@ record RootLayout(Store store, PackageFiles packageFiles) {
 
   /// Lays a root out as `roots/DIGEST`. Roots share their files as hard links.
   RootFolder write(Digest root) {
-    return new RootFolder(InstalledToolchain.keep(store, root, "roots", packageFiles::place), root);
+    return new RootFolder(InstalledToolchain.keep(store, root, "roots", packageFiles), root);
   }
 }

@@ -238,8 +238,8 @@ final class PinChooserTest {
 
     Permissions.readable(library);
     Files.writeString(library, "X");
-    assertThatThrownBy(() -> libxmlInRoot("font"))
-        .hasMessageContaining("libxml.so: was changed in the cache");
+    assertThat(libxmlInRoot("libone")).hasContent("2");
+    assertThat(libxmlInRoot("libstore")).hasContent("2");
     library = libxmlInRoot("font");
     assertThat(library).hasContent("2");
 
