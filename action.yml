@@ -188,17 +188,7 @@ runs:
           arguments+=(--repository)
         fi
         if [ -n "$SINCE" ]; then
-          depth=()
-          if [ "$(git rev-parse --is-shallow-repository)" = true ]; then
-            depth=(--depth=1)
-          fi
-          if git rev-parse --verify --quiet --end-of-options "$SINCE^{commit}" > /dev/null; then
-            base=$SINCE
-          elif GIT_TERMINAL_PROMPT=0 git fetch --quiet --no-tags "${depth[@]}" -- origin "${SINCE#origin/}"; then
-            base=$(git rev-parse FETCH_HEAD)
-          else
-            refuse 'the revision in "since" cannot be fetched; check out with fetch-depth: 0'
-          fi
+          base=$(bash "$GITHUB_ACTION_PATH/tools/action-since.sh")
           if [ "$SINCE" = "$PULL_BASE" ] && git merge-base --is-ancestor HEAD "$base"; then
             refuse 'the checkout is the base of the pull request, so nothing would be verified; check out the pull request'
           fi

@@ -26,6 +26,7 @@ RESULT = re.compile(
     r"(?![\w-])|^(error|warning): | built(,|$)"
 )
 VARYING = {
+    r"commit [0-9a-f]{40}": "commit HASH",
     r"^for Python [\w.+]+": "for Python VERSION",
     r"\b(\d+m)?\d+(\.\d+)?s\b": "TIME",
     r"-> [\d.]+ in ": "-> NEWEST in ",

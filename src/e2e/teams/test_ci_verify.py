@@ -47,6 +47,23 @@ def test_a_base_that_cannot_be_fetched_fails_the_action(action):
     action.verify("fetch-depth", code=2, since="no-such-branch")
 
 
+@pytest.mark.parametrize(
+    "tag, fetched, since, code",
+    [
+        ("trunk", False, "origin/trunk", 0),
+        ("refs/heads/trunk", False, "origin/trunk", 0),
+        ("trunk", False, "trunk", 2),
+        ("trunk", True, "trunk", 2),
+        ("origin/trunk", True, "origin/trunk", 2),
+    ],
+)
+def test_a_tag_never_stands_in_for_the_branch_in_since(action, project, commits, tag, fetched, since, code):
+    project.run(f"cd $(git remote get-url origin | cut -c8-); git branch trunk {commits['base']}; git tag {tag}")
+    if fetched:
+        project.run("git fetch -q --tags")
+    action.verify("is ambiguous" if code else f"comparing with commit {commits['base']}", code=code, since=since)
+
+
 @pytest.mark.parametrize("token, shown", [("", "none"), ("secret", "code.example.org=secret")])
 def test_the_action_passes_on_a_token_only_for_its_host(action, token, shown):
     action.replace_program('echo "tokens: ${ASAMAN_GIT_TOKENS-none} ${TOKEN-none} $*"')
@@ -72,6 +89,13 @@ def test_the_action_refuses_a_checkout_that_lacks_the_pull_request(action, proje
     action.replace_program("true")
     action.env["GITHUB_EVENT_NAME"] = event
     action.verify(code=code, **inputs)
+
+
+@pytest.mark.parametrize("name", ["HEAD", "origin/trunk", "trunk"])
+def test_a_committed_file_never_stands_in_for_the_revision_in_since(project, commits, name):
+    project.write({name: project.read("requirements.txt")}).run("git add -A")
+    project.run(f"asaman verify --quick --since {name}", "is ambiguous", code=2)
+    project.run(f"asaman verify --quick --since ./{name}", "no new wheel")
 
 
 def test_both_gitlab_jobs_install_asaman_in_the_same_way(shared):
