@@ -15,7 +15,8 @@ wheels:
     - asaman build requirements.txt -o wheels --check --json asaman.json
     - asaman-generate --check -w wheels requirements.txt
   artifacts:
-    when: always
+    when: on_success  # a failed job must not hand out its wheels
+    expire_in: 1 day
     paths:
       - wheels
       - asaman.json

@@ -15,5 +15,6 @@ verify:
     - asaman verify --quick ${base:+--since "$base"} --json asaman.json
   artifacts:
     when: always
+    expire_in: 1 day
     paths:
       - asaman.json

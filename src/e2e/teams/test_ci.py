@@ -99,6 +99,7 @@ def test_the_gitlab_job_builds_and_checks_and_what_it_keeps_is_there(shared, che
     checkout.at(**variables).run("\n".join(job["before_script"] + job["script"]))
     for path in job["artifacts"]["paths"] + job["cache"]["paths"]:
         assert (checkout / path).exists()
+    assert (job["artifacts"]["when"], job["artifacts"]["expire_in"]) == ("on_success", "1 day")
 
 
 def test_the_hook_passes_a_commit_only_while_both_files_agree(shared, checkout):

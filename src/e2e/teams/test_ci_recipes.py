@@ -78,12 +78,17 @@ class Team:
         request = {"base.sha": base, "head.sha": head, "base.repo.id": "team/app", "head.repo.id": repository, "head.repo.full_name": repository}
         return self.run({f"github.event.pull_request.{name}": value for name, value in request.items()}, secrets=repository == "team/app")
 
+    def enqueue(self):
+        base, head = self.project.run("git --git-dir ../origin rev-parse main update").split()
+        assert "merge_group" in self.workflow["true"]  # YAML reads the key `on` as true.
+        return self.run({"github.event.merge_group.base_sha": base, "github.sha": head})
+
     def merge(self):
         self.project.run("git checkout -q main; git pull -q --ff-only ../origin update")
         return self.push()
 
     def push(self):
-        return self.run({"github.event.after": self.project.run("git push -q ../origin main; git rev-parse main").strip()})
+        return self.run({"github.event.after": self.project.run("git push -qf ../origin main; git rev-parse main").strip()})
 
     def run(self, event, secrets=True):
         context = event | {"github.repository": "team/app"}
@@ -120,8 +125,9 @@ class Team:
         if "OWNER/asaman" in uses:
             return action.build(**given).said, {}
         if "checkout" in uses:
-            action.project.run(f"git clone -q {self.project}/../origin .; git checkout -q --detach {given['ref']}")
+            action.project.run(f"git clone -q {self.project}/../origin .; git checkout -q --detach {given['ref'] or action.value('github.sha')}")
         elif "upload-artifact" in uses:
+            assert given["retention-days"] == "1"
             for file in (file for pattern in given["path"].split() for file in action.project.path.glob(pattern)):
                 shutil.copy(file, artifacts.at(artifact))
         elif "download-artifact" in uses:
@@ -147,7 +153,7 @@ class Team:
 
 
 def start_and_update(team):
-    assert team.push() == {"complete": ["base-1", "web-1"]}
+    assert team.push() == {"complete": ["base-1", "web-1"], "prove": ["base-1", "web-1"]}
     assert team.propose("uv add --no-sync web==2") == {"complete": ["web-2"], "prove": ["web-2"]}
     assert team.merge() == {}
     team.project.run("git log -1 --format=%s", "[dependabot skip]")
@@ -156,6 +162,29 @@ def start_and_update(team):
 def test_the_update_of_a_bot_is_built_twice_and_uploaded(shared, project, index):
     with private_pypiserver(shared, project, index) as private:
         start_and_update(Team(shared, project, index, private))
+
+
+def test_a_push_is_proved_after_the_run_of_an_earlier_one_was_cancelled(shared, project, index):
+    with private_pypiserver(shared, project, index) as private:
+        team = Team(shared, project, index, private)
+        team.push()
+        project.run("uv add --no-sync web==2; asaman sync --no-install; git commit -qam update; git push -q ../origin main")
+        project.run("git commit -q --allow-empty -m later")
+        assert team.push() == {"complete": ["web-2"], "prove": ["web-2"]}
+
+
+@pytest.mark.heavy
+def test_a_merge_queue_and_a_force_push_prove_what_the_index_lacks(shared, project, index):
+    with private_pypiserver(shared, project, index) as private:
+        team = Team(shared, project, index, private)
+        team.push()
+        project.run("git checkout -qb update; uv add --no-sync web==2; asaman sync --no-install; git commit -qam update; git push -q ../origin update")
+        assert team.enqueue() == {"complete": ["web-2"], "prove": ["web-2"]}
+        assert team.merge() == {}
+
+        # A committed wheel needs no build in `complete`, and is still no proved one.
+        project.run(f"{PATCH}; asaman sync --no-install; git add -A; git add -f wheels; git commit -q --amend -m patch")
+        assert team.push() == {"prove": ["web-2"]}
 
 
 @pytest.mark.heavy
@@ -180,10 +209,10 @@ def test_the_workflow_serves_a_hermetic_project_with_forks_and_nights(shared, pr
         team = Team(shared, project, index, private, hermetic=True)
         team.push()
 
-        # A fork can neither read the index nor upload, so the merge builds its wheel.
+        # A fork can neither read the index nor upload, so the merge builds and proves its wheel.
         update = "uv add --no-sync web==2; asaman sync --no-install"
         assert team.propose(update, "stranger/app") == {"complete": ["base-1", "web-2"], "prove": ["web-2"]}
-        assert team.merge() == {"complete": ["web-2"]}
+        assert team.merge() == {"complete": ["web-2"], "prove": ["web-2"]}
 
         # The nightly run has neither a pull request nor a push.
         assert team.run({}) == {"prove": ["base-1", "web-2"]}
