@@ -12,6 +12,7 @@ import org.asaman.engine.exec.CheckedFolders;
 import org.asaman.engine.exec.Folders;
 import org.asaman.engine.store.FileDigests;
 import org.asaman.engine.store.FileStatus;
+import org.asaman.engine.store.Permissions;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Attempt;
@@ -53,9 +54,14 @@ final class PackageFiles {
                 locations.putIfAbsent(file.content(), new Location(folder, path, hashed)));
   }
 
-  /// Links a file of a package, or else a blob of the store, to a new path.
+  /// Links a file of a package to a new path. A blob of the store is copied, so that damage to the
+  /// new file leaves the blob intact for the repair.
   void place(Digest content, Path target, boolean executable) throws IOException {
-    Store.link(path(content), target, executable);
+    if (locations.containsKey(content)) {
+      Store.link(path(content), target, executable);
+    } else {
+      Permissions.readOnly(Files.copy(store.path(content), target), executable);
+    }
   }
 
   String text(Digest content) {

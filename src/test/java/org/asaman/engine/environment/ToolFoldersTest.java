@@ -79,6 +79,17 @@ final class ToolFoldersTest {
   }
 
   @Test
+  void theNextRunRepairsChangedModulesAndBytecodeAndRemovesAddedFiles() throws IOException {
+    Path tools = layOut(newRun(), 1);
+    Files.writeString(tools.resolve(OWN), "v = 2");
+    assertThat(layOut(newRun(), 1).resolve(OWN)).hasContent("v = 1");
+    Files.writeString(tools.resolve(BYTECODE), "");
+    assertThat(layOut(newRun(), 1).resolve(BYTECODE)).isNotEmptyFile();
+    Files.createFile(tools.resolve(PACKAGES + "/added.pth"));
+    assertThat(layOut(newRun(), 1).resolve(PACKAGES + "/added.pth")).doesNotExist();
+  }
+
+  @Test
   void aFolderThatWasRemovedMeanwhileIsNotNeeded() {
     ToolFolders run = newRun();
     store.removeFolder(layOut(run, 1));
