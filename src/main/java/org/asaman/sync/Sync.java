@@ -4,7 +4,6 @@ import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -14,21 +13,18 @@ import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.Lazy;
-import org.asaman.engine.installer.InstallerReader;
 import org.asaman.engine.lockfile.LockKind;
-import org.asaman.engine.lockfile.LockedInterpreter;
 import org.asaman.engine.output.RunMemory;
 import org.asaman.engine.plan.Planner;
 import org.asaman.engine.platform.Platform;
-import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.store.FolderLock;
 import org.asaman.formats.problem.Wording;
+import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.sync.build.FetchStep;
 import org.asaman.sync.build.SyncBuilder;
 import org.asaman.sync.install.InstallStep;
 import org.asaman.sync.install.InstallTarget;
-import org.asaman.sync.install.PackageManager;
 import org.asaman.sync.install.ProjectEnvironment;
 import org.asaman.sync.install.WheelHasher;
 import org.asaman.sync.install.WheelsToInstall;
@@ -94,10 +90,11 @@ public record Sync(
         + installed;
   }
 
-  /// Syncs a project, unless no file has changed since the last run. It returns the summary line.
+  /// Syncs a project, unless nothing has changed since the last run. It returns the summary line.
   ///
-  /// @param arguments the command-line arguments, including those that the settings file adds
-  public String run(ProjectLayout layout, List<String> arguments) throws InterruptedException {
+  /// @param arguments the command-line arguments, including those that the settings file adds, and
+  ///   the date that a relative `--exclude-newer` means today
+  public String run(ProjectLayout layout, List<?> arguments) throws InterruptedException {
     listener.on(new Event.Stage("reading " + layout.input()));
     RunMemory memory = memory(layout, arguments);
     Optional<String> summary =
@@ -110,8 +107,8 @@ public record Sync(
                 layout.root(), () -> listener.note("waiting for another run in this project"));
         WheelHasher hasher = new WheelHasher()) {
       // Read the settings again, as another sync may have changed them while this one waited.
-      return sync(
-          ProjectLayout.of(layout.input()), hasher, new SyncLog(memory, listener, changes, quiet));
+      SyncLog log = new SyncLog(memory, listener, changes, quiet);
+      return FileSnapshot.acrossThreads(() -> sync(ProjectLayout.of(layout.input()), hasher, log));
     }
   }
 
@@ -160,23 +157,16 @@ public record Sync(
     return plan;
   }
 
-  /// Opens the cached result of the last sync with the same options and environment variables.
-  private RunMemory memory(ProjectLayout layout, List<String> arguments) {
-    // The cache key includes pip's and uv's build constraints. Their parser needs a Python to
-    // evaluate markers for, and 3.99 is only a placeholder.
-    Map<String, String> markers =
-        LockedInterpreter.hermetic(new PythonTarget("3.99", Platform.BUILDER)).linuxMarkers();
-    String installer =
-        InstallerReader.beside(layout.input(), engine.environment(), markers).state();
-    return new RunMemory(
-        engine.store(),
+  /// Opens the cached result of the last sync with the same options.
+  private RunMemory memory(ProjectLayout layout, List<?> arguments) {
+    // Markers can test the version of the kernel.
+    return engine.memory(
         List.of(
             engine.program(),
             arguments,
             layout.input(),
             layout.output(),
-            PackageManager.state(layout.root(), engine.environment()),
-            installer),
+            System.getProperty("os.version", "")),
         listener);
   }
 

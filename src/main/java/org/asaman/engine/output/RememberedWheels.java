@@ -23,6 +23,7 @@ import org.asaman.engine.request.Settings;
 import org.asaman.engine.run.Outcome;
 import org.asaman.engine.run.WheelChecks;
 import org.asaman.engine.store.Store;
+import org.asaman.engine.system.BuildHost;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.RequirementLine;
 import tools.jackson.core.JacksonException;
@@ -35,7 +36,7 @@ public record RememberedWheels(RunMemory memory, Store store, Path output) {
   ///
   /// @param conditions describes the machine: its Python, compilers and indexes
   public static Optional<RememberedWheels> of(
-      BuildPlan plan, Supplier<String> conditions, Store store, Listener listener) {
+      BuildPlan plan, Supplier<String> conditions, BuildHost host, Listener listener) {
     BuildRequest request = plan.request();
     Settings settings = request.settings();
     List<RequirementLine> lines =
@@ -69,10 +70,10 @@ public record RememberedWheels(RunMemory memory, Store store, Path output) {
                     plan.packages().stream().map(PackagePlan::installer))
                 .map(InstallerConfig::state)
                 .toList());
-    RunMemory memory = new RunMemory(store, key, listener);
+    RunMemory memory = new RunMemory(host, key, listener);
     request.sources().forEach(memory::watch);
     folders.forEach(memory::watch);
-    return Optional.of(new RememberedWheels(memory, store, settings.output()));
+    return Optional.of(new RememberedWheels(memory, host.store(), settings.output()));
   }
 
   private record Wheel(
@@ -134,7 +135,7 @@ public record RememberedWheels(RunMemory memory, Store store, Path output) {
               wheel.record(),
               wheel.checks()));
     }
-    memory.watchFilesRead();
+    memory.watchReads();
     memory.keep(JsonMapper.shared().writeValueAsString(wheels));
   }
 

@@ -27,6 +27,7 @@ import org.asaman.engine.output.BuildResult;
 import org.asaman.engine.output.EarlierWheels;
 import org.asaman.engine.output.MissingDependencies;
 import org.asaman.engine.output.RememberedWheels;
+import org.asaman.engine.output.RunMemory;
 import org.asaman.engine.output.WheelOutput;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.Indexes;
@@ -77,6 +78,11 @@ public final class BuildService implements AutoCloseable {
   /// The cache.
   public Store store() {
     return host.store();
+  }
+
+  /// Opens the "nothing changed" shortcut for a request.
+  public RunMemory memory(List<?> request, Listener listener) {
+    return new RunMemory(host, request, listener);
   }
 
   public String program() {
@@ -133,7 +139,7 @@ public final class BuildService implements AutoCloseable {
   /// `asaman build`: builds all that is requested, and writes the wheels and their records to the
   /// output folder.
   public BuildResult run(BuildRequest request, Listener listener) throws InterruptedException {
-    return FileSnapshot.during(() -> run(planner(request, once(listener)), request));
+    return FileSnapshot.acrossThreads(() -> run(planner(request, once(listener)), request));
   }
 
   private BuildResult run(Planner planner, BuildRequest request) throws InterruptedException {
@@ -149,7 +155,7 @@ public final class BuildService implements AutoCloseable {
             ? RememberedWheels.of(
                 drafts.getFirst(),
                 () -> here(drafts.getFirst(), _ -> {}).conditions(),
-                store(),
+                host,
                 planner.listener())
             : Optional.empty();
     Optional<List<Outcome>> known = memory.flatMap(RememberedWheels::find);

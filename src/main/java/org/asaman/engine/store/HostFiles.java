@@ -118,8 +118,8 @@ public record HostFiles(Optional<Store> memory) {
   /// Changes when a file or anything below a folder does. No file is read. Empty where a change
   /// could go unnoticed.
   public static Optional<Digest> stateOfTree(Path top) {
-    if (Files.notExists(top)) {
-      return Optional.of(Digest.ofUtf8("not there"));
+    if (!Files.exists(top)) {
+      return Optional.of(Digest.ofUtf8(Files.isSymbolicLink(top) ? "broken link" : "not there"));
     }
     MessageDigest state = Digest.sha256();
     Instant recently = Instant.now().minus(TICK);

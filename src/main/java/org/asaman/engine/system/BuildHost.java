@@ -9,6 +9,7 @@ import org.asaman.engine.process.ValueOrProblem;
 import org.asaman.engine.store.HostFiles;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.snapshot.TrackedEnvironment;
 
 /// What all runs of one process share.
 ///
@@ -26,7 +27,7 @@ public record BuildHost(
         program,
         uv,
         store,
-        Map.copyOf(environment),
+        TrackedEnvironment.of(environment),
         new SandboxCheck(store, environment),
         new KeyedLocks<>());
   }

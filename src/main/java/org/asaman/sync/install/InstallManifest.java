@@ -2,7 +2,6 @@ package org.asaman.sync.install;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -19,6 +18,7 @@ import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -86,7 +86,7 @@ final class InstallManifest {
   private boolean inputExists(String path) {
     return PortablePath.parse(path)
         .map(RealPath.of(file)::resolveSibling)
-        .filter(Files::exists)
+        .filter(FileSnapshot::exists)
         .isPresent();
   }
 

@@ -1,14 +1,11 @@
 package org.asaman.sync.install;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.index.ToolSettings;
 import org.asaman.engine.installer.Installer;
@@ -20,6 +17,8 @@ import org.asaman.formats.project.LocalProjects;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PortablePath;
+import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.TrackedEnvironment;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.UvSettings;
@@ -28,9 +27,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// Runs the project's package manager, such as Poetry, to find or create its environment.
 public record PackageManager(Installer kind, Path program, Path project, BuildHost host) {
-  private static final Pattern VARIABLES =
-      Pattern.compile(
-          "PATH|HOME|VIRTUAL_ENV|WORKON_HOME|CONDA_(PREFIX|DEFAULT_ENV)|XDG_\\w+_HOME|(UV|POETRY|PDM|PIPENV|PYENV|ASDF|MISE)_.*");
+  private static final String VARIABLES =
+      "PATH|HOME|VIRTUAL_ENV|WORKON_HOME|CONDA_(PREFIX|DEFAULT_ENV)|XDG_\\w+_HOME|(UV|POETRY|PDM|PIPENV|PYENV|ASDF|MISE)_.*";
 
   /// Returns empty if the package manager is not installed, or if asaman can find the environment
   /// without running it. That is the case for pip, and for uv without preview features or a file
@@ -42,7 +40,7 @@ public record PackageManager(Installer kind, Path program, Path project, BuildHo
           case POETRY, PDM, PIPENV -> executable;
           case UV ->
               UvSettings.of(request.input(), host.environment()).hasPreview()
-                      || Files.isRegularFile(request.root().resolve(".venv"))
+                      || FileSnapshot.isRegularFile(request.root().resolve(".venv"))
                   ? Optional.of(executable.orElse(host.uv()))
                   : Optional.<Path>empty();
           case PIP -> Optional.<Path>empty();
@@ -51,12 +49,11 @@ public record PackageManager(Installer kind, Path program, Path project, BuildHo
   }
 
   /// Returns the inputs that decide where the environment is, as a cache key for its location.
-  public static List<?> state(Path project, Map<String, String> environment) {
-    Map<String, String> variables = new TreeMap<>(environment);
-    variables.keySet().removeIf(VARIABLES.asMatchPredicate().negate());
+  private static List<?> state(Path project, Map<String, String> environment) {
+
     Path dotVenv = project.resolve(".venv");
     return List.of(
-        variables,
+        TrackedEnvironment.of(environment).matching(VARIABLES),
         SearchPath.of(environment).find("python").map(RealPath::of),
         RealPath.of(dotVenv),
         ProjectFiles.start(dotVenv, 4096));
@@ -100,7 +97,7 @@ public record PackageManager(Installer kind, Path program, Path project, BuildHo
   Optional<Path> environment() {
     RunMemory memory =
         new RunMemory(
-            host.store(),
+            host,
             List.of(
                 program,
                 RealPath.of(project),

@@ -16,6 +16,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PortablePath;
+import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.sync.read.SyncRequest;
 
@@ -39,7 +40,7 @@ public record ProjectEnvironment(
                 .or(() ->
                     Optional.of(dotVenv)
                         .filter(folder ->
-                            request.installer() == Installer.PDM && Files.exists(folder)));
+                            request.installer() == Installer.PDM && FileSnapshot.exists(folder)));
     return new ProjectEnvironment(
         request,
         place.map(folder -> RealPath.of(folder).equals(RealPath.of(dotVenv)) ? dotVenv : folder),
@@ -64,8 +65,8 @@ public record ProjectEnvironment(
         };
     return PortablePath.parse(variables.getOrDefault("VIRTUAL_ENV", ""))
         .or(() ->
-            fallback.filter(
-                folder -> Files.notExists(dotVenv) && VirtualEnvironment.isEnvironment(folder)))
+            fallback.filter(folder ->
+                !FileSnapshot.exists(dotVenv) && VirtualEnvironment.isEnvironment(folder)))
         .orElse(dotVenv);
   }
 
@@ -98,14 +99,14 @@ public record ProjectEnvironment(
         .flatMap(PythonRequest::ofEnvironment)
         .filter(python ->
             OperatingSystem.isWindows()
-                || Files.isDirectory(
+                || FileSnapshot.isDirectory(
                     folder().resolve("lib/python" + python.minor() + "/site-packages")))
         .isPresent();
   }
 
   /// Throws unless the environment's path is unused, or holds a partly created environment.
   void requireCreatable() {
-    if (place.filter(Files::exists).filter(folder -> !isPartlyCreated(folder)).isPresent()) {
+    if (place.filter(FileSnapshot::exists).filter(folder -> !isPartlyCreated(folder)).isPresent()) {
       throw AsamanException.badFile(
           folder(),
           "is no virtual environment of CPython, and asaman installs nowhere else",
@@ -118,9 +119,9 @@ public record ProjectEnvironment(
   /// uv creates `CACHEDIR.TAG` first. Other tools first create empty folders and links to Python.
   private boolean isPartlyCreated(Path folder) {
     try (Stream<Path> files = Files.walk(RealPath.of(folder))) {
-      return Files.isDirectory(folder)
-          && ((Files.exists(folder.resolve("CACHEDIR.TAG"))
-                  && Files.notExists(folder.resolve("lib")))
+      return FileSnapshot.isDirectory(folder)
+          && ((FileSnapshot.exists(folder.resolve("CACHEDIR.TAG"))
+                  && !FileSnapshot.exists(folder.resolve("lib")))
               || files
                   .skip(1)
                   .filter(file ->

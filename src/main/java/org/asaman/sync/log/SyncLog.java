@@ -85,11 +85,11 @@ public final class SyncLog implements Listener {
     console.on(event);
   }
 
-  /// Caches the output, so that the next run can replay it if no file has changed. A run that
+  /// Caches the output, so that the next run can replay it if nothing has changed. A run that
   /// changed files and warned is not cached, as its warnings may no longer apply.
   public void remember(String summary) {
     if (!worked || !warned) {
-      memory.watchFilesRead();
+      memory.watchReads();
       memory.keep(summary);
     }
   }

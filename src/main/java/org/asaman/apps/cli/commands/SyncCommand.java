@@ -179,7 +179,10 @@ public final class SyncCommand extends ProgramCommand {
                           common.quiet,
                           this::request,
                           commandLine())
-                      .run(project.get(), spec.commandLine().getParseResult().originalArgs()));
+                      .run(
+                          project.get(),
+                          List.of(
+                              spec.commandLine().getParseResult().originalArgs(), common.asOf)));
     } finally {
       if (!common.quiet) {
         ChangeText.of(changes, !summary.isEmpty()).forEach(console::sentence);

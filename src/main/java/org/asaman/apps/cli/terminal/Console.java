@@ -14,6 +14,7 @@ import org.asaman.engine.process.OperatingSystem;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
+import org.asaman.formats.snapshot.TrackedEnvironment;
 import org.jline.terminal.impl.ffm.FfmTerminalProvider;
 import org.jline.terminal.spi.SystemStream;
 import picocli.CommandLine;
@@ -35,19 +36,23 @@ public final class Console {
   /// A shorter line needs no look at the terminal.
   private static final int NARROWEST = 40;
 
+  /// The terminal's own reads are not tracked, as colours change no result.
   private final Map<String, String> environment;
+
+  private final TrackedEnvironment trackedEnvironment;
   private final PrintStream out;
   private final PrintStream err;
   private boolean reserved;
 
   public Console(Map<String, String> environment, PrintStream out, PrintStream err) {
     this.environment = Map.copyOf(environment);
+    this.trackedEnvironment = TrackedEnvironment.of(environment);
     this.out = out;
     this.err = err;
   }
 
   public Map<String, String> environment() {
-    return environment;
+    return trackedEnvironment;
   }
 
   boolean isDumb() {
