@@ -1,12 +1,12 @@
 package org.asaman.engine.index;
 
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.snapshot.FileSnapshot;
 
 /// What the command line and the requirements files say about indexes; all of it wins over pip's
 /// configuration.
@@ -28,7 +28,7 @@ public record IndexOptions(
 
   /// The folder on this machine that such a location names, if it names one.
   public static Optional<Path> folder(URI location) {
-    return path(location).filter(Files::isDirectory);
+    return path(location).filter(FileSnapshot::isDirectory);
   }
 
   /// The same for any path, which need not exist.

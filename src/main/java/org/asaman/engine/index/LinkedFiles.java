@@ -1,7 +1,6 @@
 package org.asaman.engine.index;
 
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +11,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.project.FolderListing;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.snapshot.FileSnapshot;
 
 /// Archives that lie in folders, or that pages link to: pip's `--find-links`.
 final class LinkedFiles {
@@ -47,10 +47,10 @@ final class LinkedFiles {
   private List<DistributionFile> list(URI location) {
     if (Urls.isFile(location)) {
       Path path = Urls.path(location);
-      if (Files.isDirectory(path)) {
+      if (FileSnapshot.isDirectory(path)) {
         return folder(path);
       }
-      if (!Files.isRegularFile(path)) {
+      if (!FileSnapshot.isRegularFile(path)) {
         throw AsamanException.badFile(path, "not found", "correct --find-links");
       }
       if (!path.toString().matches(".*\\.html?")) {
@@ -66,7 +66,7 @@ final class LinkedFiles {
 
   static List<DistributionFile> folder(Path folder) {
     return Attempt.read(folder, () -> FolderListing.entries(folder)).stream()
-        .filter(Files::isRegularFile)
+        .filter(FileSnapshot::isRegularFile)
         .map(file -> DistributionFile.of(file.toUri()))
         .toList();
   }

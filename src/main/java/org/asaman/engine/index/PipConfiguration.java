@@ -1,6 +1,5 @@
 package org.asaman.engine.index;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +14,7 @@ import org.asaman.engine.store.HostFiles;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.snapshot.FileSnapshot;
 
 /// The indexes, certificates and proxy that pip is configured to use.
 public final class PipConfiguration {
@@ -37,8 +37,8 @@ public final class PipConfiguration {
     return new PipConfiguration(
         python
             .filter(one ->
-                Files.exists(pip(one))
-                    || Files.exists(one.prefix().resolve(PipSettings.fileName())))
+                FileSnapshot.exists(pip(one))
+                    || FileSnapshot.exists(one.prefix().resolve(PipSettings.fileName())))
             .or(() -> find("python3", environment, files)),
         environment);
   }
@@ -56,7 +56,7 @@ public final class PipConfiguration {
 
   private static Path pip(Interpreter python) {
     Path ofDebian = python.prefix().resolve("lib/python3/dist-packages/pip");
-    return Files.exists(ofDebian)
+    return FileSnapshot.exists(ofDebian)
         ? ofDebian
         : python.prefix().resolve(python.sitePackages()).resolve("pip");
   }

@@ -14,13 +14,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.TrackedEnvironment;
 
 /// The settings in pip's files and variables, merged in pip's order. pip need not be installed.
 public final class PipSettings {
@@ -45,14 +46,13 @@ public final class PipSettings {
   public PipSettings(Optional<Path> prefix, Map<String, String> environment) {
     this.environment = environment;
     files(prefix).stream()
+        .map(FileSnapshot::track)
         .filter(file -> Files.isRegularFile(file) && Files.isReadable(file))
         .forEach(this::read);
-    new TreeMap<>(environment)
-        .forEach((name, value) -> {
-          if (name.startsWith("PIP_")) {
-            values.put(new Key(VARIABLES, name.substring("PIP_".length())), value);
-          }
-        });
+    TrackedEnvironment.of(environment)
+        .matching("PIP_.*")
+        .forEach((name, value) ->
+            values.put(new Key(VARIABLES, name.substring("PIP_".length())), value));
   }
 
   static String fileName() {

@@ -64,7 +64,7 @@ public record ToolSettings(
     if (tool(folder, "pdm").has("source")) {
       return new PdmIndexes(this).read();
     }
-    return Files.exists(folder.resolve("Pipfile"))
+    return FileSnapshot.exists(folder.resolve("Pipfile"))
         ? new PipenvIndexes(this, publicIndex).read()
         : new UvIndexes(this, true, Optional.empty()).read();
   }

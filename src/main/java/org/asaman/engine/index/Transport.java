@@ -17,6 +17,7 @@ import java.util.function.UnaryOperator;
 import org.asaman.engine.process.Backoff;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.snapshot.FileSnapshot;
 
 /// Gets what an address holds: with credentials for their own origin only, redirects followed by
 /// hand, and another try after a fault that may pass.
@@ -200,7 +201,7 @@ final class Transport {
     if (Files.exists(file) && !Files.isRegularFile(file)) {
       throw failed(url, "is not a regular file", "");
     }
-    try (InputStream body = Files.newInputStream(file)) {
+    try (InputStream body = Files.newInputStream(FileSnapshot.track(file))) {
       return exchange.read(new Answer(url, 200, Map.of(), body));
     } catch (NoSuchFileException _) {
       return exchange.read(new Answer(url, 404, Map.of(), InputStream.nullInputStream()));

@@ -64,7 +64,7 @@ public record UvFiles(ToolSettings settings) {
   private Path root() {
     Path project = nearest();
     for (Path above = project.getParent(); above != null; above = above.getParent()) {
-      if (Files.exists(above.resolve("pyproject.toml"))) {
+      if (FileSnapshot.exists(above.resolve("pyproject.toml"))) {
         return members(above).contains(project) ? above : project;
       }
     }
@@ -75,7 +75,7 @@ public record UvFiles(ToolSettings settings) {
   public Path nearest() {
     for (Path folder = settings.folder(); folder != null; folder = folder.getParent()) {
       if (Files.exists(FileSnapshot.track(folder.resolve("uv.toml")))
-          || Files.exists(folder.resolve("pyproject.toml"))) {
+          || FileSnapshot.exists(folder.resolve("pyproject.toml"))) {
         return folder;
       }
     }
@@ -126,7 +126,7 @@ public record UvFiles(ToolSettings settings) {
           .toList();
     }
     return Attempt.read(folder, () -> FolderListing.entries(folder)).stream()
-        .filter(Files::isDirectory)
+        .filter(FileSnapshot::isDirectory)
         .filter(entry -> IndexSource.glob(pattern).matches(entry.getFileName()))
         .toList();
   }

@@ -1,6 +1,5 @@
 package org.asaman.engine.installer;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +38,7 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.formats.requirements.Target;
+import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.toml.Table;
 
 /// Reads the settings of uv and pip for builds: from variables, then from the project's, the user's
@@ -320,7 +320,7 @@ public final class InstallerReader {
     boolean folder = input.endsWith("pyproject.toml");
     Path lock = uv.projects().getFirst().resolve("uv.lock");
     List<RequirementLine> runtime =
-        folder && Files.isRegularFile(lock)
+        folder && FileSnapshot.isRegularFile(lock)
             ? new InputReader(tools.environment(), tools::markers, Selection.TO_BUILD)
                 .read(lock, new ArrayList<>())
                 .lines()
@@ -358,7 +358,7 @@ public final class InstallerReader {
               source
                   .parsedIfAny(
                       "path", path -> Path.of(source.file()).resolveSibling(path).normalize())
-                  .filter(Files::isDirectory);
+                  .filter(FileSnapshot::isDirectory);
           elsewhere.put(
               sources.parse(name, name, ProjectName::of), new Place("[tool.uv.sources]", folder));
         }

@@ -9,6 +9,7 @@ import org.asaman.engine.index.ToolSettings;
 import org.asaman.formats.requirements.GlobalOptions;
 import org.asaman.formats.requirements.LineOption;
 import org.asaman.formats.requirements.OptionLine;
+import org.asaman.formats.snapshot.TrackedEnvironment;
 import org.asaman.formats.toml.Table;
 
 /// Finds the settings of installers that change their builds, and not those of asaman.
@@ -83,10 +84,9 @@ public final class UnappliedSettings {
     switch (installer) {
       case POETRY -> {
         find(ToolSettings.tool(tools.folder(), "poetry"), "build-constraints", TOOLS);
-        tools.environment().keySet().stream()
-            .filter(name ->
-                name.matches("POETRY_(INSTALLER_(BUILD_CONFIG|ONLY_BINARY)|SOLVER_MIN_RELEASE).*"))
-            .sorted()
+        TrackedEnvironment.of(tools.environment())
+            .matching("POETRY_(INSTALLER_(BUILD_CONFIG|ONLY_BINARY)|SOLVER_MIN_RELEASE).*")
+            .keySet()
             .forEach(name -> add("the environment", name, "use the settings of [tool.asaman]"));
         Stream.concat(
                 Stream.of(tools.folder().resolve("poetry.toml")),

@@ -22,6 +22,7 @@ import org.asaman.engine.store.HostFiles;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.snapshot.FileSnapshot;
 
 /// The interpreters of a system beside the one that was named: of this machine those on PATH, and
 /// those of pyenv, uv and GitHub; of a root those that images for building wheels have.
@@ -138,7 +139,8 @@ record OtherPythons(Map<String, String> environment, HostFiles files, Optional<R
   }
 
   private static Stream<Path> in(Path folder, String pattern, String below) {
-    try (var found = Files.newDirectoryStream(folder, pattern)) {
+    try (var found =
+        Files.newDirectoryStream(FileSnapshot.trackListing(folder, pattern), pattern)) {
       List<Path> paths = new ArrayList<>();
       found.forEach(path -> paths.add(path.resolve(below)));
       // An absolute link of a root leads nowhere on this machine.

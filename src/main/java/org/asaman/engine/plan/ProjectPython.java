@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +20,7 @@ import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.TrackedEnvironment;
 
 /// Finds the Python that a project installs for, and runs no program of the project or of a virtual
 /// environment.
@@ -30,14 +30,13 @@ public record ProjectPython(List<Path> inputs, Map<String, String> environment) 
   /// The environment to look for interpreters in. Its PATH has no virtual environment and no folder
   /// of the checkout.
   Map<String, String> trustedEnvironment() {
-    Map<String, String> trusted = new HashMap<>(environment);
-    trusted.put(
-        "PATH",
-        SearchPath.of(environment).folders().stream()
-            .filter(this::isTrusted)
-            .map(Path::toString)
-            .collect(Collectors.joining(File.pathSeparator)));
-    return trusted;
+    return TrackedEnvironment.of(environment)
+        .with(
+            "PATH",
+            SearchPath.of(environment).folders().stream()
+                .filter(this::isTrusted)
+                .map(Path::toString)
+                .collect(Collectors.joining(File.pathSeparator)));
   }
 
   /// The default interpreter: for an activated environment, the installation that it links to.
@@ -126,7 +125,7 @@ public record ProjectPython(List<Path> inputs, Map<String, String> environment) 
         folder != null;
         folder = folder.getParent()) {
       folders.add(folder);
-      if (Files.exists(folder.resolve(".git"))) {
+      if (FileSnapshot.exists(folder.resolve(".git"))) {
         return folders;
       }
     }
@@ -154,7 +153,7 @@ public record ProjectPython(List<Path> inputs, Map<String, String> environment) 
     return Stream.concat(inputs.stream(), Stream.of(Path.of("pyproject.toml")))
         .flatMap(file -> projectFolders(file).stream())
         .filter(folder ->
-            Stream.of(".git", "pyproject.toml").map(folder::resolve).anyMatch(Files::exists))
+            Stream.of(".git", "pyproject.toml").map(folder::resolve).anyMatch(FileSnapshot::exists))
         .map(RealPath::of)
         .filter(folder -> !home.startsWith(folder));
   }
@@ -162,9 +161,9 @@ public record ProjectPython(List<Path> inputs, Map<String, String> environment) 
   /// An environment may hold a whole Python, at any depth. One in the root folder hides no Python
   /// of the system.
   private static boolean isInEnvironment(Path folder) {
-    return Files.exists(folder.resolveSibling("pyvenv.cfg"))
+    return FileSnapshot.exists(folder.resolveSibling("pyvenv.cfg"))
         || Stream.iterate(
                 folder, above -> above != null && above.getNameCount() > 0, Path::getParent)
-            .anyMatch(above -> Files.exists(above.resolve("pyvenv.cfg")));
+            .anyMatch(above -> FileSnapshot.exists(above.resolve("pyvenv.cfg")));
   }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.formats.snapshot.FileSnapshot;
 
 /// Where an environment's programs are looked for: the folders of its PATH, in their order.
 ///
@@ -52,7 +53,7 @@ public record SearchPath(List<Path> folders, List<String> endings) {
   }
 
   public static boolean isProgram(Path file) {
-    return Files.isRegularFile(file) && Files.isExecutable(file);
+    return FileSnapshot.isRegularFile(file) && Files.isExecutable(file);
   }
 
   /// The files that a name stands for; Windows' own Python has no `python3`.

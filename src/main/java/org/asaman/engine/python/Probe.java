@@ -9,10 +9,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.process.SearchPath;
 import org.asaman.engine.process.Site;
 import org.asaman.engine.store.HostFiles;
@@ -22,6 +24,8 @@ import org.asaman.formats.problem.Printable;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.resource.Resource;
+import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.TrackedEnvironment;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -34,6 +38,14 @@ record Probe(String asked, Map<String, String> environment, Site site, LibraryPa
   private static final int NO_PROGRAM = 127;
   private static final int LONGEST_SAYING = 200;
   private static final JsonMapper JSON = JsonMapper.shared();
+  private static final List<String> VERSION_FILES =
+      List.of(
+          ".python-version",
+          ".tool-versions",
+          "mise.toml",
+          ".mise.toml",
+          "mise.local.toml",
+          ".config/mise/config.toml");
 
   Probe {
     environment = site.environment(environment);
@@ -58,6 +70,11 @@ record Probe(String asked, Map<String, String> environment, Site site, LibraryPa
                   JsonNode described = describe(program);
                   return new HostFiles.Answer(described.toString(), decisive(program, described));
                 }));
+    if (site.isHost()) {
+      decisive(program, answer)
+          .orElseGet(() -> shimFiles(program, answer))
+          .forEach(FileSnapshot::track);
+    }
     int major = answer.at("/version/0").asInt(0);
     int minor = answer.at("/version/1").asInt(0);
     if (major != 3 || minor < 8) {
@@ -131,6 +148,18 @@ record Probe(String asked, Map<String, String> environment, Site site, LibraryPa
     return site.isHost() ? Optional.of(files) : Optional.empty();
   }
 
+  /// Returns a shim, its current interpreter, and the files in which asdf and mise choose that.
+  private List<Path> shimFiles(Path shim, JsonNode description) {
+    List<Path> files = new ArrayList<>(List.of(shim, path(description.path("binary"))));
+    Stream.concat(
+            Stream.iterate(Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent),
+            OperatingSystem.current().home(environment).stream())
+        .flatMap(folder -> VERSION_FILES.stream().map(folder::resolve))
+        .forEach(files::add);
+    files.removeIf(Files::isDirectory);
+    return files;
+  }
+
   private static boolean isSameFile(Path one, Path other) {
     return Attempt.orEmpty(() -> Files.isSameFile(one, other)).orElse(false);
   }
@@ -196,13 +225,10 @@ record Probe(String asked, Map<String, String> environment, Site site, LibraryPa
 
   /// What a shim (pyenv, asdf, mise) needs to find the interpreter it stands for, and no more.
   private Map<String, String> cleanEnvironment() {
-    Map<String, String> clean = new TreeMap<>();
-    environment.forEach((name, value) -> {
-      if (name.matches(
-          "PATH|HOME|USERPROFILE|(LOCAL)?APPDATA|XDG_(CONFIG|DATA)_HOME|(PYENV|ASDF|MISE)_.*")) {
-        clean.put(name, value);
-      }
-    });
+    Map<String, String> clean =
+        TrackedEnvironment.of(environment)
+            .matching(
+                "PATH|HOME|USERPROFILE|(LOCAL)?APPDATA|XDG_(CONFIG|DATA)_HOME|(PYENV|ASDF|MISE)_.*");
     clean.put("LC_ALL", "C.UTF-8");
     return libraryPath.addTo(clean);
   }

@@ -1,6 +1,5 @@
 package org.asaman.formats.otherlocks;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -11,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.toml.Table;
 
 /// The dependencies in the `pyproject.toml` beside a lock.
@@ -18,7 +18,7 @@ record DeclaredProject(Table root) {
   /// Empty if there is no such file, or it describes no project.
   static Optional<DeclaredProject> beside(Path lock) {
     return Optional.of(lock.resolveSibling("pyproject.toml"))
-        .filter(Files::isRegularFile)
+        .filter(FileSnapshot::isRegularFile)
         .map(file -> new DeclaredProject(Table.readSettings(file, Table.LOCK_LIMIT)))
         .filter(found -> found.root.has("project") || !found.tool("poetry").keys().isEmpty());
   }

@@ -1,6 +1,5 @@
 package org.asaman.formats.otherlocks;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +16,7 @@ import org.asaman.formats.requirements.LockedIndex;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.toml.Table;
 
 /// Reads `uv.lock`. [UvWalk] finds the packages that an environment needs.
@@ -245,7 +245,7 @@ record UvLock(
     Path project = lock.resolveSibling("pyproject.toml");
     List<String> defaults =
         Optional.of(project)
-            .filter(Files::isRegularFile)
+            .filter(FileSnapshot::isRegularFile)
             .map(file -> Table.readSettings(file, Table.LOCK_LIMIT).at("tool.uv"))
             .filter(uv -> uv.has("default-groups"))
             .map(uv ->

@@ -3,7 +3,6 @@ package org.asaman.formats.otherlocks;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.net.URLDecoder;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +18,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.toml.Table;
 
 /// Finds the settings of a uv project that have changed since its `uv.lock` was made.
@@ -30,7 +30,7 @@ record UvLockSettings(UvLock lock, Map<String, String> markers) {
   /// @param workspace the folders that the settings name as members
   List<String> changed(List<Path> workspace) {
     Path file = Path.of(lock.root().file()).resolveSibling("pyproject.toml");
-    if (!Files.isRegularFile(file)) {
+    if (!FileSnapshot.isRegularFile(file)) {
       return List.of();
     }
     Table uv = Table.readSettings(file, Table.LOCK_LIMIT).at("tool.uv");

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.asaman.formats.snapshot.FileSnapshot;
 
 /// Lists a folder, and leaves nothing open.
 public final class FolderListing {
@@ -14,7 +15,7 @@ public final class FolderListing {
 
   /// What lies directly in a folder, sorted by name.
   public static List<Path> entries(Path folder) throws IOException {
-    try (Stream<Path> entries = Files.list(folder)) {
+    try (Stream<Path> entries = Files.list(FileSnapshot.trackListing(folder, "*"))) {
       return entries.sorted().toList();
     }
   }
@@ -28,7 +29,8 @@ public final class FolderListing {
 
   /// What lies directly in a folder and matches a glob, in no certain order.
   public static List<Path> matching(Path folder, String glob) throws IOException {
-    try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder, glob)) {
+    try (DirectoryStream<Path> entries =
+        Files.newDirectoryStream(FileSnapshot.trackListing(folder, glob), glob)) {
       return StreamSupport.stream(entries.spliterator(), false).toList();
     }
   }

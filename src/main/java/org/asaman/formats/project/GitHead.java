@@ -6,6 +6,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.formats.snapshot.FileSnapshot;
 
 /// Reads which commit is checked out, without running git.
 final class GitHead {
@@ -18,9 +19,11 @@ final class GitHead {
     try {
       for (Path each = folder; each != null; each = each.getParent()) {
         Path git = each.resolve(".git");
-        if (Files.exists(git)) {
+        if (FileSnapshot.exists(git)) {
           return commit(
-              Files.isDirectory(git) ? git : each.resolve(text(git).replaceFirst("^gitdir: ", "")));
+              FileSnapshot.isDirectory(git)
+                  ? git
+                  : each.resolve(text(git).replaceFirst("^gitdir: ", "")));
         }
       }
       return Optional.empty();
@@ -43,7 +46,7 @@ final class GitHead {
   }
 
   private static String text(Path file) throws IOException {
-    return Files.isRegularFile(file) && Files.size(file) <= LIMIT
+    return Files.isRegularFile(FileSnapshot.track(file)) && Files.size(file) <= LIMIT
         ? Files.readString(file).strip()
         : "";
   }

@@ -107,7 +107,7 @@ public final class LocalProjects {
   }
 
   private static boolean has(Path folder, String... anyOf) {
-    return Stream.of(anyOf).map(folder::resolve).anyMatch(Files::exists);
+    return Stream.of(anyOf).map(folder::resolve).anyMatch(FileSnapshot::exists);
   }
 
   private static boolean isMember(Path root, Path folder) {

@@ -67,7 +67,7 @@ public final class ProjectFiles {
     if (!name.endsWith(".py") && InlineScript.of(named).isEmpty()) {
       return named;
     }
-    if (!Files.isRegularFile(lock)) {
+    if (!FileSnapshot.isRegularFile(lock)) {
       throw AsamanException.badFile(
           named,
           "is a script, and " + lock + " is missing",
@@ -128,17 +128,17 @@ public final class ProjectFiles {
   }
 
   private static Optional<Path> first(Path folder, String... names) {
-    return Stream.of(names).map(folder::resolve).filter(Files::isRegularFile).findFirst();
+    return Stream.of(names).map(folder::resolve).filter(FileSnapshot::isRegularFile).findFirst();
   }
 
   /// The files of a folder with such names, sorted.
   public static List<Path> matching(Path folder, String glob) {
-    if (!Files.isDirectory(folder)) {
+    if (!FileSnapshot.isDirectory(folder)) {
       return List.of();
     }
     return Attempt.read(folder.toAbsolutePath(), () -> FolderListing.matching(folder, glob))
         .stream()
-        .filter(Files::isRegularFile)
+        .filter(FileSnapshot::isRegularFile)
         .sorted()
         .toList();
   }

@@ -42,7 +42,7 @@ public final class ProjectRoot {
         folder != null;
         folder = folder.getParent()) {
       folders.add(start.isAbsolute() ? folder : Path.of("").toAbsolutePath().relativize(folder));
-      if (Files.exists(folder.resolve(".git"))) {
+      if (FileSnapshot.exists(folder.resolve(".git"))) {
         break;
       }
     }

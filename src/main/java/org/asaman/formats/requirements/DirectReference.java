@@ -3,12 +3,12 @@ package org.asaman.formats.requirements;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.net.URLDecoder;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.asaman.formats.snapshot.FileSnapshot;
 
 /// A requirement that names a repository, a URL or a path.
 ///
@@ -51,7 +51,7 @@ public record DirectReference(
 
   /// The folder on this machine that it names, if any.
   public Optional<Path> folder(Path workingFolder) {
-    return path(workingFolder).filter(Files::isDirectory);
+    return path(workingFolder).filter(FileSnapshot::isDirectory);
   }
 
   Optional<Path> path(Path workingFolder) {

@@ -35,7 +35,7 @@ public record HashedPins(List<String> options, Set<List<?>> pins) {
   /// encodings.
   public static String text(Path file, String hint) {
     try {
-      if (!Files.isRegularFile(file) || Files.size(file) > PipedInput.LARGEST) {
+      if (!FileSnapshot.isRegularFile(file) || Files.size(file) > PipedInput.LARGEST) {
         throw AsamanException.badFile(
             file, "is no file of at most " + (PipedInput.LARGEST >> 20) + " MiB", hint);
       }

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.snapshot.FileSnapshot;
 
 /// Reads requirements files as pip does, and reports all their bad lines at once.
 ///
@@ -283,7 +284,9 @@ public record RequirementsReader(
     if (use.option() == LineOption.FIND_LINKS) {
       try {
         Path place = file.resolveSibling(use.value()).toAbsolutePath().normalize();
-        return Files.exists(place) ? new LineOption.Use(use.option(), place.toString()) : use;
+        return FileSnapshot.exists(place)
+            ? new LineOption.Use(use.option(), place.toString())
+            : use;
       } catch (InvalidPathException _) {
         // It is a URL.
       }

@@ -2,7 +2,6 @@ package org.asaman.formats.requirements;
 
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,6 +12,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.asaman.formats.snapshot.FileSnapshot;
 
 /// Decides as pip does whether a requirement line names a project, a URL or a file, and refuses
 /// what cannot be built reproducibly.
@@ -69,13 +69,13 @@ record TargetParser(Path workingFolder, Origin origin, List<Hash> hashes) {
     boolean withExtras = m.matches();
     String name = withExtras ? PythonText.strip(m.group(1)) : text;
     Path path = path(name);
-    if (looksLikePath(text) && Files.isDirectory(path)) {
+    if (looksLikePath(text) && FileSnapshot.isDirectory(path)) {
       throw folder(text);
     }
     if (!ArchiveName.isArchive(name)) {
       return Optional.empty();
     }
-    if (!Files.isRegularFile(path)) {
+    if (!FileSnapshot.isRegularFile(path)) {
       int at = text.indexOf('@');
       if (at >= 0 && !looksLikePath(text.substring(0, at))) {
         return Optional.empty();
@@ -146,10 +146,10 @@ record TargetParser(Path workingFolder, Origin origin, List<Hash> hashes) {
       throw new IllegalArgumentException("a file URL that names no file of this machine");
     }
     Path path = path(PortablePath.ofUrl(uri.getPath(), workingFolder.getFileSystem()));
-    if (Files.isDirectory(path)) {
+    if (FileSnapshot.isDirectory(path)) {
       throw folder(path.toString());
     }
-    if (!Files.isRegularFile(path)) {
+    if (!FileSnapshot.isRegularFile(path)) {
       throw origin.refuse("no such file: '" + path + "'", "");
     }
     return new Target.ArchivePath(project, extras, path, marker);

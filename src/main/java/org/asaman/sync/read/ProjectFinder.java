@@ -2,7 +2,6 @@ package org.asaman.sync.read;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +16,7 @@ import org.asaman.formats.project.LocalProjects;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.ProjectRoot;
 import org.asaman.formats.project.RealPath;
+import org.asaman.formats.snapshot.FileSnapshot;
 
 /// Finds the lock or requirements files of the project in a folder.
 public final class ProjectFinder {
@@ -89,7 +89,7 @@ public final class ProjectFinder {
         .flatMap(settings ->
             settings.sync().stream()
                 .map(SyncTable::input)
-                .filter(Files::isRegularFile)
+                .filter(FileSnapshot::isRegularFile)
                 .map(input -> ProjectLayout.of(input, settings)))
         .toList();
   }
@@ -107,7 +107,7 @@ public final class ProjectFinder {
     List<Path> inputs =
         Owners.settingsIn(Path.of("")).sync().stream()
             .map(SyncTable::input)
-            .filter(Files::isRegularFile)
+            .filter(FileSnapshot::isRegularFile)
             .toList();
     return inputs.size() == 1 ? Optional.of(inputs.getFirst()) : Optional.empty();
   }

@@ -1,6 +1,5 @@
 package org.asaman.sync.read;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +20,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Target;
 import org.asaman.proof.model.Dependency;
+import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.sync.verified.OutputFormat;
 import org.asaman.sync.verified.VerifiedNotes;
 
@@ -69,7 +69,7 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
       // Older syncs left no trace in asaman's lock, so look for their comments in the verified
       // file.
       case LOCK ->
-          Files.exists(LockFile.of(input))
+          FileSnapshot.exists(LockFile.of(input))
                   && !VerifiedNotes.inputs(
                           ProjectFiles.start(OutputFormat.REQUIREMENTS.beside(input), MOST_BYTES))
                       .isEmpty()
@@ -117,13 +117,13 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
     return Stream.concat(Stream.of(input), rootSettings.sync().stream().map(SyncTable::input))
         .allMatch(file ->
             sourceWithoutTable(file) == ChoiceSource.NONE
-                && Files.notExists(OutputFormat.REQUIREMENTS.beside(file)));
+                && !FileSnapshot.exists(OutputFormat.REQUIREMENTS.beside(file)));
   }
 
   /// The folder that holds the project's `.venv`.
   public Path root() {
     Path beside = ProjectFiles.folderOf(input);
-    return source == ChoiceSource.LOCK || Files.isDirectory(beside.resolve(".venv"))
+    return source == ChoiceSource.LOCK || FileSnapshot.isDirectory(beside.resolve(".venv"))
         ? beside
         : ProjectRoot.of(input);
   }
@@ -134,8 +134,8 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
     Path here = Path.of("wheels");
     boolean olderLayout =
         source == ChoiceSource.LOCK
-            && Files.notExists(atRoot)
-            && (Files.exists(here) || !input.startsWith(".."));
+            && !FileSnapshot.exists(atRoot)
+            && (FileSnapshot.exists(here) || !input.startsWith(".."));
     return settings
         .option("--output")
         .map(Path::of)
@@ -178,7 +178,7 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
                 LockFile.lockedIn(input.resolveSibling("")).stream())
             .toList();
     for (Path other : others) {
-      if (Files.exists(other)
+      if (FileSnapshot.exists(other)
           && !isSame(other, input)
           && (isSame(LockFile.of(other), LockFile.of(input))
               || isSame(OutputFormat.REQUIREMENTS.beside(other), verifiedFile()))) {

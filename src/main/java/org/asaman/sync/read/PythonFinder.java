@@ -1,6 +1,5 @@
 package org.asaman.sync.read;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +23,7 @@ import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.snapshot.FileSnapshot;
 
 /// Finds the Pythons of this machine that a project can use. It downloads none.
 public record PythonFinder(SyncRequest request, Planner planner) {
@@ -82,10 +82,10 @@ public record PythonFinder(SyncRequest request, Planner planner) {
         .flatMap(
             name -> SearchPath.of(host.environment()).find(name).or(() -> PortablePath.parse(name)))
         .map(path ->
-            Files.isDirectory(path)
+            FileSnapshot.isDirectory(path)
                 ? path.resolve(OperatingSystem.current().script("python"))
                 : path)
-        .filter(Files::isRegularFile)
+        .filter(FileSnapshot::isRegularFile)
         .map(program ->
             Interpreter.probe(
                 RealPath.of(program).toString(), host.environment(), Site.HOST, host.files()));

@@ -2,7 +2,6 @@ package org.asaman.sync.verified;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -16,6 +15,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.requirements.HashedPins;
 import org.asaman.formats.requirements.RequirementsReader;
+import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.toml.Table;
 
 /// The format of a verified file, which `asaman-generate --format` selects.
@@ -48,7 +48,7 @@ public enum OutputFormat {
     return Stream.of(input, stem + ".lock", stem + ".toml")
         .filter(candidate -> REQUIREMENTS.nameFor(candidate).equals(name))
         .map(file::resolveSibling)
-        .filter(Files::exists)
+        .filter(FileSnapshot::exists)
         .findFirst()
         .orElse(file);
   }
@@ -119,7 +119,7 @@ public enum OutputFormat {
 
   /// Replaces a generated file atomically.
   public static void write(Path target, String text) {
-    if (Files.isDirectory(target)) {
+    if (FileSnapshot.isDirectory(target)) {
       throw AsamanException.badFile(target, "is a folder", "name a file with -o");
     }
     try {
