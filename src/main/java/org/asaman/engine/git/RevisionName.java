@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
+
 /// Finds out whether the name of a revision can mean more than one commit.
 ///
 /// Git prefers a tag to a branch, and at most warns of it. So whoever can push a tag named
 /// `origin/main` could choose the commit that a verification trusts.
 ///
 /// @param name without suffixes such as `~1`
-import java.util.stream.Stream;
-
 public record RevisionName(String name) {
   /// Where git looks for a name, as `gitrevisions(7)` lists it.
   private static final List<String> PREFIXES =

@@ -2,10 +2,6 @@ package org.asaman.engine.store;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-/// Caches the digests of many unpacked files in one entry of the store, as git's index does.
-///
-/// A file is hashed again if its size, mtime or ctime has changed. Entries are by inode, because a
-/// new hard link changes the ctime for every folder that shares the file.
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -15,6 +11,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.asaman.formats.digest.Digest;
 
+/// Caches the digests of many unpacked files in one entry of the store, as git's index does.
+///
+/// A file is hashed again if its size, mtime or ctime has changed. Entries are by inode, because a
+/// new hard link changes the ctime for every folder that shares the file.
 public final class FileDigests {
   /// Beyond this number, the entries that this run has not used are dropped.
   private static final int MAX_ENTRIES = 100_000;

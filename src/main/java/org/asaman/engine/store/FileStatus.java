@@ -7,12 +7,12 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
-/// The result of `lstat`, with times in nanoseconds. Windows has no inode and no ctime, which are
 // 0.
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
+/// The result of `lstat`, with times in nanoseconds. Windows has no inode and no ctime, which are
 public record FileStatus(int mode, long inode, long size, long mtime, long ctime) {
   private static final int TYPE = 0170000;
   private static final int DIRECTORY = 0040000;
