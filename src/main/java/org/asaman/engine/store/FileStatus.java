@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/// The result of `lstat`, with times in nanoseconds. Windows has no inode and no ctime, which are
+/// The result of `lstat`, with times in nanoseconds. On Windows, the inode and times are 0.
 public record FileStatus(int mode, long inode, long size, long mtime, long ctime) {
   private static final int TYPE = 0170000;
   private static final int DIRECTORY = 0040000;
@@ -74,6 +74,6 @@ public record FileStatus(int mode, long inode, long size, long mtime, long ctime
   boolean revealsChanges() {
     Instant changed = Instant.EPOCH.plusNanos(ctime);
     return ctime != 0
-        && (changed.getNano() != 0 || changed.plus(HostFiles.TICK).isBefore(Instant.now()));
+        && (ctime % 1_000_000_000 != 0 || changed.plus(HostFiles.TICK).isBefore(Instant.now()));
   }
 }
