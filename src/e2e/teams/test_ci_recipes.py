@@ -106,7 +106,7 @@ class Team:
             for step in job["steps"]:
                 said, outputs = self.step(action, step, folder.at("artifacts"))
                 assert READER.password not in said and UPLOADER.password not in said
-                action.context = context | {f"steps.{step.get('id')}.outputs.{key}": value for key, value in outputs.items()}
+                action.context = context = context | {f"steps.{step.get('id')}.outputs.{key}": value for key, value in outputs.items()}
             context |= {f"needs.{name}.outputs.{key}": action.fill(value) for key, value in job.get("outputs", {}).items()}
             context[f"needs.{name}.result"] = "success"
             if built := sorted(path.removeprefix("/built/") for path in self.index.asked.elements() if path.startswith("/built/")):
@@ -164,6 +164,7 @@ def test_the_update_of_a_bot_is_built_twice_and_uploaded(shared, project, index)
         start_and_update(Team(shared, project, index, private))
 
 
+@pytest.mark.heavy
 def test_a_push_is_proved_after_the_run_of_an_earlier_one_was_cancelled(shared, project, index):
     with private_pypiserver(shared, project, index) as private:
         team = Team(shared, project, index, private)
@@ -178,7 +179,7 @@ def test_a_merge_queue_and_a_force_push_prove_what_the_index_lacks(shared, proje
     with private_pypiserver(shared, project, index) as private:
         team = Team(shared, project, index, private)
         team.push()
-        project.run("git checkout -qb update; uv add --no-sync web==2; asaman sync --no-install; git commit -qam update; git push -q ../origin update")
+        project.run("git checkout -qb update; uv add --no-sync web==2; asaman sync --no-install; git commit -qam web; git push -q ../origin update")
         assert team.enqueue() == {"complete": ["web-2"], "prove": ["web-2"]}
         assert team.merge() == {}
 
