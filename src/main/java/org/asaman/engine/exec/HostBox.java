@@ -233,7 +233,7 @@ record HostBox(String place, Path folder, Semaphore turn, FileChannel lock)
       return Optional.of(List.of());
     }
     List<Path> files =
-        FolderListing.entries(folder.resolve(output)).stream()
+        FolderListing.temporaryEntries(folder.resolve(output)).stream()
             .filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
             .toList();
     if (files.stream().mapToLong(file -> file.toFile().length()).sum() > mostBytes) {

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
-// 0.
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;

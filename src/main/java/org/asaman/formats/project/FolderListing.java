@@ -15,7 +15,12 @@ public final class FolderListing {
 
   /// What lies directly in a folder, sorted by name.
   public static List<Path> entries(Path folder) throws IOException {
-    try (Stream<Path> entries = Files.list(FileSnapshot.trackListing(folder, "*"))) {
+    return temporaryEntries(FileSnapshot.trackListing(folder, "*"));
+  }
+
+  /// Like [#entries], for a folder that this run creates and deletes. No later run depends on it.
+  public static List<Path> temporaryEntries(Path folder) throws IOException {
+    try (Stream<Path> entries = Files.list(folder)) {
       return entries.sorted().toList();
     }
   }
