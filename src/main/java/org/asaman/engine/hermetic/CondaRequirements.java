@@ -52,16 +52,20 @@ record CondaRequirements(SourcePackage source, SourceNeeds needs, Map<String, St
     List<String> all = new ArrayList<>(WITH_COMPILER);
     all.add(spec.requirement(Component.GCC));
     all.add(spec.requirement(Component.BINUTILS));
-    if (needs.hasRust()
-        || needs.external(markers).orElse(List.of()).stream()
-            .map(PackageConfig::libraryName)
-            .anyMatch("rust"::equals)) {
+    if (needsRust()) {
       all.add(spec.requirement(Component.RUST));
     }
     if (needs.hasFortran()) {
       all.add(Platform.BUILDER.condaPackage("gfortran_impl"));
     }
     return all;
+  }
+
+  boolean needsRust() {
+    return needs.hasRust()
+        || needs.external(markers).orElse(List.of()).stream()
+            .map(PackageConfig::libraryName)
+            .anyMatch("rust"::equals);
   }
 
   /// The libraries that the source declares, or else those of conda-forge's own build of it. The

@@ -14,6 +14,7 @@ import org.asaman.engine.toolchain.CondaForge;
 import org.asaman.engine.toolchain.CondaPackage;
 import org.asaman.engine.toolchain.CondaRequest;
 import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
@@ -52,7 +53,8 @@ public final class PinCheck {
       return;
     }
     CondaRequirements wanted = new CondaRequirements(source, needs, markers);
-    if (file.kind() != PinFile.Kind.RECORD_OR_RECIPE && pinned.spec().isHermetic()) {
+    boolean isLock = file.kind() != PinFile.Kind.RECORD_OR_RECIPE;
+    if (isLock && pinned.spec().isHermetic()) {
       List<String> unmet = channel.unmet(pinned, wanted.added());
       if (!unmet.isEmpty()) {
         throw file.refuse(
@@ -71,6 +73,9 @@ public final class PinCheck {
           unneeded(file, wanted, pinned, false).isEmpty()
               ? List.of()
               : unneeded(file, wanted, pinned, true);
+      if (extra.isEmpty() && isLock) {
+        requireBounds(file, wanted, pinned);
+      }
     } catch (AsamanException e) {
       if (file.strict() || !(e.problem() instanceof Problem.IndexFailed)) {
         throw e;
@@ -87,6 +92,27 @@ public final class PinCheck {
           source.subject()
               + ": no requirement and no setting leads to conda-forge's "
               + Wording.some(extra.stream().map(CondaPackage::subject).toList(), 10));
+    }
+  }
+
+  /// Checks the files of the build's root against the versions in the setting `libraries`. Only a
+  /// verification checks Python and the compilers too, as every build would have to wait here for
+  /// their download.
+  private void requireBounds(PinFile file, CondaRequirements wanted, PinnedToolchain pinned) {
+    ToolchainSpec spec = pinned.spec();
+    List<CondaRequest> bounds = new ArrayList<>(spec.isHermetic() ? wanted.added() : List.of());
+    if (file.strict()) {
+      spec.versions().keySet().stream()
+          .filter(component -> component != ToolchainSpec.Component.RUST || wanted.needsRust())
+          .map(spec::requirement)
+          .map(CondaRequest.Kind.TOOL::of)
+          .forEach(bounds::add);
+    }
+    bounds.removeIf(request -> request.bound().isBlank());
+    List<String> violations = bounds.isEmpty() ? List.of() : channel.violations(pinned, bounds);
+    if (!violations.isEmpty()) {
+      throw file.refuse(
+          wanted.source().subject() + ": conda-forge's " + Wording.some(violations, 3));
     }
   }
 

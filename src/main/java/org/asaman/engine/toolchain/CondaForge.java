@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.cross.BuildMethod;
 import org.asaman.engine.event.Listener;
+import org.asaman.engine.exec.Folders;
 import org.asaman.engine.exec.RootFolder;
 import org.asaman.engine.index.Once;
 import org.asaman.engine.platform.Platform;
@@ -132,13 +134,14 @@ public final class CondaForge {
   /// What a lock already pins stays allowed, however new it is.
   private List<String> withCutoff(List<String> items, List<CondaPackage> pinned) {
     return Stream.concat(
-            items.stream(),
-            cutoff.get().stream()
-                .flatMap(moment ->
-                    Stream.concat(
-                        Stream.of(BEFORE + moment.getEpochSecond()),
-                        pinned.stream().map(one -> "@pinned " + one.requirement()))))
+            items.stream(), cutoff.get().stream().flatMap(moment -> cutoffItems(moment, pinned)))
         .toList();
+  }
+
+  private static Stream<String> cutoffItems(Instant moment, List<CondaPackage> pinned) {
+    return Stream.concat(
+        Stream.of(BEFORE + moment.getEpochSecond()),
+        pinned.stream().map(pin -> "@pinned " + pin.requirement()));
   }
 
   /// Each later platform gets the release of Python that the first one has.
@@ -344,6 +347,62 @@ public final class CondaForge {
       }
     }
     return unmet;
+  }
+
+  /// Returns the packages that the channel's index dates after `moment`.
+  public List<CondaPackage> publishedAfter(Instant moment, PinnedToolchain toolchain) {
+    Set<CondaPackage> recent = new LinkedHashSet<>();
+    for (Platform side : toolchain.spec().method().platforms()) {
+      List<String> builds =
+          ask(
+              Rattler.Task.TOO_RECENT,
+              on(side, cutoffItems(moment, toolchain.on(side)).toList()),
+              today(),
+              false,
+              lines -> lines);
+      toolchain.on(side).stream()
+          .filter(pin -> builds.contains(pin.requirement()))
+          .forEach(recent::add);
+    }
+    return List.copyOf(recent);
+  }
+
+  /// Describes each way in which the files of a root break these requests, although its pins may
+  /// meet them by name. It downloads the packages, unless the cache has the answer.
+  public List<String> violations(PinnedToolchain toolchain, Collection<CondaRequest> requests) {
+    Digest key =
+        Digest.ofLines("conda violations 1", origin(), toolchain.toString(), requests.toString());
+    return store
+        .cachedText(key)
+        .map(text -> text.lines().toList())
+        .orElseGet(() -> {
+          List<String> violations = new ArrayList<>();
+          BuildMethod method = toolchain.spec().method();
+          for (Platform side : method.platforms()) {
+            RootBounds root =
+                new RootBounds(
+                    new Folders(store),
+                    packageFiles,
+                    toolchain.spec(),
+                    supply.unpack(toolchain.spec(), toolchain.on(side)),
+                    this::meets);
+            requests.stream()
+                .flatMap(request -> request.on(side, method))
+                .flatMap(root::violations)
+                .forEach(violations::add);
+          }
+          store.cache(key, String.join("\n", violations));
+          return violations;
+        });
+  }
+
+  private boolean meets(CondaPackage pin, String requirement) {
+    return ask(
+        Rattler.Task.UNMET,
+        List.of("bound " + requirement, "pin " + pin.requirement()),
+        "",
+        false,
+        List::isEmpty);
   }
 
   private static Stream<String> pins(PinnedToolchain toolchain, Platform side) {

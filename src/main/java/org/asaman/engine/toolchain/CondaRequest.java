@@ -45,7 +45,12 @@ public record CondaRequest(Kind kind, String requirement) {
     return names().flatMap(name -> isTool() ? Stream.of(name) : Stream.of(name, name + "-devel"));
   }
 
-  private boolean isTool() {
+  /// Returns what follows the package's name, such as `>=3.50`; empty if any version will do.
+  public String bound() {
+    return requirement.substring(PackageConfig.libraryName(requirement).length());
+  }
+
+  boolean isTool() {
     return kind == Kind.SHARED || kind == Kind.TOOL;
   }
 

@@ -84,8 +84,17 @@ public record PinnedToolchain(ToolchainSpec spec, List<CondaPackage> packages) {
 
   /// The full version of a hermetic toolchain's Python.
   public String python() {
+    return version(ToolchainSpec.Component.PYTHON);
+  }
+
+  /// The version of glibc that its builds see, such as `2.28`.
+  public String glibc() {
+    return version(ToolchainSpec.Component.SYSROOT);
+  }
+
+  private String version(ToolchainSpec.Component component) {
     return packages.stream()
-        .filter(one -> one.name().equals("python"))
+        .filter(pin -> pin.name().equals(component.packageName))
         .flatMap(one -> one.version().stream())
         .findFirst()
         .orElseThrow();

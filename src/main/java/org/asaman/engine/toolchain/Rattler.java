@@ -83,6 +83,7 @@ public final class Rattler {
     LIBRARIES,
     DEPENDENCIES,
     UNMET,
+    TOO_RECENT,
     ADDRESS,
     UNPACK
   }

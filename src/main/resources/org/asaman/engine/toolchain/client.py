@@ -282,6 +282,11 @@ async def unmet(_: Channel, requests: list[str]) -> set[str]:
     return {spec for spec in bounds if not any(map(rattler.MatchSpec(spec, strict=False).matches, records))}
 
 
+async def too_recent(channel: Channel, _: list[str]) -> set[str]:
+    """The pinned builds that were published after the cutoff."""
+    return {f"{record.name.normalized} =={record.version} {record.build}" for record in channel.pinned}
+
+
 async def answer(task: str, items: list[str]) -> set[str]:
     if task == "unpack":
         archives.extract(*items)
@@ -294,7 +299,7 @@ async def answer(task: str, items: list[str]) -> set[str]:
         if not channel.allows(one):
             one.timestamp = one.indexed_timestamp = None  # the solver applies the cutoff to locked packages too
             channel.pinned.append(one)
-    tasks = {function.__name__: function for function in (solve, choose, upgrade, unmet, versions, libraries, dependencies)}
+    tasks = {function.__name__: function for function in (solve, choose, upgrade, unmet, too_recent, versions, libraries, dependencies)}
     return await tasks[task](channel, [text for text in items if not text.startswith("@")])
 
 

@@ -272,6 +272,32 @@ final class PinChooserTest {
   }
 
   @Test
+  void findsThePinsThatBreakADateOrABound() throws IOException {
+    try (Store store = Store.open(scratch.resolve("store"))) {
+      CondaForge channel = channel(store);
+      PinnedToolchain shared = channel.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
+      List<CondaRequest> requests =
+          Stream.of("store", "libstore", "gxx_impl_linux-64")
+              .map(CondaRequest.Kind.NAMED::of)
+              .toList();
+      PinnedToolchain root =
+          new PinnedToolchain(shared.spec(), channel.resolve(shared, requests, false).packages());
+      assertThat(channel.publishedAfter(Instant.ofEpochSecond(1_650_000_000), root))
+          .map(CondaPackage::name)
+          .containsExactly("libstore", "python", "sysroot_linux-64");
+      assertThat(
+              channel.violations(
+                  root,
+                  List.of(
+                      CondaRequest.Kind.NAMED.of("libstore>=2"),
+                      CondaRequest.Kind.TOOL.of("gxx_impl_linux-64 15.*"))))
+          .containsExactly(
+              "store 1.0 brings its own lib/libstore.so, which must come from libstore>=2",
+              "gxx_impl_linux-64 14.2 does not meet gxx_impl_linux-64 15.*");
+    }
+  }
+
+  @Test
   void anUpgradeNamesTheVersionThatOnlyTheCooldownExcludes() throws IOException {
     try (Store store = Store.open(scratch.resolve("store"))) {
       CondaForge channel = channel(store);
