@@ -11,6 +11,7 @@ import org.asaman.engine.environment.BuildPin;
 import org.asaman.engine.environment.BuildRequirements;
 import org.asaman.engine.environment.IndexWheels;
 import org.asaman.engine.environment.Moments;
+import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.environment.ToolWheels;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.fetch.Sources;
@@ -36,6 +37,7 @@ public final class BuildTools {
   private final IndexWheels offered;
   private final PinnedFiles listed;
   private final SourceTools sourceTools;
+  private final ExcludeNewerCheck excludeNewer;
 
   public BuildTools(
       TargetSystem system,
@@ -43,13 +45,15 @@ public final class BuildTools {
       Sources sources,
       IndexWheels offered,
       PinnedFiles listed,
-      SourceTools sourceTools) {
+      SourceTools sourceTools,
+      ExcludeNewerCheck excludeNewer) {
     this.system = system;
     this.settings = settings;
     this.sources = sources;
     this.offered = offered;
     this.listed = listed;
     this.sourceTools = sourceTools;
+    this.excludeNewer = excludeNewer;
   }
 
   public RequirementSource of(PackagePlan plan, SourcePackage source) {
@@ -84,7 +88,7 @@ public final class BuildTools {
               List.of(),
               pins.pinFile(),
               Optional.of(pins.entry().crates()),
-              wheels);
+              withDateCheck(wheels, source, pins, installer));
       case Pins.Project pins when pins.plan().lock().isPresent() -> {
         BuildLock lock = pins.plan().lock().get();
         PinFile file = pins.plan().pinFile();
@@ -95,7 +99,7 @@ public final class BuildTools {
             LockedTools.ofOtherStep(source, installer),
             file,
             Optional.empty(),
-            wheels);
+            withDateCheck(wheels, source, new Pins.Locked(file, lock, lock.project()), installer));
       }
       case Pins.Project pins ->
           resolved(
@@ -114,6 +118,27 @@ public final class BuildTools {
           resolved(
               source, new SourceTools.Choice(moments(source, newest), installer, mayBuild), wheels);
     };
+  }
+
+  private ToolWheels withDateCheck(
+      ToolWheels wheels, SourcePackage user, Pins.Locked pins, InstallerConfig installer) {
+    return (subject, pin) -> {
+      ToolWheel tool = wheels.of(subject, pin);
+      excludeNewer.checkTool(user, tool, pins, installer);
+      return tool;
+    };
+  }
+
+  /// Resolves the tools of a package without its pins, but with the `--exclude-newer` that its lock
+  /// was made with.
+  RequirementSource unpinned(PackagePlan plan, SourcePackage source) {
+    Moments moments =
+        plan.locked()
+            .flatMap(pins -> pins.entry().namedDate())
+            .<Moments>map(date -> () -> List.of(date))
+            .orElseGet(() -> moments(source, Optional::empty));
+    return resolved(
+        source, new SourceTools.Choice(moments, plan.installer(), true), sourceTools.or(offered));
   }
 
   /// Wheels of the index, as of the first of these dates at which they fit together.

@@ -20,17 +20,18 @@ import org.asaman.engine.git.Remote;
 import org.asaman.engine.hermetic.SourceNeeds;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Hashes;
-import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.plan.PackagePlan;
-import org.asaman.engine.plan.Pins;
 import org.asaman.engine.process.Parallel;
+import org.asaman.engine.process.ValueOrProblem;
 import org.asaman.engine.request.Settings;
 import org.asaman.engine.source.CommitArchive;
 import org.asaman.engine.store.CachedJson;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.system.TargetSystem;
+import org.asaman.formats.config.Config;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.requirements.Version;
@@ -45,10 +46,15 @@ public record GitDependency(
     TargetSystem system,
     BuildTools tools,
     Frontend frontend) {
+  /// How many tags a repository may have added to the history of a commit since it was locked.
+  private static final int MAX_LATER_TAGS = 2;
+
   /// What the cache keeps of a commit.
   private record Packed(String version, Digest archive, Instant time) {}
 
-  SourcePackage source(SdistRequest.Line wanted, Target.Git target, InstallerConfig installer)
+  /// @param refresh whether to ignore a cached version, which a new tag may have changed
+  SourcePackage source(
+      SdistRequest.Line wanted, Target.Git target, PackagePlan plan, boolean refresh)
       throws InterruptedException {
     Optional<Version> version =
         target
@@ -64,22 +70,70 @@ public record GitDependency(
     if (offline.isPresent()) {
       return source(wanted, target, Kind.COMMIT, bundled(wanted, target, version, offline.get()));
     }
-    Digest key =
-        Digest.ofLines(
-            "commit 1", target.source().commit(), target.source().directory(), version.toString());
+    if (target.version().isEmpty()
+        && version.isPresent()
+        && plan.locked().filter(pins -> pins.pinFile().strict()).isPresent()) {
+      requireVersion(version.get(), wanted, target, plan);
+    }
+    Digest key = key(target, version);
     Packed packed =
         CachedJson.find(store, key, Packed.class)
-            .filter(one -> store.has(one.archive()))
+            .filter(cached -> store.has(cached.archive()) && (version.isPresent() || !refresh))
             .orElse(null);
     if (packed == null) {
-      Version named = version.isPresent() ? version.get() : askVersion(wanted, target, installer);
-      packed = CachedJson.keep(store, key, pack(target, Optional.of(named)));
+      Version named = version.isPresent() ? version.get() : askVersion(wanted, target, plan, 0);
+      packed = CachedJson.keep(store, key, pack(target, Optional.of(named), 0));
     }
     Digest archive = packed.archive();
     wanted
         .known()
         .ifPresent(file -> Hashes.check(file.filename(), store.path(archive), file.hashes()));
     return source(wanted, target, Kind.COMMIT, packed);
+  }
+
+  private static Digest key(Target.Git target, Optional<Version> version) {
+    return Digest.ofLines(
+        "commit 1", target.source().commit(), target.source().directory(), version.toString());
+  }
+
+  /// Throws unless the commit has the version that asaman's lock gives it, as that selects its
+  /// settings and patches. A version from before the repository's newest tags passes if it selects
+  /// the same.
+  private void requireVersion(
+      Version locked, SdistRequest.Line wanted, Target.Git target, PackagePlan plan)
+      throws InterruptedException {
+    // Compare texts: 1.0 and 1.0.0 are equal versions, but give different wheels.
+    String expected = locked.toString();
+    if (CachedJson.find(store, key(target, Optional.empty()), Packed.class)
+        .filter(cached -> cached.version().equals(expected))
+        .isPresent()) {
+      return;
+    }
+    Version actual = askVersion(wanted, target, plan, 0);
+    if (actual.toString().equals(expected)) {
+      return;
+    }
+    Config config = wanted.config();
+    if (config
+        .of(target.project(), actual)
+        .facts()
+        .equals(config.of(target.project(), locked).facts())) {
+      for (int hiddenTags = 1; hiddenTags <= MAX_LATER_TAGS; hiddenTags++) {
+        int count = hiddenTags;
+        // A backend may fail without a tag, which only means that it gave no such version.
+        if (ValueOrProblem.of(
+                wanted.subject(), _ -> {}, () -> askVersion(wanted, target, plan, count).toString())
+            .value()
+            .equals(Optional.of(expected))) {
+          return;
+        }
+      }
+    }
+    throw new AsamanException(
+        new Problem.StaleLock(
+            plan.locked().orElseThrow().pinFile(),
+            "the commit of %s has version %s, not %s".formatted(target.project(), actual, locked),
+            target.project().value()));
   }
 
   /// Only a bundle vouches for its archive. A lock alone could name any file of the cache.
@@ -96,10 +150,11 @@ public record GitDependency(
 
   /// A requirements file names no version. If `pyproject.toml` has none either, only a build tells
   /// it.
-  private Version askVersion(SdistRequest.Line wanted, Target.Git target, InstallerConfig installer)
+  private Version askVersion(
+      SdistRequest.Line wanted, Target.Git target, PackagePlan plan, int hiddenTags)
       throws InterruptedException {
     SourcePackage unnamed =
-        source(wanted, target, Kind.UNVERSIONED_COMMIT, pack(target, Optional.empty()));
+        source(wanted, target, Kind.UNVERSIONED_COMMIT, pack(target, Optional.empty(), hiddenTags));
     Optional<Version> stated =
         new SourceNeeds(unnamed, store)
             .pyproject()
@@ -110,13 +165,12 @@ public record GitDependency(
     }
     SourcePackage source =
         system.withPins(
-            unnamed.with(installer.of(target.project())),
+            unnamed.with(plan.installer().of(target.project())),
             Optional.empty(),
             sources.index(),
             false,
             _ -> {});
-    RequirementSource requirements =
-        tools.of(new PackagePlan(wanted, new Pins.None(), installer), source);
+    RequirementSource requirements = tools.unpinned(plan, source);
     // The caller's thread may be virtual, and a sandbox ends with the thread that started it.
     Frontend.Attempt attempt =
         Parallel.build(
@@ -125,7 +179,7 @@ public record GitDependency(
     return frontend.logs().built(source, attempt.result()).release().version();
   }
 
-  private Packed pack(Target.Git target, Optional<Version> version) {
+  private Packed pack(Target.Git target, Optional<Version> version, int hiddenTags) {
     try (Clone repository =
         new GitCache(store, environment, new CodeHosts(List.of(), true))
             .open(new Remote(target.source().address(), true))) {
@@ -140,7 +194,7 @@ public record GitDependency(
                 if (version.isPresent()) {
                   checkout.write(List.of(version.get().toString(), "v" + version.get()));
                 } else {
-                  checkout.writeWithHistory();
+                  checkout.writeWithHistory(hiddenTags);
                 }
                 return checkout.time();
               });

@@ -10,6 +10,7 @@ import org.asaman.engine.hermetic.MesonWraps;
 import org.asaman.engine.index.Hashes;
 import org.asaman.engine.index.PinnedFiles;
 import org.asaman.engine.index.SdistFinder;
+import org.asaman.engine.lockfile.LockedInterpreter;
 import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.lockfile.LockedSettings;
 import org.asaman.engine.plan.PackagePlan;
@@ -36,6 +37,7 @@ public record PackageSources(
     TargetSystem system,
     PinnedFiles listedSdists,
     PinnedFiles listedTools,
+    ExcludeNewerCheck excludeNewer,
     boolean refresh,
     Listener listener) {
   public SourcePackage fetch(PackagePlan plan) throws InterruptedException {
@@ -57,7 +59,7 @@ public record PackageSources(
     SourcePackage source =
         plan.wanted() instanceof SdistRequest.Line line
                 && line.line().target() instanceof Target.Git git
-            ? commits.source(line, git, plan.installer())
+            ? commits.source(line, git, plan, refresh)
             : sources.get(plan.wanted());
     InstallerSettings settings = plan.settings(source.name());
     if (plan.wanted() instanceof SdistRequest.ForBuild) {
@@ -87,10 +89,33 @@ public record PackageSources(
       case Pins.Project project -> pinned(project.plan().pinFile(), source, project.own());
       case Pins.Recorded record ->
           checked(record.file(), listed(record.file(), plan.wanted(), source), record.own());
-      case Pins.Locked(PinFile file, _, LockedPackage entry) ->
-          locked(
-              file, entry, plan.installer().of(source.name()), listed(file, plan.wanted(), source));
+      case Pins.Locked pins -> {
+        PinFile file = pins.pinFile();
+        requireLockedPython(pins, source);
+        excludeNewer.checkCondaPackages(source, pins, plan.installer());
+        yield locked(
+            file,
+            pins.entry(),
+            plan.installer().of(source.name()),
+            listed(file, plan.wanted(), source));
+      }
     };
+  }
+
+  /// Markers are evaluated for the Python among the shared packages of a hermetic lock. So the lock
+  /// must name that Python, the build must get no other, and the source must support it.
+  private void requireLockedPython(Pins.Locked pins, SourcePackage source) {
+    if (pins.lock().hermetic().isEmpty()) {
+      return;
+    }
+    LockedInterpreter actual = LockedInterpreter.of(system.python());
+    if (!actual.equals(pins.lock().interpreter())) {
+      throw pins.pinFile().refuse("it names " + pins.lock().interpreter() + ", but pins " + actual);
+    }
+    if (pins.entry().pins().packages().stream().anyMatch(pin -> pin.name().equals("python"))) {
+      throw pins.pinFile().refuse(source.subject() + ": its pins replace the Python of all builds");
+    }
+    SourcePackage _ = fitting(source);
   }
 
   /// The same for the files of a project folder.

@@ -18,7 +18,6 @@ import org.asaman.engine.python.Interpreter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
@@ -63,10 +62,7 @@ public record PublishedWheels(
                           name,
                           line.target() instanceof Target.Url url ? file.at(url.uri()) : file,
                           sources.store()));
-      Hashes.check(
-          file.filename(),
-          sources.store().path(content),
-          line.files().isEmpty() ? line.hashes() : lockedHashes(line, file));
+      Hashes.check(file.filename(), sources.store().path(content), line.hashesOf(file.filename()));
       if (line.hashes().isEmpty()
           && line.target() instanceof Target.ArchivePath own
           && Files.exists(own.path())) {
@@ -115,13 +111,7 @@ public record PublishedWheels(
     ProjectName name = line.project().orElseThrow();
     WheelChoice choice = new WheelChoice(interpreter::tags);
     List<DistributionFile> permitted =
-        files.stream()
-            .filter(choice::fits)
-            .filter(file ->
-                line.files().isEmpty()
-                    ? file.mayHave(line.hashes())
-                    : !lockedHashes(line, file).isEmpty())
-            .toList();
+        files.stream().filter(choice::fits).filter(file -> file.isPermittedBy(line)).toList();
     List<Version> versions =
         permitted.stream()
             .flatMap(file -> file.version(name).stream())
@@ -138,12 +128,5 @@ public record PublishedWheels(
                     + (line.hashes().isEmpty() ? "" : " with a listed hash"),
                 sources.index().places(),
                 "check the hashes, or take " + name + " out of only-binary"));
-  }
-
-  private static List<Hash> lockedHashes(RequirementLine line, DistributionFile wheel) {
-    return line.files().stream()
-        .filter(file -> file.name().equals(wheel.filename()))
-        .map(LockedFile::hash)
-        .toList();
   }
 }

@@ -247,6 +247,13 @@ public final class SourceTools {
         new SdistRequest.ForBuild(
             pin.release(), pin.hashes(), installer.config(), Optional.of(sdist));
     listedTools.require(sources.get(wanted).pinnedAs(pins.file(), sdist));
+    // Without an entry, the tool's own tools would be resolved as of a date that the lock chooses.
+    if (pins.entry().isEmpty()
+        && pins.file().strict()
+        && pins.file().kind() == PinFile.Kind.REQUIREMENTS_LOCK) {
+      throw AsamanException.staleLock(
+          pins.file(), "it does not pin the build of the tool " + pin.release().subject());
+    }
     return build(user, name, new PackagePlan(wanted, pins.entry(), installer)).pin();
   }
 
@@ -378,8 +385,7 @@ public final class SourceTools {
                     && line.target() instanceof Target.Named(Requirement named)
                     && named.specifier().pin().filter(allowed::contains).isPresent())
             .map(line -> new SdistRequest.Line(line, config, Optional.empty()));
-    Cooldown cooldown =
-        limits.settings().cooldowns().getOrDefault(tool.name(), limits.settings().cooldown());
+    Cooldown cooldown = limits.settings().cooldown(tool.name());
     return pinned.or(() ->
         from.choices().all().stream()
             .flatMap(moment ->

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.wheel.WheelMetadata;
@@ -27,6 +28,15 @@ public final class ToolGraph {
   private final Set<Requirement> followed = new HashSet<>();
   private final Set<ToolWheel> reached = new HashSet<>();
   private final List<Requirement> unmet = new ArrayList<>();
+  private final List<Evaluation> evaluations = new ArrayList<>();
+
+  /// A requirement, with the extras that its marker was evaluated for.
+  private record Evaluation(Requirement requirement, Set<String> extras) {
+    /// A marker that compares what cannot be compared does not apply.
+    boolean appliesTo(Map<String, String> markers) {
+      return Attempt.parse(() -> requirement.appliesTo(markers, extras)).orElse(false);
+    }
+  }
 
   public ToolGraph(
       List<ToolWheel> pinned,
@@ -83,12 +93,20 @@ public final class ToolGraph {
   }
 
   private List<Requirement> applying(List<Requirement> requirements, Set<String> extras) {
-    return requirements.stream()
-        .filter(one -> {
-          // A marker that compares what cannot be compared does not apply.
-          return Attempt.parse(() -> one.appliesTo(markers, extras)).orElse(false);
-        })
+    List<Evaluation> added =
+        requirements.stream().map(requirement -> new Evaluation(requirement, extras)).toList();
+    evaluations.addAll(added);
+    return added.stream()
+        .filter(evaluation -> evaluation.appliesTo(markers))
+        .map(Evaluation::requirement)
         .toList();
+  }
+
+  /// Returns the requirements seen so far whose markers give another result in another environment.
+  public Stream<Requirement> differingIn(Map<String, String> otherMarkers) {
+    return evaluations.stream()
+        .filter(evaluation -> evaluation.appliesTo(markers) != evaluation.appliesTo(otherMarkers))
+        .map(Evaluation::requirement);
   }
 
   public List<ToolWheel> reached() {

@@ -299,10 +299,21 @@ public record Sources(
       Config config,
       Optional<RequirementLine> line) {
     SourceFacts facts = unpacked().facts(file, PackageConfig.NONE, "");
-    Release release = identity(file, facts, name, version);
+    // Without PKG-INFO the file name gives the version, so a lock must not rename the file.
+    String fileName =
+        line.filter(_ -> facts.release().isEmpty())
+            .flatMap(Sources::archiveName)
+            .orElse(file.fileName());
+    Release release = identity(file, ofFileName(fileName), facts, name, version);
     PackageConfig own = config.of(release, line);
     SourceFacts built = own.changesSource() ? unpacked().facts(file, own, config.file()) : facts;
     return sourcePackage(kind, release, file, built, own);
+  }
+
+  private static Optional<String> archiveName(RequirementLine line) {
+    return line.target() instanceof Target.Url url
+        ? Optional.of(fileName(url.uri()))
+        : line.target().fileName();
   }
 
   private static SourcePackage sourcePackage(
@@ -324,8 +335,11 @@ public record Sources(
 
   /// The name and version of an sdist; all that states them must agree.
   private static Release identity(
-      SdistFile file, SourceFacts facts, Optional<ProjectName> name, Optional<Version> version) {
-    List<Release> named = ofFileName(file.fileName());
+      SdistFile file,
+      List<Release> named,
+      SourceFacts facts,
+      Optional<ProjectName> name,
+      Optional<Version> version) {
     Release stated =
         facts
             .release()

@@ -3,6 +3,7 @@ package org.asaman.engine.frontend;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.asaman.engine.environment.ToolGraph;
 import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.fetch.SourcePackage;
@@ -10,7 +11,9 @@ import org.asaman.engine.index.Hashes;
 import org.asaman.engine.index.Once;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Requirement;
 
 /// Checks the build tools that a lock, a record or a recipe pins for a package. Each must be one
@@ -18,9 +21,12 @@ import org.asaman.formats.requirements.Requirement;
 public final class PinnedTools {
   private final Store store;
   private final Map<String, String> markers;
+  private final List<String> statedPythons;
   private final Once<Digest, List<Requirement>> dependencies = new Once<>();
 
-  public PinnedTools(Store store, Map<String, String> markers) {
+  /// @param statedPythons the full versions that the settings let markers see; empty for any
+  public PinnedTools(Store store, Map<String, String> markers, List<String> statedPythons) {
+    this.statedPythons = statedPythons;
     this.store = store;
     this.markers = markers;
   }
@@ -70,6 +76,9 @@ public final class PinnedTools {
                           .toList()));
     }
     graph.require(Frontend.parse(source, from.dynamic()));
+    if (from.file().strict()) {
+      requireStatedMarkers(source, from.file(), graph);
+    }
     List<Requirement> unmet = new ArrayList<>(graph.unmet());
     source.installer().constraints(markers).stream()
         .filter(limit -> pinned.stream().anyMatch(tool -> forbids(limit, tool)))
@@ -81,6 +90,35 @@ public final class PinnedTools {
                   + ": its build tools do not meet "
                   + Backend.shown(unmet.stream().map(Requirement::toString).toList()));
     }
+  }
+
+  /// A hermetic lock chooses the patch release of Python. That choice must not add or drop a build
+  /// requirement or a build constraint through a marker.
+  private void requireStatedMarkers(SourcePackage source, PinFile file, ToolGraph graph) {
+    List<List<String>> differences =
+        statedPythons.stream().map(version -> differingIn(version, source, graph)).toList();
+    if (!differences.isEmpty() && differences.stream().noneMatch(List::isEmpty)) {
+      String pinned = markers.getOrDefault("python_full_version", "");
+      throw file.refuse(
+          "%s: only the lock chooses Python %s, which decides the marker of %s"
+              .formatted(source.subject(), pinned, Backend.shown(differences.getFirst())),
+          "name " + pinned + " in the setting 'python'");
+    }
+  }
+
+  private List<String> differingIn(String python, SourcePackage source, ToolGraph graph) {
+    Map<String, String> otherMarkers =
+        PackageConfig.merged(
+            markers, Map.of("python_full_version", python, "implementation_version", python));
+    List<InstallerSettings.Constraint> applied = source.installer().constraints(markers);
+    Stream<Requirement> dropped =
+        source.installer().constraints(otherMarkers).stream()
+            .filter(constraint -> !applied.contains(constraint))
+            .map(InstallerSettings.Constraint::requirement);
+    return Stream.concat(graph.differingIn(otherMarkers), dropped)
+        .map(Requirement::toString)
+        .distinct()
+        .toList();
   }
 
   /// The sdist of a tool that asaman built was checked when it was fetched.

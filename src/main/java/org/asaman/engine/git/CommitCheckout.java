@@ -9,13 +9,17 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.asaman.formats.archive.Zlib;
+import org.asaman.formats.requirements.Version;
 
 /// Writes a commit as a small clone would have it, since many backends ask git for their files and
 /// their version. The same commit gives the same bytes.
@@ -54,19 +58,32 @@ public record CommitCheckout(Clone repository, Commit commit, Path target) {
   }
 
   /// The same with its recent ancestors and their tags, which the repository's owner can change.
-  public void writeWithHistory() throws IOException {
+  ///
+  /// @param hiddenTags how many of the tags nearest to the commit are left out
+  public void writeWithHistory(int hiddenTags) throws IOException {
     FetchedTree files = new FetchedTree(repository, commit, Optional.empty());
     writeFiles(files);
     requireSubmodules(files);
-    Set<String> commits = new HashSet<>();
+    Map<String, Integer> distances = new HashMap<>();
     repository.history(
         List.of(new Refs.Ref("", commit.id(), commit.id())),
         Optional.empty(),
         MOST_HISTORY,
-        (one, _) -> commits.add(one.id()));
-    writeHistory(
-        commits,
-        repository.refs().tags().stream().filter(tag -> commits.contains(tag.commit())).toList());
+        (ancestor, _) -> distances.putIfAbsent(ancestor.id(), distances.size()));
+    List<Refs.Ref> tags = new ArrayList<>(repository.refs().tags());
+    tags.removeIf(tag -> !distances.containsKey(tag.commit()));
+    tags.removeAll(
+        tags.stream()
+            .sorted(
+                Comparator.comparing((Refs.Ref tag) -> distances.getOrDefault(tag.commit(), 0))
+                    .thenComparing(
+                        tag ->
+                            Version.tryParse(tag.name().replaceFirst("^\\D*", ""))
+                                .orElse(Version.parse("0")),
+                        Comparator.reverseOrder()))
+            .limit(hiddenTags)
+            .toList());
+    writeHistory(distances.keySet(), tags);
   }
 
   private void requireSubmodules(FetchedTree files) {

@@ -12,6 +12,7 @@ import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Version;
 
 /// A file of a project as an index lists it; nothing of it is proved until it is downloaded.
@@ -116,6 +117,11 @@ public record DistributionFile(
       }
     }
     return listed.isEmpty();
+  }
+
+  /// Whether a requirement lists this file: by its name or, if it names no files, by its hash.
+  public boolean isPermittedBy(RequirementLine line) {
+    return line.files().isEmpty() ? mayHave(line.hashes()) : !line.hashesOf(filename).isEmpty();
   }
 
   private boolean states(String algorithm) {

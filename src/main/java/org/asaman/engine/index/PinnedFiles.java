@@ -1,9 +1,12 @@
 package org.asaman.engine.index;
 
 import java.net.URI;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.store.Store;
@@ -25,6 +28,8 @@ public final class PinnedFiles {
 
   /// A run without an index relies on the last one that answered.
   private static final String ANY_INDEX = "";
+
+  private static final String UNDATED = "none";
 
   private final Store store;
   private final PackageIndex index;
@@ -110,7 +115,7 @@ public final class PinnedFiles {
             || linked.stream().anyMatch(file -> file.filename().equals(pin.filename()));
     if (hasOther
         || pin.address()
-            .filter(address -> hasNameOf(pin, DistributionFile.of(address)))
+            .filter(address -> hasName(DistributionFile.of(address), pin.release(), pin.filename()))
             .isEmpty()) {
       throw pin.notListed();
     }
@@ -121,18 +126,61 @@ public final class PinnedFiles {
     warn(pin);
   }
 
+  /// Returns when the index got a pinned file. The time in a lock is only a claim.
+  ///
+  /// @param filename empty for the first file of the release
+  /// @return empty if the index does not say, or if the file comes from a bundle or `--find-links`
+  public Optional<Instant> uploadTime(PinFile from, Release release, Optional<String> filename) {
+    if (from.kind() == PinFile.Kind.BUNDLE) {
+      return Optional.empty();
+    }
+    Digest key =
+        Digest.ofLines("upload time 1", index.places(), release.toString(), filename.orElse(""));
+    Optional<String> cached = store.cachedText(key);
+    if (!from.strict() && (cached.isPresent() || unreached.get())) {
+      return cached.filter(text -> !text.equals(UNDATED)).map(Instant::parse);
+    }
+    try {
+      Optional<Instant> time = listedTime(release, filename);
+      store.cache(key, time.map(Instant::toString).orElse(UNDATED));
+      return time;
+    } catch (AsamanException | SetupException e) {
+      if (from.strict()) {
+        throw e;
+      }
+      unreached.set(true);
+      return Optional.empty();
+    }
+  }
+
+  private Optional<Instant> listedTime(Release release, Optional<String> filename) {
+    Predicate<DistributionFile> matches =
+        file ->
+            filename.map(name -> hasName(file, release, name)).orElseGet(() -> file.isOf(release));
+    if (index.linked(release.name()).stream().anyMatch(matches)) {
+      return Optional.empty();
+    }
+    return index.indexed(release.name()).stream()
+        .flatMap(project -> project.files().stream())
+        .filter(matches)
+        .flatMap(file -> file.uploadTime().stream())
+        .min(Comparator.naturalOrder());
+  }
+
   private static Digest key(Pin pin, String places) {
     return Digest.ofLines("listed file 1", places, pin.release().toString(), pin.filename());
   }
 
   /// A lock may spell the name of an sdist differently than the index.
-  private static boolean hasNameOf(Pin pin, DistributionFile file) {
-    return file.isOf(pin.release())
-        && (pin.isWheel() ? file.filename().equals(pin.filename()) : !file.isWheel());
+  private static boolean hasName(DistributionFile file, Release release, String filename) {
+    return file.isOf(release)
+        && (ArchiveName.isWheel(filename) ? file.filename().equals(filename) : !file.isWheel());
   }
 
   private boolean isAmong(Pin pin, List<DistributionFile> files) {
-    return files.stream().anyMatch(file -> hasNameOf(pin, file) && hasContent(file, pin.content()));
+    return files.stream()
+        .anyMatch(file ->
+            hasName(file, pin.release(), pin.filename()) && hasContent(file, pin.content()));
   }
 
   /// Where the index states no hash, only a new download shows what it has.

@@ -87,11 +87,12 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
     if (hasTargets && !rules.hasLockTargets()) {
       throw root.refuse("build-rules", "the first build rules have no lock in this format", HINT);
     }
-    String ofTarget = "interpreter toolchain " + (ofProject ? "project" : "packages only-binary");
-    root.allowOnly(
-        "lock-version created-by build-deps "
-            + (hasTargets ? "build-rules options targets" : "build-requirements " + ofTarget),
-        HINT);
+    LockTable ofTarget = ofProject ? LockTable.PROJECT_TARGET : LockTable.TARGET;
+    if (hasTargets) {
+      LockTable.requireKeys(root, LockTable.TOP, LockTable.TOP_WITH_TARGETS);
+    } else {
+      LockTable.requireKeys(root, LockTable.TOP, LockTable.TOP_WITHOUT_TARGETS, ofTarget);
+    }
     boolean fromSource =
         switch (root.text("build-deps")) {
           case "source" -> true;
@@ -109,7 +110,7 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
     }
     Map<PythonTarget, BuildLock> targets = new LinkedHashMap<>();
     for (Table table : tables) {
-      table.allowOnly(ofTarget, HINT);
+      LockTable.requireKeys(table, ofTarget);
       BuildLock target = target(table, fromSource, rules);
       if (!target
           .interpreter()
@@ -126,7 +127,7 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
   /// The part for one Python. In the first format that is the whole file.
   private BuildLock target(Table root, boolean fromSource, BuildRules rules) {
     Table interpreter = root.table("interpreter");
-    interpreter.allowOnly("implementation version platform free-threaded", HINT);
+    LockTable.requireKeys(interpreter, LockTable.INTERPRETER);
     Optional<PinnedToolchain> toolchain =
         (!rules.hasLockTargets()
                 ? root.tableIfAny("toolchain")
@@ -204,7 +205,7 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
   }
 
   private static PinnedToolchain toolchain(Table table, BuildRules rules) {
-    table.allowOnly("spec packages", HINT);
+    LockTable.requireKeys(table, LockTable.TOOLCHAIN);
     List<CondaPackage> packages = table.parsedAll("packages", CondaPackage::parse);
     if (!rules.hasLockTargets()
         && table.parsed("spec", ToolchainSpec::parse).platform() != Platform.BUILDER) {
@@ -238,10 +239,7 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
 
   private LockedPackage lockedPackage(
       Table table, Optional<PinnedToolchain> toolchain, List<Release> tools) {
-    table.allowOnly(
-        "name version requested sdist build-backend backend-path requires dynamic-requires"
-            + " as-of as-of-reason undated build-requirements settings crates cargo-locks toolchain switches wraps installer-settings",
-        HINT);
+    LockTable.requireKeys(table, LockTable.PACKAGE);
     Release release = ofProject ? SourcePackage.FOLDER : release(table);
     Optional<DistributionFile> sdist =
         ofProject ? Optional.empty() : Optional.of(file(table.table("sdist"), false));
@@ -301,7 +299,7 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
   private static LockedCrates crates(Table table) {
     SortedMap<String, String> locks = new TreeMap<>();
     for (Table lock : table.tables("cargo-locks")) {
-      lock.allowOnly("path text", HINT);
+      LockTable.requireKeys(lock, LockTable.CARGO_LOCK);
       locks.put(lock.text("path"), lock.text("text"));
     }
     return new LockedCrates(table.parsedAll("crates", Crate::parse), locks);
@@ -314,7 +312,7 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
   }
 
   private LockedRequirement requirement(Table table) {
-    table.allowOnly("name version binary from-project sdist wheels", HINT);
+    LockTable.requireKeys(table, LockTable.BUILD_REQUIREMENT);
     List<DistributionFile> files =
         Stream.concat(
                 table.tableIfAny("sdist").stream().map(one -> file(one, false)),
@@ -336,7 +334,7 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
   }
 
   private DistributionFile file(Table table, boolean wheel) {
-    table.allowOnly("name upload-time url path size hashes", HINT);
+    LockTable.requireKeys(table, LockTable.FILE);
     List<Hash> all = table.hashes();
     if (all.isEmpty()) {
       throw table.refuse("hashes", "a file without a hash", HINT);

@@ -84,6 +84,11 @@ public record LockedPackage(
         || buildRequirements.stream().map(Release::name).anyMatch(names::contains);
   }
 
+  /// Returns the date of its build tools, if asaman's `--exclude-newer` chose it.
+  public Optional<AsOf> namedDate() {
+    return asOf.filter(date -> date.reason() == AsOf.Reason.ASKED);
+  }
+
   public DistributionFile sdist() {
     return source.orElseThrow();
   }

@@ -3,12 +3,17 @@ package org.asaman.engine.plan;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.asaman.engine.index.IndexOptions;
+import org.asaman.engine.lockfile.LockKind;
+import org.asaman.engine.lockfile.LockedInterpreter;
+import org.asaman.engine.lockfile.PackageChoice;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.Settings;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.formats.config.Config;
+import org.asaman.formats.config.PythonName;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.SpecifierSet;
@@ -47,6 +52,27 @@ public record BuildPlan(
 
   public Interpreter python() {
     return system.python();
+  }
+
+  /// Returns the full versions of Python that the settings of a hermetic sync stand for: the newest
+  /// patch release, which a new lock gets, and any that they name. Empty for other runs.
+  public List<String> statedPythons() {
+    String minor = python().name().minor();
+    return request
+        .packages()
+        .stated()
+        .map(PackageChoice.Stated::kind)
+        .filter(LockKind::hermetic)
+        .stream()
+        .flatMap(kind ->
+            Stream.concat(
+                Stream.of(LockedInterpreter.hermetic(python().target()).version()),
+                kind.pythons().stream()
+                    .filter(name -> !name.equals(minor))
+                    .map(PythonName::of)
+                    .filter(name -> name.minor().equals(minor))
+                    .map(PythonName::version)))
+        .toList();
   }
 
   /// Its Python, as a run with several names it.

@@ -27,10 +27,13 @@ import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.Settings;
+import org.asaman.engine.request.ToolchainOptions;
+import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.LockedOrder;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
@@ -102,6 +105,9 @@ public record LockStatus(
                     && (!kind.hermetic() || kind.targets().equals(all.targets()))))
         .ifPresent(
             wanted -> status.add(Reason.CHOICES, "it is for " + kind + "; you chose " + wanted));
+    if (input.hasTable() && request.settings().toolchain().spec().isEmpty()) {
+      status.compareToolchain(input.config());
+    }
     status.compareLines(input, request.packages(), python.target());
     status.entries.forEach(
         (line, entry) -> status.compare(entry, Optional.of(line), input, request.settings()));
@@ -160,13 +166,26 @@ public record LockStatus(
     return status;
   }
 
+  /// Applies the setting `toolchain` in commands that have no such option, such as `verify wheels`.
+  private void compareToolchain(Config config) {
+    Optional<ToolchainSpec> stated =
+        Attempt.parse(
+            () -> config.option("--toolchain").map(ToolchainSpec::parse),
+            reason ->
+                AsamanException.badFile(config.file(), reason, "correct the setting 'toolchain'"));
+    if (!new ToolchainOptions(stated, Optional.empty(), false, List.of())
+        .allows(lock.toolchain())) {
+      add(Reason.TOOLCHAIN, "it has another toolchain than your settings name");
+    }
+  }
+
   private void compareLines(RequirementsInput input, PackageChoice choice, PythonTarget target) {
     List<LockedPackage> requested = lock.requested();
     Set<LockedPackage> ofBuilt = Collections.newSetFromMap(new IdentityHashMap<>());
     for (RequirementLine line : input.lines()) {
       if (input.takesPublished(line, choice, target)) {
         lock.published(line)
-            .filter(wheel -> wheel.mayHave(line.wheelHashes()))
+            .filter(wheel -> new PublishedWheelCheck(lock, line, wheel).isPlausible())
             .ifPresentOrElse(
                 wheel -> published.put(line, wheel),
                 () -> add(Reason.PUBLISHED, "it lacks the published wheel of " + line.target()));

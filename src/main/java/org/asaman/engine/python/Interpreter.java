@@ -141,7 +141,7 @@ public record Interpreter(
 
   /// The tags of the wheels that can be installed for this interpreter here, best first.
   public List<Tag> tags() {
-    return new SupportedTags(this).all();
+    return SupportedTags.of(this).all();
   }
 
   /// The error for an interpreter that cannot do what a run needs.

@@ -9,19 +9,76 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.PythonName;
 import org.asaman.formats.wheel.Tag;
 
 /// Computes the wheel tags that an interpreter supports, best first (PEP 425, 600 and 656).
-record SupportedTags(Interpreter python) {
+///
+/// @param system `sysconfig.get_platform()`, such as `linux-x86_64`
+public record SupportedTags(
+    String implementation,
+    String minorVersion,
+    String system,
+    String libc,
+    Map<String, String> variables,
+    Map<String, String> markers) {
   private static final Pattern GLIBC = Pattern.compile("glibc 2\\.(\\d{1,3})\\b.*");
   private static final Map<Integer, String> OLD_MANYLINUX =
       Map.of(17, "manylinux2014_", 12, "manylinux2010_", 5, "manylinux1_");
 
-  List<Tag> all() {
-    int minor = Integer.parseInt(python.minorVersion().substring("3.".length()));
-    boolean cpython = python.implementation().equals("cpython");
-    boolean pypy = python.implementation().equals("pypy");
-    String own = (cpython ? "cp" : pypy ? "pp" : python.implementation()) + "3" + minor;
+  /// Stands for glibc 2.17, the oldest that asaman builds on, and for Darwin 17.
+  private static final int OLDEST_RELEASE = 17;
+
+  private static final int NEWEST_RELEASE = 60;
+
+  public static SupportedTags of(Interpreter python) {
+    return new SupportedTags(
+        python.implementation(),
+        python.minorVersion(),
+        python.platform(),
+        python.libc(),
+        python.variables(),
+        python.markers());
+  }
+
+  /// Describes a CPython on Linux that need not be installed.
+  public static SupportedTags ofCPython(PythonName python, String platform, String glibc) {
+    return new SupportedTags("cpython", "", platform, "glibc " + glibc, Map.of(), Map.of())
+        .with(python);
+  }
+
+  /// Describes another version of Python on the same system.
+  public SupportedTags with(PythonName python) {
+    return new SupportedTags(
+        implementation,
+        python.languageVersion(),
+        system,
+        libc,
+        PackageConfig.merged(
+            variables, Map.of("Py_GIL_DISABLED", python.freeThreaded() ? "1" : "0")),
+        markers);
+  }
+
+  /// Describes the same Python on each older and newer release of glibc or macOS.
+  public Stream<SupportedTags> onEachRelease() {
+    return down(NEWEST_RELEASE, OLDEST_RELEASE)
+        .mapToObj(release ->
+            new SupportedTags(
+                implementation,
+                minorVersion,
+                system,
+                GLIBC.matcher(libc).matches() ? "glibc 2." + release : libc,
+                variables,
+                PackageConfig.merged(
+                    markers, Map.of("platform_release", Integer.toString(release)))));
+  }
+
+  public List<Tag> all() {
+    int minor = Integer.parseInt(minorVersion.substring("3.".length()));
+    boolean cpython = implementation.equals("cpython");
+    boolean pypy = implementation.equals("pypy");
+    String own = (cpython ? "cp" : pypy ? "pp" : implementation) + "3" + minor;
     List<String> platforms = platforms();
     List<Tag> tags = new ArrayList<>();
     BiConsumer<String, String> add =
@@ -36,7 +93,7 @@ record SupportedTags(Interpreter python) {
       down(minor - 1, 2).forEach(older -> add.accept("cp3" + older, "abi3" + threading));
     } else {
       // Such as .pypy310-pp73-x86_64-linux-gnu.so or .graalpy242-311-native-x86_64-linux.so.
-      String suffix = python.variables().getOrDefault("EXT_SUFFIX", "");
+      String suffix = variables.getOrDefault("EXT_SUFFIX", "");
       add.accept(
           own,
           Stream.of(suffix.split("[-.]"))
@@ -57,11 +114,11 @@ record SupportedTags(Interpreter python) {
   }
 
   private boolean isSet(String variable) {
-    return "1".equals(python.variables().get(variable));
+    return "1".equals(variables.get(variable));
   }
 
   private List<String> platforms() {
-    String platform = python.platform().replaceAll("[-. ]", "_");
+    String platform = system.replaceAll("[-. ]", "_");
     if (platform.startsWith("linux_")) {
       return linux(machine(platform.substring("linux_".length())));
     }
@@ -70,7 +127,7 @@ record SupportedTags(Interpreter python) {
 
   /// A 32-bit interpreter may run on a 64-bit kernel.
   private String machine(String kernel) {
-    String target = python.variables().getOrDefault("MULTIARCH", "");
+    String target = variables.getOrDefault("MULTIARCH", "");
     return target.startsWith("i386-")
         ? "i686"
         : target.startsWith("arm-") && kernel.matches("aarch64|armv8l") ? "armv7l" : kernel;
@@ -78,7 +135,7 @@ record SupportedTags(Interpreter python) {
 
   private List<String> linux(String machine) {
     List<String> platforms = new ArrayList<>();
-    Matcher glibc = GLIBC.matcher(python.libc());
+    Matcher glibc = GLIBC.matcher(libc);
     if (glibc.matches()) {
       down(Integer.parseInt(glibc.group(1)), machine.matches("x86_64|i686") ? 5 : 17)
           .forEach(minor -> {
@@ -99,8 +156,8 @@ record SupportedTags(Interpreter python) {
   private List<String> macos() {
     int darwin =
         Integer.parseInt(
-            "0" + python.markers().getOrDefault("platform_release", "").replaceFirst("\\D.*", ""));
-    boolean arm = "arm64".equals(python.markers().get("platform_machine"));
+            "0" + markers.getOrDefault("platform_release", "").replaceFirst("\\D.*", ""));
+    boolean arm = "arm64".equals(markers.get("platform_machine"));
     List<String> formats =
         arm
             ? List.of("arm64", "universal2")

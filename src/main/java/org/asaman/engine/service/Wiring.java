@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.builder.BuildTools;
 import org.asaman.engine.builder.BuiltWheel;
 import org.asaman.engine.builder.CanonicalForms;
+import org.asaman.engine.builder.ExcludeNewerCheck;
 import org.asaman.engine.builder.GitDependency;
 import org.asaman.engine.builder.PackageSources;
 import org.asaman.engine.builder.PublishedWheels;
@@ -151,7 +152,7 @@ final class Wiring {
             store,
             python.markers(),
             environments,
-            new PinnedTools(store, python.markers()),
+            new PinnedTools(store, python.markers(), plan.statedPythons()),
             crates,
             actions,
             runner,
@@ -171,11 +172,15 @@ final class Wiring {
             new ToolBuilder(),
             settings.fromSource(),
             listener);
-    tools = new BuildTools(system, settings, archives, offered, listedTools, sourceTools);
+    ExcludeNewerCheck excludeNewer =
+        new ExcludeNewerCheck(plan.request(), system, listedTools, listener);
+    tools =
+        new BuildTools(system, settings, archives, offered, listedTools, sourceTools, excludeNewer);
     GitDependency commits =
         new GitDependency(store, archives, host.environment(), offline, system, tools, frontend);
     sources =
-        new PackageSources(archives, commits, system, listedSdists, listedTools, refresh, listener);
+        new PackageSources(
+            archives, commits, system, listedSdists, listedTools, excludeNewer, refresh, listener);
     RepairActions repairActions =
         new RepairActions(store, system, actions, runner, settings.timeout());
     Repairs repairs = new Repairs(system, repairTools(), environments, repairActions, listener);

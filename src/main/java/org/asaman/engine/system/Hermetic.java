@@ -1,5 +1,7 @@
 package org.asaman.engine.system;
 
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.event.Listener;
@@ -17,6 +19,7 @@ import org.asaman.engine.platform.SystemPackages;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.CondaForge;
+import org.asaman.engine.toolchain.CondaPackage;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.digest.Digest;
@@ -87,6 +90,17 @@ final class Hermetic implements TargetSystem {
   @Override
   public void checkPins(PinFile file, SourcePackage source, Listener listener) {
     check.require(file, source, shared.with(source.pins()), listener);
+  }
+
+  @Override
+  public List<CondaPackage> packagesAfter(Instant cutoff, PackagePins pins) {
+    return channel.publishedAfter(cutoff, shared.with(pins));
+  }
+
+  @Override
+  public boolean isBasePackage(CondaPackage pin) {
+    return shared.packages().contains(pin)
+        && !channel.unneeded(shared, List.of(), false).contains(pin);
   }
 
   @Override

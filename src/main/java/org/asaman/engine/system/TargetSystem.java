@@ -1,6 +1,7 @@
 package org.asaman.engine.system;
 
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +30,7 @@ import org.asaman.engine.remote.Cluster;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.engine.toolchain.CondaForge;
+import org.asaman.engine.toolchain.CondaPackage;
 import org.asaman.engine.toolchain.InstalledToolchain;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.engine.toolchain.PinnedToolchain;
@@ -102,6 +104,16 @@ public sealed interface TargetSystem permits Host, Image, PinnedCompilers, Herme
 
   /// Refuses pins that neither the source nor the settings ask for.
   default void checkPins(PinFile file, SourcePackage source, Listener listener) {}
+
+  /// Returns the packages of a hermetic build that conda-forge published after `cutoff`.
+  default List<CondaPackage> packagesAfter(Instant cutoff, PackagePins pins) {
+    return List.of();
+  }
+
+  /// Whether all hermetic builds get this package, because Python or the shell needs it.
+  default boolean isBasePackage(CondaPackage pin) {
+    return false;
+  }
 
   /// Whether a project's lock decides its libraries. Then the lock follows that setting, and goes
   /// into the sdist for verifiers.

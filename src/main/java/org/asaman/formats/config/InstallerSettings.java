@@ -161,6 +161,11 @@ public record InstallerSettings(List<Setting> all) {
     return values(Kind.EXCLUDE_NEWER).findFirst().map(Cooldown::parse).orElse(Cooldown.NONE);
   }
 
+  /// Returns the cooldown of one build tool: its own, or else the general one.
+  public Cooldown cooldown(ProjectName tool) {
+    return cooldowns().getOrDefault(tool, cooldown());
+  }
+
   /// The build tools that have a cooldown of their own.
   public Map<ProjectName, Cooldown> cooldowns() {
     return values(Kind.EXCLUDE_NEWER_PACKAGE)

@@ -87,6 +87,17 @@ public record RequirementLine(
             .toList();
   }
 
+  /// The hashes that the file of this name may have. If the line names its files, any other has
+  /// none.
+  public List<Hash> hashesOf(String fileName) {
+    return files.isEmpty()
+        ? hashes
+        : files.stream()
+            .filter(file -> file.name().equals(fileName))
+            .map(LockedFile::hash)
+            .toList();
+  }
+
   /// What is wrong with it as a line to build: an archive must be readable, and unless hashes are
   /// waived, it needs one version and a hash.
   public Optional<Problem> unbuildable(boolean hashesRequired) {

@@ -1,0 +1,119 @@
+package org.asaman.engine.plan;
+
+import java.util.Comparator;
+import java.util.List;
+/// Checks that asaman's lock pins the published wheel that a sync would choose for an `only-binary`
+/// package. The application's lock permits the wheels of all platforms, so its hashes cannot tell.
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.asaman.engine.environment.WheelChoice;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockedInterpreter;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.python.SupportedTags;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.Target;
+import org.asaman.formats.wheel.WheelName;
+
+public record PublishedWheelCheck(BuildLock lock, RequirementLine line, DistributionFile wheel) {
+  /// Checks what needs neither an index nor a Python: the name belongs to the hash, and has the
+  /// lock's system and ABI.
+  boolean isPlausible() {
+    // A 32-bit Python on Linux reports the platform of its 64-bit kernel.
+    boolean mayBe32Bit =
+        lock.hermetic().isEmpty() && wheel.filename().matches(".*_(i686|armv7l)\\.whl");
+    return wheel.isPermittedBy(line)
+        && wheel.mayHave(line.hashesOf(wheel.filename()))
+        && WheelName.tryParse(wheel.filename())
+            .filter(name -> mayBe32Bit || lock.mayBuild(name))
+            .isPresent();
+  }
+
+  /// Throws unless the wheel fits its target, and the index has no permitted wheel that fits
+  /// better.
+  ///
+  /// @param pythons those of this machine, the default first
+  public void requireBest(
+      PinFile file, Supplier<List<Interpreter>> pythons, Supplier<PackageIndex> index) {
+    Release release = WheelName.parse(wheel.filename()).release();
+    List<WheelChoice> systems = systems(pythons).map(tags -> new WheelChoice(tags::all)).toList();
+    if (systems.stream().noneMatch(system -> system.fits(wheel))) {
+      throw file.refuse(
+          "the published " + wheel.filename() + " does not fit Python " + lock.target(),
+          lock.hermetic().isPresent() ? "" : "verify on the kind of system that made this lock");
+    }
+    if (line.target() instanceof Target.Named && line.files().isEmpty()) {
+      requireListedName(file, release, index.get());
+    }
+    if (!hasAlternatives()) {
+      return;
+    }
+    List<DistributionFile> candidates =
+        Stream.concat(
+                Stream.of(wheel),
+                index.get().files(release.name()).stream().filter(this::isAlternative))
+            .toList();
+    Function<WheelChoice, Stream<String>> best =
+        system -> system.best(release, candidates).map(DistributionFile::filename).stream();
+    if (systems.stream().flatMap(best).noneMatch(wheel.filename()::equals)) {
+      throw new AsamanException(
+          new Problem.StaleLock(
+              file,
+              "it takes the published %s, but %s fits better"
+                  .formatted(
+                      wheel.filename(), systems.stream().flatMap(best).findFirst().orElseThrow()),
+              release.name().value()));
+    }
+  }
+
+  /// A requirements file has hashes without names. Only the index can tell which name a hash has,
+  /// as `--find-links` may offer the renamed wheel from the output folder.
+  private void requireListedName(PinFile file, Release release, PackageIndex index) {
+    List<String> names =
+        index.indexed(release.name()).stream()
+            .flatMap(project -> project.files().stream())
+            .filter(listed -> listed.has(wheel.hashes()))
+            .map(DistributionFile::filename)
+            .toList();
+    if (!names.isEmpty() && !names.contains(wheel.filename())) {
+      throw file.refuse(
+          wheel.filename()
+              + " is not a wheel of your index, which has this hash for "
+              + names.getFirst());
+    }
+  }
+
+  /// Without hashes, a better wheel may have been uploaded after the lock was made.
+  private boolean hasAlternatives() {
+    return line.target() instanceof Target.Named && line.wheelHashes().size() > 1;
+  }
+
+  private boolean isAlternative(DistributionFile other) {
+    return other.isPermittedBy(line) && (!line.files().isEmpty() || other.has(line.hashes()));
+  }
+
+  /// Returns the systems that the wheel may have been chosen for. A hermetic lock pins one. Any
+  /// other lock is for a system like this machine, where a colleague may have another release of
+  /// glibc or macOS.
+  private Stream<SupportedTags> systems(Supplier<List<Interpreter>> pythons) {
+    LockedInterpreter locked = lock.interpreter();
+    if (lock.hermetic().isPresent()) {
+      return Stream.of(
+          SupportedTags.ofCPython(locked.name(), locked.platform(), lock.hermetic().get().glibc()));
+    }
+    SupportedTags machine =
+        pythons.get().stream()
+            .filter(lock::isFor)
+            .min(Comparator.comparing(python -> python.isFreeThreaded() != locked.freeThreaded()))
+            .map(SupportedTags::of)
+            .orElseGet(() -> SupportedTags.of(pythons.get().getFirst()).with(locked.name()));
+    return Stream.concat(Stream.of(machine), machine.onEachRelease());
+  }
+}
