@@ -1,13 +1,18 @@
 package org.asaman.sync.plan;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.Pins;
 import org.asaman.engine.plan.PublishedPlan;
+import org.asaman.engine.plan.PublishedWheelCheck;
+import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.records.ExpectedInputs;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Release;
@@ -110,6 +115,13 @@ public record PlannedWheel(
   /// Returns the instructions to download the published wheel.
   public PublishedPlan toDownload() {
     return new PublishedPlan(line, published(), Optional.of(lockFile(false)));
+  }
+
+  /// Throws unless asaman's lock pins the published wheel that a sync would choose.
+  public void requireBestPublished(
+      Supplier<List<Interpreter>> pythons, Supplier<PackageIndex> index) {
+    new PublishedWheelCheck(target.lock(), line, published().orElseThrow())
+        .requireBest(lockFile(true), pythons, index);
   }
 
   /// Returns what `verify wheels` needs to check this `only-binary` wheel.

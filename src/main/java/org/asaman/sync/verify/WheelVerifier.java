@@ -148,6 +148,7 @@ final class WheelVerifier {
                   + project.request().output()
                   + "; run asaman sync --locked");
         } else if (planned.published().isPresent()) {
+          planned.requireBestPublished(pythons, () -> project.indexesOfBuilds(planner).sdists());
           published(planned).ifPresent(published::add);
         } else {
           own(planned).ifPresent(own::add);
