@@ -164,6 +164,17 @@ final class SyncWorld implements AutoCloseable {
     reset();
   }
 
+  /// Puts an edited lock in place, with the wheels and the verified file that it gives. If a sync
+  /// refuses that lock, the committed ones stay.
+  void syncFromLock(String lock) throws Exception {
+    write(LOCK, lock);
+    shell("rm -f wheels/*.whl* " + VERIFIED);
+    if (sync().exitCode() != 0) {
+      shell("git checkout -q -- .");
+    }
+    write(LOCK, lock);
+  }
+
   /// Runs `asaman-generate` for the project.
   Commands.Result generate(String... options) {
     return runWithoutCache(

@@ -7,12 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.testing.LockField;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -73,6 +76,27 @@ final class VerifyWheelsPropertyTest {
         world.reset();
       }
       assertThat(verdicts).containsExactlyInAnyOrder(true, false);
+    }
+  }
+
+  /// `test_hermetic_fields.py` does the same for the fields that only hermetic locks have.
+  @Test
+  void aChangedFieldOfTheLockFailsOrIsFreeAndGivesTheHonestWheels() throws Exception {
+    try (SyncWorld world = new SyncWorld(folder)) {
+      world.write("uv.toml", "exclude-newer = '2025-01-01'\n");
+      ends(0, world.sync());
+      ends(0, world.verify());
+      world.commit();
+      List<String> wrongPasses = new ArrayList<>();
+      for (LockField field : LockField.all().stream().filter(field -> !field.hermetic()).toList()) {
+        world.syncFromLock(field.change(world.read(LOCK)));
+        if (world.verify().exitCode() == 0
+            && !(field.free() && world.tries("test -z \"$(git status --porcelain '*.whl')\""))) {
+          wrongPasses.add(field.name());
+        }
+        world.reset();
+      }
+      assertThat(wrongPasses).isEmpty();
     }
   }
 
