@@ -488,7 +488,7 @@ public final class PackageIndex {
     return findLinks.of(name);
   }
 
-  Optional<Project> indexed(ProjectName name) {
+  public Optional<Project> indexed(ProjectName name) {
     return noIndex
         ? Optional.empty()
         : indexed.computeIfAbsent(name, key -> new Lazy<>(() -> ask(key))).get();
