@@ -124,7 +124,7 @@ public final class BuildTools {
       ToolWheels wheels, SourcePackage user, Pins.Locked pins, InstallerConfig installer) {
     return (subject, pin) -> {
       ToolWheel tool = wheels.of(subject, pin);
-      excludeNewer.checkTool(user, tool, pins, installer);
+      excludeNewer.checkTool(user, pin.release(), tool, pins, installer);
       return tool;
     };
   }

@@ -13,7 +13,9 @@ import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PinnedFiles;
 import org.asaman.engine.installer.InstallerConfig;
+import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockedPackage;
+import org.asaman.engine.lockfile.LockedRequirement;
 import org.asaman.engine.plan.Pins;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.system.TargetSystem;
@@ -23,24 +25,28 @@ import org.asaman.formats.config.Cooldown;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+
 /// Checks the pins of asaman's lock against `exclude-newer` and its equivalents in uv and pip.
 ///
 /// Every build checks the limit that the lock was made with. A verification also checks the fixed
 /// date in the current settings. It only warns about a duration such as `7 days` that the lock does
-// not
-/// record, as that may be a setting of this machine alone.
-import org.asaman.formats.problem.Wording;
-import org.asaman.formats.requirements.ProjectName;
-import org.asaman.proof.model.Dependency;
-
+/// not record, as that may be a setting of this machine alone.
 public record ExcludeNewerCheck(
     BuildRequest request, TargetSystem system, PinnedFiles index, Listener listener) {
   private static final String LATER_DATE =
       "to allow it, set a later exclude-newer in your settings for asaman";
 
   /// Throws if the index got a build tool of `user` too late.
-  void checkTool(SourcePackage user, ToolWheel tool, Pins.Locked pins, InstallerConfig installer) {
-    if (isPinnedByApplication(tool, pins, installer)) {
+  void checkTool(
+      SourcePackage user,
+      Release release,
+      ToolWheel tool,
+      Pins.Locked pins,
+      InstallerConfig installer) {
+    if (isPinnedByApplication(release, pins.lock())) {
       return;
     }
     Instant now = Instant.now();
@@ -52,11 +58,11 @@ public record ExcludeNewerCheck(
     }
     Instant uploaded =
         index
-            .uploadTime(pins.pinFile(), tool.pin().release(), datedFile(tool, pins, settings))
+            .uploadTime(pins.pinFile(), release, datedFile(release, tool, pins, settings))
             .orElse(Instant.MIN);
     String message =
         "%s: its build tool %s was uploaded on %s, which exclude-newer rules out"
-            .formatted(user.subject(), tool.pin().release().subject(), uploaded);
+            .formatted(user.subject(), release.subject(), uploaded);
     if (uploaded.isAfter(recorded)) {
       throw pins.pinFile().refuse(message);
     }
@@ -106,24 +112,18 @@ public record ExcludeNewerCheck(
   }
 
   /// No date applies to a tool whose source the application's own files pin.
-  private static boolean isPinnedByApplication(
-      ToolWheel tool, Pins.Locked pins, InstallerConfig installer) {
-    return pins.lock().requirement(tool.pin().release()).isSource()
-        && (installer.elsewhere().containsKey(tool.name())
-            || installer
-                .line(tool.name())
-                .flatMap(Dependency::of)
-                .filter(dependency -> dependency.release().equals(tool.pin().release()))
-                .isPresent());
+  private static boolean isPinnedByApplication(Release tool, BuildLock lock) {
+    LockedRequirement pin = lock.requirement(tool);
+    return pin.isFromProject() || (pin.isSource() && lock.releases().contains(tool));
   }
 
   /// Returns the file whose upload time counts, or empty if the first file of its release does.
   /// Locking takes later files of a release in two cases: for a tool with a date of its own, and
   /// for the sdists of `build-deps = "source"`.
   private static Optional<String> datedFile(
-      ToolWheel tool, Pins.Locked pins, InstallerSettings settings) {
+      Release release, ToolWheel tool, Pins.Locked pins, InstallerSettings settings) {
     if (tool.origin() == ToolWheel.Origin.SOURCE) {
-      return pins.lock().requirement(tool.pin().release()).files().stream()
+      return pins.lock().requirement(release).files().stream()
           .map(DistributionFile::filename)
           .findFirst()
           .filter(_ -> !pins.lock().fromSource());

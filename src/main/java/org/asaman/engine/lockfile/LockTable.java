@@ -9,7 +9,6 @@ import org.asaman.formats.toml.Table;
 /// Anybody may edit a lock, so each key must be checked against the reviewed files.
 /// `LockFieldsTest` fails until `lock-fields.txt` says whether a new key is derived from those
 /// files or a free choice.
-
 enum LockTable {
   TOP("lock-version created-by build-deps"),
   TOP_WITH_TARGETS("build-rules options targets"),

@@ -2,8 +2,6 @@ package org.asaman.engine.plan;
 
 import java.util.Comparator;
 import java.util.List;
-/// Checks that asaman's lock pins the published wheel that a sync would choose for an `only-binary`
-/// package. The application's lock permits the wheels of all platforms, so its hashes cannot tell.
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -22,6 +20,8 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.wheel.WheelName;
 
+/// Checks that asaman's lock pins the published wheel that a sync would choose for an `only-binary`
+/// package. The application's lock permits the wheels of all platforms, so its hashes cannot tell.
 public record PublishedWheelCheck(BuildLock lock, RequirementLine line, DistributionFile wheel) {
   /// Checks what needs neither an index nor a Python: the name belongs to the hash, and has the
   /// lock's system and ABI.

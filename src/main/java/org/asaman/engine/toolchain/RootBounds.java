@@ -18,11 +18,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.exec.Directory.Node;
-/// Checks a version bound such as `libsqlite>=3.50` against the files that end up in a build's
-// root.
-///
-/// A pin of that name and version is not enough. The library may lie in another package of the same
-/// project, and an unrelated pin may overwrite it or come first in a search path.
 import org.asaman.engine.exec.Folders;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
@@ -31,6 +26,11 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+/// Checks a version bound such as `libsqlite>=3.50` against the files that end up in a build's
+/// root.
+///
+/// A pin of that name and version is not enough. The library may lie in another package of the same
+/// project, and an unrelated pin may overwrite it or come first in a search path.
 final class RootBounds {
   private static final Pattern LIBRARY =
       Pattern.compile("(lib/lib[^/]+?)\\.(?:a|so(?:\\.[0-9.]+)?)");
