@@ -10,7 +10,6 @@ import org.asaman.engine.hermetic.MesonWraps;
 import org.asaman.engine.index.Hashes;
 import org.asaman.engine.index.PinnedFiles;
 import org.asaman.engine.index.SdistFinder;
-import org.asaman.engine.lockfile.LockedInterpreter;
 import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.lockfile.LockedSettings;
 import org.asaman.engine.plan.PackagePlan;
@@ -46,10 +45,12 @@ public record PackageSources(
 
   /// The first half of [#fetch], which does not wait for conda-forge.
   public SourcePackage readFitting(PackagePlan plan) throws InterruptedException {
-    // A verifier may have another Python than the builder.
+    // A verifier may have another Python than the builder, unless the lock pins it.
     boolean verifies =
         plan.pins() instanceof Pins.Recorded
-            || plan.locked().filter(pins -> pins.pinFile().strict()).isPresent();
+            || plan.locked()
+                .filter(pins -> pins.pinFile().strict() && !pins.pinsPython())
+                .isPresent();
     return verifies ? read(plan) : fitting(read(plan));
   }
 
@@ -91,7 +92,7 @@ public record PackageSources(
           checked(record.file(), listed(record.file(), plan.wanted(), source), record.own());
       case Pins.Locked pins -> {
         PinFile file = pins.pinFile();
-        requireLockedPython(pins, source);
+        pins.requirePython(system.python());
         excludeNewer.checkCondaPackages(source, pins, plan.installer());
         yield locked(
             file,
@@ -100,22 +101,6 @@ public record PackageSources(
             listed(file, plan.wanted(), source));
       }
     };
-  }
-
-  /// Markers are evaluated for the Python among the shared packages of a hermetic lock. So the lock
-  /// must name that Python, the build must get no other, and the source must support it.
-  private void requireLockedPython(Pins.Locked pins, SourcePackage source) {
-    if (pins.lock().hermetic().isEmpty()) {
-      return;
-    }
-    LockedInterpreter actual = LockedInterpreter.of(system.python());
-    if (!actual.equals(pins.lock().interpreter())) {
-      throw pins.pinFile().refuse("it names " + pins.lock().interpreter() + ", but pins " + actual);
-    }
-    if (pins.entry().pins().packages().stream().anyMatch(pin -> pin.name().equals("python"))) {
-      throw pins.pinFile().refuse(source.subject() + ": its pins replace the Python of all builds");
-    }
-    SourcePackage _ = fitting(source);
   }
 
   /// The same for the files of a project folder.

@@ -102,7 +102,9 @@ public final class PinCheck {
     ToolchainSpec spec = pinned.spec();
     List<CondaRequest> bounds = new ArrayList<>(spec.isHermetic() ? wanted.added() : List.of());
     if (file.strict()) {
+      // The reader checks the version of glibc, whose `iconv` another package may honestly replace.
       spec.versions().keySet().stream()
+          .filter(component -> component != ToolchainSpec.Component.SYSROOT)
           .filter(component -> component != ToolchainSpec.Component.RUST || wanted.needsRust())
           .map(spec::requirement)
           .map(CondaRequest.Kind.TOOL::of)

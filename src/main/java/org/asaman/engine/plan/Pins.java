@@ -7,7 +7,9 @@ import org.asaman.engine.crates.LockedCrates;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.environment.BuildPin;
 import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockedInterpreter;
 import org.asaman.engine.lockfile.LockedPackage;
+import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.problem.PinFile;
@@ -21,6 +23,23 @@ public sealed interface Pins {
   record Locked(PinFile pinFile, BuildLock lock, LockedPackage entry) implements Pins {
     public Path file() {
       return pinFile.path();
+    }
+
+    public boolean pinsPython() {
+      return lock.hermetic().isPresent();
+    }
+
+    /// Markers are evaluated for the Python among the shared packages of a hermetic lock. Throws
+    /// unless the lock names that Python, and this build gets no other.
+    public void requirePython(Interpreter shared) {
+      LockedInterpreter actual = LockedInterpreter.of(shared);
+      if (pinsPython() && !actual.equals(lock.interpreter())) {
+        throw pinFile.refuse("it names " + lock.interpreter() + ", but pins " + actual);
+      }
+      if (entry.pins().packages().stream().anyMatch(pin -> pin.name().equals("python"))) {
+        throw pinFile.refuse(
+            entry.release().subject() + ": its pins replace the Python of all builds");
+      }
     }
   }
 
