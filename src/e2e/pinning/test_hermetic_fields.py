@@ -9,7 +9,8 @@ from harness.packages import OWN_BACKEND, sdist, wheel
 pytestmark = [pytest.mark.x86_64, pytest.mark.slow, pytest.mark.conda, pytest.mark.heavy]
 SYNC = "asaman sync --no-install"
 LOCK = "requirements.build.toml"
-ROWS = [line.split(" | ") for line in (CHECKOUT / "src/test/resources/org/asaman/lock-fields.txt").read_text().splitlines() if " | hermetic | " in line]
+FIELDS = (CHECKOUT / "src/test/resources/org/asaman/lock-fields.txt").read_text(encoding="utf-8")
+ROWS = [line.split(" | ") for line in FIELDS.splitlines() if " | hermetic | " in line]
 
 
 def source(requires=()):
