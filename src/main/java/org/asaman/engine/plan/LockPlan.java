@@ -10,7 +10,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.hermetic.UpgradeScope;
 import org.asaman.engine.installer.InstallerConfig;
@@ -111,13 +110,10 @@ public record LockPlan(
     Optional<LockStatus> usable =
         status.filter(one ->
             !one.has(LockStatus.Reason.PYTHON) && one.lock().holdsWith(plan.system().toolchain()));
-    Config named = input.config().with(choice.seeds(), choice.binaries());
     Config config =
-        old.filter(_ -> !input.hasTable())
-            .map(lock ->
-                named.with(
-                    lock.binaries(ToolWheel.Origin.SEED), lock.binaries(ToolWheel.Origin.ALLOWED)))
-            .orElse(named);
+        old.map(input::configWithBinariesOf)
+            .orElse(input.config())
+            .with(choice.seeds(), choice.binaries());
 
     // Only a build tells the version of a tool from a folder or a commit, so its users are asked
     // again.

@@ -105,7 +105,7 @@ public record LockStatus(
                     && (!kind.hermetic() || kind.targets().equals(all.targets()))))
         .ifPresent(
             wanted -> status.add(Reason.CHOICES, "it is for " + kind + "; you chose " + wanted));
-    if (input.hasTable() && request.settings().toolchain().spec().isEmpty()) {
+    if (request.packages().synced() && request.settings().toolchain().spec().isEmpty()) {
       status.compareToolchain(input.config());
     }
     status.compareLines(input, request.packages(), python.target());
@@ -252,18 +252,16 @@ public record LockStatus(
               + LockedSettings.difference(entry.settings(), now));
     }
     compareTools(entry, input.installer(), input.installer().of(release.name()), settings);
-    if (input.hasTable()) {
-      entry
-          .buildRequirements()
-          .forEach(tool -> compareBinary(entry, lock.requirement(tool), input.config()));
-    }
+    entry.buildRequirements().stream()
+        .map(lock::requirement)
+        .filter(tool -> tool.binary().isPresent())
+        .forEach(tool -> compareBinary(entry, tool, input.configWithBinariesOf(lock)));
   }
 
   /// With `build-deps = "source"`, only the settings can let a build tool be a published wheel.
   private void compareBinary(LockedPackage entry, LockedRequirement tool, Config config) {
     boolean seed = tool.binary().equals(Optional.of(ToolWheel.Origin.SEED));
-    if (tool.binary().isPresent()
-        && !(seed ? config.seeds() : config.binaries()).contains(tool.release().name())) {
+    if (!(seed ? config.seeds() : config.binaries()).contains(tool.release().name())) {
       add(
           Reason.TOOL_SOURCE,
           entry,

@@ -3,7 +3,9 @@ package org.asaman.engine.plan;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.installer.InstallerConfig;
+import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.PackageChoice;
 import org.asaman.engine.platform.PythonTarget;
 import org.asaman.formats.config.Config;
@@ -27,9 +29,13 @@ public record RequirementsInput(
     Omissions omissions,
     InstallerConfig installer) {
 
-  /// Whether the settings have a table of `asaman sync` for it. Then a lock makes no choices.
-  boolean hasTable() {
-    return config.tableOf(path).isPresent();
+  /// Returns the settings, with all build tools that may be published wheels. A project without
+  /// `[tool.asaman.sync]` keeps the names of `--seed` and `--allow-binary` in its lock.
+  Config configWithBinariesOf(BuildLock lock) {
+    return config.tableOf(path).isPresent()
+        ? config
+        : config.with(
+            lock.binaries(ToolWheel.Origin.SEED), lock.binaries(ToolWheel.Origin.ALLOWED));
   }
 
   /// Whether the published wheel of a line is taken. No patch can apply to that.

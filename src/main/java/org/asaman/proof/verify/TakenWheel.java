@@ -28,13 +28,7 @@ record TakenWheel(SyncedWheels.Published wheel) {
   /// @param withCommit whether a wheel without an sdist is compared with its repository
   ReleasePlan plan(WheelSelector selector, boolean withCommit) {
     RequirementLine line = wheel.line();
-    List<Hash> permitted =
-        line.files().isEmpty()
-            ? line.hashes()
-            : line.files().stream()
-                .filter(file -> file.name().equals(wheel.name().fileName()))
-                .map(LockedFile::hash)
-                .toList();
+    List<Hash> permitted = line.hashesOf(wheel.name().fileName());
     boolean pinned = !line.hashes().isEmpty() || !line.files().isEmpty();
     if (pinned && !Hashes.hasAny(wheel.file(), permitted)) {
       return refused("has no hash of " + line.origin());

@@ -50,7 +50,6 @@ public record PackageManager(Installer kind, Path program, Path project, BuildHo
 
   /// Returns the inputs that decide where the environment is, as a cache key for its location.
   private static List<?> state(Path project, Map<String, String> environment) {
-
     Path dotVenv = project.resolve(".venv");
     return List.of(
         TrackedEnvironment.of(environment).matching(VARIABLES),

@@ -19,8 +19,8 @@ import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Target;
-import org.asaman.proof.model.Dependency;
 import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.proof.model.Dependency;
 import org.asaman.sync.verified.OutputFormat;
 import org.asaman.sync.verified.VerifiedNotes;
 
