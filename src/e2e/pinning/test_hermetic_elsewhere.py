@@ -44,6 +44,16 @@ def test_an_ordinary_user_of_a_bare_debian_13_builds_the_bundle_without_namespac
     assert '"status" : "loads"' in project.read("result.json")
 
 
+@pytest.mark.mmdebstrap
+def test_a_system_without_a_compiler_proves_a_project_with_large_published_wheels(project):
+    published = {"numpy": "2.6.0", "cryptography": "51.0.1", "pydantic-core": "2.50.5"}
+    shop = project.at("shop").write({"requirements.txt": "six==1.17.0\n" + "".join(f"{name}=={pin}\n" for name, pin in published.items())})
+    shop.run(["asaman", "sync", "--no-install", "--no-hash", "--python=3.14", *(f"--only-binary={name}" for name in published)])
+    system = project.path.with_name("debian")
+    shop.run(f'"$CHECKOUT/tools/bare-debian.sh" {system} {shop} verify wheels', "1 of 1 wheel matches", "as published: 3 of 3", "not proved")
+    assert not list(system.glob("usr/bin/*cc"))
+
+
 def test_a_build_server_gives_the_same_bytes(project, asaman, shared):
     with build_server(shared, project.at("server")) as address:
         asaman(f"stress app/requirements.txt --remote {address}")
