@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.formats.config.ResultWord;
+import org.asaman.formats.requirements.ShellWords;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Screening;
@@ -45,7 +46,9 @@ record Advice(Optional<String> rebuild, Set<String> hints, Set<String> rules, bo
   static Optional<String> rebuildHint(WheelGroup group) {
     String command =
         group.first().hasInputs(InputsUsed.Kind.PUBLISHED)
-            ? "run asaman verify again with --require compiled."
+            ? "with a compiler installed, run asaman verify "
+                + group.first().artifact().release().map(ShellWords::quote).orElse("NAME==VERSION")
+                + "."
             : "run asaman verify without --quick.";
     return Optional.of("A rebuild may explain it: " + command).filter(_ -> rebuildMayHelp(group));
   }

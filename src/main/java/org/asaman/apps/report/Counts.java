@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.asaman.formats.config.ResultWord;
 import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.Screening;
 import org.asaman.proof.model.VerificationResult;
@@ -51,7 +52,7 @@ public record Counts(
 
   /// Whether it stands for the files of a virtual environment that belong to no package.
   static boolean isStray(VerificationResult entry) {
-    return (entry.result() == Result.DIFFERS || entry.isAltered())
+    return (entry.result() == Result.DIFFERS || entry.isAltered() || entry.has(Cause.NOT_IN_PLAN))
         && entry.artifact().version().isEmpty();
   }
 }

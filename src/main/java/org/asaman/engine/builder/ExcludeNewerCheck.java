@@ -32,8 +32,8 @@ import org.asaman.formats.requirements.Release;
 /// Checks the pins of asaman's lock against `exclude-newer` and its equivalents in uv and pip.
 ///
 /// Every build checks the limit that the lock was made with. A verification also checks the fixed
-/// date in the current settings. It only warns about a duration such as `7 days` that the lock does
-/// not record, as that may be a setting of this machine alone.
+/// date in the project's files. It only warns about a duration such as `7 days`, and about this
+/// machine's settings of pip and uv, so that every machine gives the same verdict.
 public record ExcludeNewerCheck(
     BuildRequest request, TargetSystem system, PinnedFiles index, Listener listener) {
   private static final String LATER_DATE =
@@ -52,8 +52,16 @@ public record ExcludeNewerCheck(
     Instant now = Instant.now();
     InstallerSettings settings = installer.of(user.name());
     Cooldown current = currentLimit(pins, installer.config(), settings.cooldown(tool.name()));
+    Instant fixed =
+        currentLimit(
+                pins,
+                installer.config(),
+                new InstallerSettings(installer.projectDates()).cooldown(tool.name()))
+            .before();
     Instant recorded = recordedCutoff(pins.entry(), tool.name(), now);
-    if (current.equals(Cooldown.NONE) && recorded.equals(Instant.MAX)) {
+    if (current.equals(Cooldown.NONE)
+        && fixed.equals(Instant.MAX)
+        && recorded.equals(Instant.MAX)) {
       return;
     }
     Instant uploaded =
@@ -66,7 +74,7 @@ public record ExcludeNewerCheck(
     if (uploaded.isAfter(recorded)) {
       throw pins.pinFile().refuse(message);
     }
-    if (uploaded.isAfter(current.before())) {
+    if (uploaded.isAfter(fixed)) {
       throw pins.pinFile()
           .refuse(
               message,
@@ -86,7 +94,11 @@ public record ExcludeNewerCheck(
   /// share only cause a warning, because a sync keeps them when the date changes.
   void checkCondaPackages(SourcePackage user, Pins.Locked pins, InstallerConfig installer) {
     Instant cutoff =
-        currentLimit(pins, installer.config(), installer.of(user.name()).cooldown()).before();
+        currentLimit(
+                pins,
+                installer.config(),
+                new InstallerSettings(installer.projectDates()).cooldown())
+            .before();
     if (cutoff.equals(Instant.MAX)) {
       return;
     }

@@ -79,7 +79,8 @@ final class ToolFolders {
         Digest.ofUtf8(
                 String.join(
                     "\0",
-                    "checked tools 1",
+                    "checked tools 1", // Older versions share the cache, but do not seal their
+                                       // folders.
                     part.digest().toString(),
                     interpreter.fingerprint(),
                     interpreter.site().identity(),

@@ -19,6 +19,8 @@ import org.asaman.formats.toml.Table;
 /// What a project tells its installer about builds.
 ///
 /// @param shared the settings for all packages
+/// @param projectDates the limits of `exclude-newer` that the project's own files state, and not
+///   this machine
 /// @param lines what the project installs
 /// @param elsewhere the projects that must never come from an index
 /// @param config the project's settings for asaman, which also apply to the build tools that it
@@ -26,6 +28,7 @@ import org.asaman.formats.toml.Table;
 /// @param warnings name each setting that asaman does not apply
 public record InstallerConfig(
     List<Setting> shared,
+    List<Setting> projectDates,
     SortedMap<ProjectName, List<Setting>> byPackage,
     List<RequirementLine> lines,
     SortedMap<ProjectName, Place> elsewhere,
@@ -33,7 +36,13 @@ public record InstallerConfig(
     List<String> warnings) {
   public static final InstallerConfig NONE =
       new InstallerConfig(
-          List.of(), new TreeMap<>(), List.of(), new TreeMap<>(), Config.NONE, List.of());
+          List.of(),
+          List.of(),
+          new TreeMap<>(),
+          List.of(),
+          new TreeMap<>(),
+          Config.NONE,
+          List.of());
 
   /// Where a project comes from.
   ///
@@ -81,7 +90,7 @@ public record InstallerConfig(
             more.putIfAbsent(
                 sources.parse(name, name, ProjectName::of),
                 new Place("its [tool.uv.sources]", Optional.empty())));
-    return new InstallerConfig(shared, byPackage, lines, more, config, warnings);
+    return new InstallerConfig(shared, projectDates, byPackage, lines, more, config, warnings);
   }
 
   /// The same for what another file or project of the run takes from elsewhere.
@@ -92,6 +101,7 @@ public record InstallerConfig(
         other.lines.stream().filter(line -> !(line.target() instanceof Target.Named));
     return new InstallerConfig(
         shared,
+        projectDates,
         byPackage,
         Stream.concat(lines.stream(), direct).distinct().toList(),
         more,

@@ -53,6 +53,7 @@ public final class InstallerReader {
   private final UvFiles uv;
   private final UnappliedSettings unapplied = new UnappliedSettings();
   private final List<Setting> shared = new ArrayList<>();
+  private final List<Setting> projectDates = new ArrayList<>();
   private final SortedMap<ProjectName, List<Setting>> byPackage = new TreeMap<>();
   private final SortedMap<ProjectName, Place> elsewhere = new TreeMap<>();
 
@@ -98,7 +99,8 @@ public final class InstallerReader {
         .flatMap(line -> line.project().stream())
         .filter(direct::contains)
         .forEach(elsewhere.keySet()::remove);
-    return new InstallerConfig(shared, byPackage, lines, elsewhere, config, unapplied.warnings());
+    return new InstallerConfig(
+        shared, projectDates, byPackage, lines, elsewhere, config, unapplied.warnings());
   }
 
   /// The settings for a project's own build, and for the sdists that are built in its folder.
@@ -194,8 +196,10 @@ public final class InstallerReader {
       files.add(file);
     }
     for (Table file : files) {
-      readUv(trusted(file));
+      List<Setting> dates = readDates(trusted(file));
+      readUv(file, dates);
       if (file.file().equals(own.file()) || script.filter(file::equals).isPresent()) {
+        projectDates.addAll(dates);
         readVariables(file);
       } else if (file.has("extra-build-variables")) {
         unapplied.add(
@@ -240,17 +244,27 @@ public final class InstallerReader {
     return file;
   }
 
-  private void readUv(Table file) {
-    String where = file.file();
-    readUvConstraints(file);
+  private List<Setting> readDates(Table file) {
+    List<Setting> dates = new ArrayList<>();
     if (file.has("exclude-newer")) {
-      add(shared, where, Kind.EXCLUDE_NEWER, cooldown(file, "exclude-newer"));
+      add(dates, file.file(), Kind.EXCLUDE_NEWER, cooldown(file, "exclude-newer"));
     }
-    Table dates = file.tableOrEmpty("exclude-newer-package");
-    dates
+    Table byTool = file.tableOrEmpty("exclude-newer-package");
+    byTool
         .keys()
         .forEach(name ->
-            add(shared, where, Kind.EXCLUDE_NEWER_PACKAGE, name + "=" + cooldown(dates, name)));
+            add(
+                dates,
+                file.file(),
+                Kind.EXCLUDE_NEWER_PACKAGE,
+                name + "=" + cooldown(byTool, name)));
+    return dates;
+  }
+
+  private void readUv(Table file, List<Setting> dates) {
+    String where = file.file();
+    readUvConstraints(file);
+    shared.addAll(dates);
     readConfigSettings(file);
     eachPackage(
         file,

@@ -89,9 +89,9 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
     }
     LockTable ofTarget = ofProject ? LockTable.PROJECT_TARGET : LockTable.TARGET;
     if (hasTargets) {
-      LockTable.requireKeys(root, LockTable.TOP, LockTable.TOP_WITH_TARGETS);
+      LockTable.rejectUnknownKeys(root, LockTable.TOP, LockTable.TOP_WITH_TARGETS);
     } else {
-      LockTable.requireKeys(root, LockTable.TOP, LockTable.TOP_WITHOUT_TARGETS, ofTarget);
+      LockTable.rejectUnknownKeys(root, LockTable.TOP, LockTable.TOP_WITHOUT_TARGETS, ofTarget);
     }
     boolean fromSource =
         switch (root.text("build-deps")) {
@@ -110,7 +110,7 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
     }
     Map<PythonTarget, BuildLock> targets = new LinkedHashMap<>();
     for (Table table : tables) {
-      LockTable.requireKeys(table, ofTarget);
+      LockTable.rejectUnknownKeys(table, ofTarget);
       BuildLock target = target(table, fromSource, rules);
       if (!target
           .interpreter()
@@ -127,7 +127,7 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
   /// The part for one Python. In the first format that is the whole file.
   private BuildLock target(Table root, boolean fromSource, BuildRules rules) {
     Table interpreter = root.table("interpreter");
-    LockTable.requireKeys(interpreter, LockTable.INTERPRETER);
+    LockTable.rejectUnknownKeys(interpreter, LockTable.INTERPRETER);
     Optional<PinnedToolchain> toolchain =
         (!rules.hasLockTargets()
                 ? root.tableIfAny("toolchain")
@@ -205,7 +205,7 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
   }
 
   private static PinnedToolchain toolchain(Table table, BuildRules rules) {
-    LockTable.requireKeys(table, LockTable.TOOLCHAIN);
+    LockTable.rejectUnknownKeys(table, LockTable.TOOLCHAIN);
     List<CondaPackage> packages = table.parsedAll("packages", CondaPackage::parse);
     if (!rules.hasLockTargets()
         && table.parsed("spec", ToolchainSpec::parse).platform() != Platform.BUILDER) {
@@ -239,7 +239,7 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
 
   private LockedPackage lockedPackage(
       Table table, Optional<PinnedToolchain> toolchain, List<Release> tools) {
-    LockTable.requireKeys(table, LockTable.PACKAGE);
+    LockTable.rejectUnknownKeys(table, LockTable.PACKAGE);
     Release release = ofProject ? SourcePackage.FOLDER : release(table);
     Optional<DistributionFile> sdist =
         ofProject ? Optional.empty() : Optional.of(file(table.table("sdist"), false));
@@ -299,7 +299,7 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
   private static LockedCrates crates(Table table) {
     SortedMap<String, String> locks = new TreeMap<>();
     for (Table lock : table.tables("cargo-locks")) {
-      LockTable.requireKeys(lock, LockTable.CARGO_LOCK);
+      LockTable.rejectUnknownKeys(lock, LockTable.CARGO_LOCK);
       locks.put(lock.text("path"), lock.text("text"));
     }
     return new LockedCrates(table.parsedAll("crates", Crate::parse), locks);
@@ -312,7 +312,7 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
   }
 
   private LockedRequirement requirement(Table table) {
-    LockTable.requireKeys(table, LockTable.BUILD_REQUIREMENT);
+    LockTable.rejectUnknownKeys(table, LockTable.BUILD_REQUIREMENT);
     List<DistributionFile> files =
         Stream.concat(
                 table.tableIfAny("sdist").stream().map(one -> file(one, false)),
@@ -334,7 +334,7 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
   }
 
   private DistributionFile file(Table table, boolean wheel) {
-    LockTable.requireKeys(table, LockTable.FILE);
+    LockTable.rejectUnknownKeys(table, LockTable.FILE);
     List<Hash> all = table.hashes();
     if (all.isEmpty()) {
       throw table.refuse("hashes", "a file without a hash", HINT);

@@ -32,7 +32,7 @@ enum LockTable {
   }
 
   /// Throws if the table has a key that none of these kinds has.
-  static void requireKeys(Table table, LockTable... kinds) {
+  static void rejectUnknownKeys(Table table, LockTable... kinds) {
     table.allowOnly(
         Stream.of(kinds).map(kind -> kind.keys).collect(Collectors.joining(" ")), LockReader.HINT);
   }

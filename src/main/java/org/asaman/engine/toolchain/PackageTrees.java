@@ -89,8 +89,8 @@ record PackageTrees(Store store, Rattler client, PackageFiles files, boolean for
           existing.isPresent()
               ? existing.get()
               : store.keepFolder(unpacked, PART, folderName(tree));
-      // If the new folder is still there, the store already had one, which this run has not hashed.
-      files.add(tree, folder, Files.notExists(unpacked));
+      // If another run has just stored the same package, this run has not checked that folder.
+      files.add(tree, folder, existing.isPresent() || Files.notExists(unpacked));
       store.cache(key(one), tree);
       return tree;
     } catch (IOException e) {

@@ -12,11 +12,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Printable;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Wording;
 import org.asaman.formats.project.RealPath;
 import org.asaman.proof.evidence.BuildTools;
 import org.asaman.sync.plan.PlannedWheel;
@@ -33,7 +37,9 @@ import org.asaman.sync.read.WheelFile;
 ///
 /// @param synced the wheels of synced projects
 /// @param claimed what the other files say, which nothing has verified
-public record BuildInventory(List<BuildTools> synced, List<BuildTools> claimed) {
+/// @param outdated why the lock of a project cannot describe its wheels
+public record BuildInventory(
+    List<BuildTools> synced, List<BuildTools> claimed, List<Problem> outdated) {
   /// Returns the folders to search if the user names none.
   public static List<Path> defaultFolders() {
     return Stream.concat(
@@ -44,7 +50,8 @@ public record BuildInventory(List<BuildTools> synced, List<BuildTools> claimed) 
   }
 
   /// Reads these folders and their subfolders.
-  public static BuildInventory read(List<Path> folders, Map<String, String> variables)
+  public static BuildInventory read(
+      List<Path> folders, Map<String, String> variables, Listener listener)
       throws InterruptedException {
     Map<Path, SyncOutputFolder> outputs = new TreeMap<>();
     List<Path> files = new ArrayList<>();
@@ -62,21 +69,52 @@ public record BuildInventory(List<BuildTools> synced, List<BuildTools> claimed) 
         .forEach(folder -> addOutput(folder, outputs));
     Lazy<Interpreter> host =
         new Lazy<>(() -> Interpreter.probe(BuildRequest.DEFAULT_PYTHON, variables));
+    files.removeIf(file -> outputs.keySet().stream().anyMatch(file::startsWith));
     List<BuildTools> synced = new ArrayList<>();
+    List<Problem> outdated = new ArrayList<>();
     for (SyncOutputFolder output : outputs.values()) {
-      for (ProjectLayout project : output.projects()) {
-        SyncPlan plan = ListedPlan.read(project, output.outputOf(project), variables, host);
-        plan.wheels().stream()
-            .filter(planned -> planned.action() != PlannedWheel.Action.SHARE)
-            .forEach(planned -> synced.addAll(describe(planned, plan)));
+      List<Path> content =
+          Files.isDirectory(output.folder()) ? filesBelow(output.folder()) : List.of();
+      try {
+        List<SyncPlan> plans = new ArrayList<>();
+        for (ProjectLayout project : output.projects()) {
+          plans.add(ListedPlan.read(project, output.outputOf(project), variables, host));
+        }
+        plans.forEach(
+            plan -> plan.wheels().forEach(planned -> synced.addAll(describe(planned, plan))));
+        warnOfUnlisted(content, plans, listener);
+      } catch (AsamanException e) {
+        if (!(e.problem() instanceof Problem.Outdated)) {
+          throw e;
+        }
+        // A sync would delete the wheels that the user asks about, so show what their records
+        // claim.
+        outdated.add(e.problem());
+        files.addAll(content);
       }
     }
     return new BuildInventory(
-        synced,
+        synced, files.stream().flatMap(file -> BuildTools.read(file).stream()).toList(), outdated);
+  }
+
+  private static void warnOfUnlisted(List<Path> files, List<SyncPlan> plans, Listener listener) {
+    Set<Path> listed =
+        plans.stream()
+            .flatMap(plan -> plan.project().allWheels().stream())
+            .map(wheel -> RealPath.ofEntry(wheel.file()))
+            .collect(Collectors.toSet());
+    List<String> names =
         files.stream()
-            .filter(file -> outputs.keySet().stream().noneMatch(file::startsWith))
-            .flatMap(file -> BuildTools.read(file).stream())
-            .toList());
+            .filter(file -> file.toString().endsWith(".whl") && !listed.contains(file))
+            .map(file -> Printable.of(String.valueOf(file.getFileName())))
+            .sorted()
+            .toList();
+    if (!names.isEmpty()) {
+      listener.warn(
+          "not searched, as no verified file lists them: "
+              + Wording.some(names, 5)
+              + "; to search them, copy the folder out of the project, and name the copy");
+    }
   }
 
   /// Adds the folder if `asaman sync` manages it, and returns whether it does.
@@ -98,6 +136,9 @@ public record BuildInventory(List<BuildTools> synced, List<BuildTools> claimed) 
   }
 
   private static List<BuildTools> describe(PlannedWheel planned, SyncPlan plan) {
+    if (planned.action() == PlannedWheel.Action.SHARE) {
+      return List.of();
+    }
     boolean repairs = plan.request().repair().platform().isPresent();
     if (planned.isMissing()) {
       // An older verified file has only hashes, so any of them may belong to this target.

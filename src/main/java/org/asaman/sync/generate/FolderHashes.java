@@ -54,6 +54,7 @@ final class FolderHashes implements HashSource {
     this.variables = variables;
     this.host = host;
     this.listener = listener;
+    // The reader refuses the lock of a sync whose table was deleted.
     this.plan =
         lock.hermetic().size() < 2 || layout.isSynced()
             ? Optional.empty()

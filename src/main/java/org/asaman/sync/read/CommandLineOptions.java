@@ -16,7 +16,6 @@ import org.asaman.engine.installer.Installer;
 import org.asaman.engine.lockfile.LockKind;
 import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.plan.InputFiles;
-import org.asaman.engine.plan.LockStatus;
 import org.asaman.engine.plan.Planner;
 import org.asaman.engine.python.PythonRequest;
 import org.asaman.engine.toolchain.BuildRules;
@@ -41,11 +40,6 @@ public record CommandLineOptions(
   @Override
   public InputFiles files() {
     return planner.files();
-  }
-
-  @Override
-  public boolean tolerates(LockStatus.Difference difference, LockKind kind) {
-    return false;
   }
 
   @Override

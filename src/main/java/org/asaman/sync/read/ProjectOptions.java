@@ -1,9 +1,7 @@
 package org.asaman.sync.read;
 
 import java.util.List;
-import org.asaman.engine.lockfile.LockKind;
 import org.asaman.engine.plan.InputFiles;
-import org.asaman.engine.plan.LockStatus;
 
 /// Gives [ProjectReader] the Pythons, platforms and packages that a command works on.
 public sealed interface ProjectOptions permits CommandLineOptions, SavedOptions {
@@ -18,7 +16,4 @@ public sealed interface ProjectOptions permits CommandLineOptions, SavedOptions 
 
   /// Makes the choices. The reader calls it after it has opened the project's files.
   BuildMatrix resolve() throws InterruptedException;
-
-  /// Whether the command accepts asaman's lock in spite of this difference.
-  boolean tolerates(LockStatus.Difference difference, LockKind kind);
 }

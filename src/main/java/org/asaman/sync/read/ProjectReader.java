@@ -46,6 +46,8 @@ public final class ProjectReader {
     Map<Release, List<WheelFile>> wheels = WheelFile.readAll(request.output());
     InputFiles.Lock lock = files.lockOf(request.input());
     boolean describes = request.mode() == SyncRequest.Mode.DESCRIBE;
+    // Only a sync follows this machine's Python, and its settings of pip and uv.
+    boolean ignoresMachine = describes || request.verifies();
     SyncProject project =
         new SyncProject(
             request,
@@ -54,7 +56,8 @@ public final class ProjectReader {
             lock.readable(),
             Optional.empty(),
             lockDifferences(request, matrix.targets(), lock).stream()
-                .filter(difference -> !options.tolerates(difference, request.kind()))
+                .filter(
+                    difference -> !ignoresMachine || !difference.mayDependOnMachine(request.kind()))
                 .toList(),
             describes || request.sources().hasWheelhouse()
                 ? listed.withAssumedSeals(assumedSeals(request, matrix.targets(), listed, wheels))

@@ -9,7 +9,6 @@ import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.lockfile.LockedInterpreter;
 import org.asaman.engine.lockfile.PackageChoice;
 import org.asaman.engine.plan.InputFiles;
-import org.asaman.engine.plan.LockStatus;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.records.RecordedWheel;
 import org.asaman.engine.request.BuildRequest;
@@ -18,8 +17,8 @@ import org.asaman.engine.system.Repair;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.problem.AsamanException;
 
-/// Takes all choices from the project's own files, for the commands that check or describe what a
-/// sync has made. No command-line option can override them.
+/// Takes all choices from the project's own files, for `verify wheels`, `affected` and
+/// `asaman-generate`. No command-line option can override them.
 ///
 /// @param host this machine's Python, which is started only if a marker needs it
 public record SavedOptions(SyncRequest request, InputFiles files, Supplier<Interpreter> host)
@@ -40,12 +39,6 @@ public record SavedOptions(SyncRequest request, InputFiles files, Supplier<Inter
             .with(choice, noHash);
     return new SavedOptions(
         SyncRequest.of(layout, build, mode), new InputFiles(variables, choice.selection()), host);
-  }
-
-  /// The result must be the same on a machine with another Python, or other settings of pip and uv.
-  @Override
-  public boolean tolerates(LockStatus.Difference difference, LockKind kind) {
-    return difference.mayDependOnMachine(kind);
   }
 
   @Override

@@ -8,7 +8,6 @@ import org.asaman.formats.problem.Printable;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Result;
@@ -45,10 +44,15 @@ final class GeneratedFileErrors {
   /// Records a wheel that an earlier sync left behind. Nothing is wrong with its content, but the
   /// folder is not ready for an installer.
   void addOutdated(Path wheel) {
-    add(
-        WheelName.of(wheel).release(),
-        Printable.of(wheel.toString())
-            + " is outdated: git ignores it, and it belongs to an earlier sync; run asaman sync");
+    results.add(
+        VerificationResult.of(
+            Artifact.named(Printable.of(wheel.toString())),
+            WheelOutcome.of(
+                Result.UNKNOWN,
+                "is outdated: git ignores it, and it belongs to an earlier sync; run asaman sync",
+                List.of(Cause.NOT_IN_PLAN),
+                List.of(),
+                List.of())));
   }
 
   /// Records that a rebuilt wheel's hash differs from the one in the verified file.

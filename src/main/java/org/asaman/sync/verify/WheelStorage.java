@@ -8,10 +8,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.asaman.engine.service.BuildService;
+import org.asaman.formats.problem.Attempt;
 import org.asaman.sync.read.ProjectGit;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.WheelFile;
+import org.asaman.sync.write.TrackedFiles;
 import org.asaman.sync.write.WheelOwnership;
 
 /// Says whether a project commits its wheels, or keeps only local copies of them.
@@ -40,8 +42,20 @@ record WheelStorage(boolean isOutsideGit, Set<Path> outdated) {
             || Files.notExists(request.output(), LinkOption.NOFOLLOW_LINKS);
     boolean commitsWheels =
         request.layout().settings().option("--wheels-from").isEmpty()
-            && project.allWheels().stream()
-                .anyMatch(wheel -> project.listed().has(wheel) && !ignored.contains(wheel.file()));
+            && areCommitted(
+                project.allWheels().stream()
+                    .filter(wheel -> project.listed().has(wheel) && !ignored.contains(wheel.file()))
+                    .toList(),
+                new TrackedFiles(request.output(), engine.environment()));
     return new WheelStorage(isFolder && !commitsWheels, outdated);
+  }
+
+  /// Without a repository, as in an exported tree, only the build records show that these wheels
+  /// are no downloads.
+  private static boolean areCommitted(List<WheelFile> wheels, TrackedFiles tracked) {
+    return wheels.stream().anyMatch(WheelFile::hasRecordFile)
+        || !Attempt.get(() -> tracked.among(wheels.stream().map(WheelFile::file).toList()))
+            .orElse(List.of())
+            .isEmpty();
   }
 }

@@ -17,17 +17,17 @@ import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.toml.Table;
 
 /// What git has of the files in the wheel folder.
-final class TrackedFiles {
+public final class TrackedFiles {
   private final Git git;
   private final Supplier<Map<String, String>> blobIds;
 
-  TrackedFiles(Path folder, Map<String, String> environment) {
+  public TrackedFiles(Path folder, Map<String, String> environment) {
     git = new Git(folder.toAbsolutePath(), environment, Duration.ofMinutes(1), Table.LOCK_LIMIT);
     blobIds = new Lazy<>(this::readBlobIds);
   }
 
   /// Returns the given files that git tracks.
-  List<Path> among(List<Path> files) {
+  public List<Path> among(List<Path> files) {
     if (files.isEmpty() || !isInRepository(files.getFirst())) {
       return List.of();
     }

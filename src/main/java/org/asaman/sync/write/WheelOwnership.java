@@ -4,7 +4,9 @@ import java.io.File;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -39,6 +41,7 @@ public final class WheelOwnership {
   private final OutputInputs folder;
   private final Store store;
   private final ProjectGit git;
+  private final Map<String, Boolean> inHistory = new HashMap<>();
   private final Digest key;
 
   /// The wheels that earlier syncs wrote, as a `git pull` can drop them from the verified file.
@@ -138,7 +141,8 @@ public final class WheelOwnership {
   public boolean wrote(WheelFile wheel) {
     return remembered.contains(identity(wheel))
         || isNoted(wheel)
-        || (!listed.has(wheel) && isOfAnotherCommit(wheel));
+        || (!listed.has(wheel)
+            && inHistory.computeIfAbsent(identity(wheel), _ -> isOfAnotherCommit(wheel)));
   }
 
   /// Whether a commit lists this wheel as built or downloaded. One that the user supplied does not

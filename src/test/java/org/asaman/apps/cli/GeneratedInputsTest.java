@@ -58,10 +58,9 @@ final class GeneratedInputsTest {
 
   /// The output of the commands that need no wheel file.
   private static List<String> listings() throws IOException {
-    return List.of(
-        part(),
-        ends(1, affected("tool<2", "wheels"), "built with tool 1.0"),
-        ends(1, affected("tool<2", "."), "built with tool 1.0"));
+    Commands.Result wheels = affected("tool<2", "wheels");
+    ends(1, wheels, "built with tool 1.0");
+    return List.of(part(), wheels.out(), affected("tool<2", ".").out());
   }
 
   private static String sbom() {
@@ -127,6 +126,7 @@ final class GeneratedInputsTest {
     world.shell("cp ../marked/wheels/demo* wheels");
     String missing = "wheel of demo==1.0: not found";
     ends(1, world.generate("--check"), missing);
+    ends(1, affected("tool", "wheels"), "not searched, as no verified file lists them: demo-1.0");
     ends(1, world.generate("--format", "pylock"), missing);
     ends(1, world.generate("-w", world.app.resolve("wheels").toString()), missing);
   }
@@ -143,9 +143,17 @@ final class GeneratedInputsTest {
   void noCommandDescribesAProjectThatNeedsASync(String change) throws Exception {
     world.shell(change);
     ends(1, world.generate("-o", world.app.resolve("part.txt").toString()), "run asaman sync");
-    ends(1, affected("tool<2", "wheels"), "run asaman sync");
+    ends(1, affected("tool<2", "wheels"), "built with tool 1.0", "run asaman sync");
     ends(1, world.files.run("sbom", world.app.toString()), "run asaman sync");
     assertThat(world.app.resolve("part.txt")).doesNotExist();
+  }
+
+  @Test
+  void aMissingWheelFailsOnlyWhereWheelsAreCommitted() throws Exception {
+    world.shell("rm wheels/*.json " + DEMO);
+    ends(1, world.verify(), "its wheel is missing");
+    world.shell("git rm -rq --cached wheels");
+    ends(0, world.verify(), "2 of 2 wheels match");
   }
 
   @Test
@@ -178,7 +186,8 @@ final class GeneratedInputsTest {
             ends(
                 1,
                 world.files.runWithStore(cache, "verify", wheels),
-                "other-1.0-py3-none-any.whl is outdated",
+                "other-1.0-py3-none-any.whl",
+                "is outdated",
                 "run asaman sync"))
         .doesNotContain("who ", "changed", "differs");
     ends(

@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
+import org.asaman.apps.cli.terminal.Console;
 import org.asaman.testing.Commands;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.SdistBuilder;
@@ -92,6 +94,23 @@ final class LockChoicesTest {
     assertThat(ends(0, world.verify())).doesNotContain("rules out");
     world.write("uv.toml", "exclude-newer = '9000 weeks'\n");
     ends(0, world.verify(), "which exclude-newer rules out");
+  }
+
+  @Test
+  void aDateOfTheVerifiersMachineOnlyWarns() {
+    Commands commands =
+        new Commands(
+            folder,
+            Optional.of(world.files.index),
+            (variables, out, err, arguments) -> {
+              variables.put("UV_EXCLUDE_NEWER", "2020-01-01");
+              return new Program("asaman", new Console(variables, out, err)).run(arguments);
+            });
+    ends(
+        0,
+        commands.run("verify", world.app.resolve("wheels").toString()),
+        "which exclude-newer rules out");
+    ends(0, commands.run("sbom", world.app.toString()), "pkg:pypi/demo@1.0");
   }
 
   @Test

@@ -126,6 +126,6 @@ final class PublishedMachineCodeTest {
         1,
         verify("-v"),
         "(and " + (changes.size() - 1) + " more files)",
-        "again with --require compiled");
+        "run asaman verify fast==1.0");
   }
 }

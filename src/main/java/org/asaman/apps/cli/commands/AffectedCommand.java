@@ -9,6 +9,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.asaman.apps.cli.terminal.ExitCode;
+import org.asaman.apps.cli.terminal.Progress;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.proof.evidence.BuildTools;
@@ -51,10 +53,12 @@ public final class AffectedCommand extends ProgramCommand {
     List<Path> places = folders.isEmpty() ? BuildInventory.defaultFolders() : folders;
     refuseIf(
         places.isEmpty(), "there is neither a folder wheels nor evidence here", "name a folder");
-    BuildInventory inventory = BuildInventory.read(places, console.environment());
+    BuildInventory inventory =
+        BuildInventory.read(
+            places, console.environment(), event -> console.note(Progress.line(event, false)));
     List<BuildTools> builds = inventory.all();
     refuseIf(
-        builds.isEmpty(),
+        builds.isEmpty() && inventory.outdated().isEmpty(),
         "there is neither a build record nor a signed result",
         "name the folder of your wheels or of signed results");
     SortedSet<String> lines = new TreeSet<>();
@@ -68,6 +72,7 @@ public final class AffectedCommand extends ProgramCommand {
           .forEach(library -> lines.add(wheel + "  may bundle " + library));
     }
     lines.forEach(console::line);
+    AsamanException.throwIfAny(inventory.outdated());
     Set<String> known = inventory.knownHashes();
     String unknown =
         builds.stream()
