@@ -55,7 +55,7 @@ def test_affected_finds_a_library_whatever_the_record_says_and_without_the_wheel
     asaman("affected 'openssl<3'", "none of 2 wheels")
     checkout.run("rm -r wheels")
     asaman("affected openssl", re.compile("psycopg2-.* may bundle openssl 3"), code=1)
-    asaman("affected 'openssl<3'", "none of 2 wheels")
+    asaman("affected 'openssl<3'", "not known", "asaman sync --locked", code=1)
 
 
 def test_a_pin_must_meet_the_setting_libraries(checkout, asaman):

@@ -96,7 +96,7 @@ public record RevisionName(String name) {
 
   private static List<String> remotes(Git git) {
     return Stream.concat(
-            Stream.of("origin"),
+            Stream.of("origin", "upstream"),
             git.find("config", "--name-only", "--get-regexp", "^remote\\..*\\.url$").stream()
                 .flatMap(String::lines)
                 .map(key -> key.replaceAll("^remote\\.|\\.url$", "")))

@@ -23,13 +23,14 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.sbom.Component;
 import org.asaman.formats.sbom.UpstreamProject;
 import org.asaman.formats.sbom.WheelSbom;
+import org.asaman.formats.wheel.WheelName;
 import tools.jackson.databind.JsonNode;
 
 /// What a wheel was built with, as asaman's lock, its build record or a statement on it says.
 ///
 /// @param isPublished whether the wheel was built by somebody else, and only rebuilt with these
 /// @param packages as package URLs
-/// @param isComplete whether `packages` and `candidates` name everything that went into the wheel
+/// @param isComplete whether `packages` names everything that went into the wheel
 /// @param candidates the libraries that its build could bundle, if the wheel is not there to tell
 /// @param declared what the wheel itself names, which may be incomplete
 public record BuildTools(
@@ -44,38 +45,39 @@ public record BuildTools(
 
   /// Describes a wheel of a synced project by its pins and, if its file is there, by its content.
   ///
-  /// @param isRepaired whether its build bundled the libraries that it needs
-  public static BuildTools of(String fileName, ShippedWheel shipped, boolean isRepaired) {
+  /// @param repairs whether the project bundles libraries into its wheels
+  public static BuildTools of(String fileName, ShippedWheel shipped, boolean repairs) {
     Part wheel = shipped.wheel();
     if (shipped.isPublished()) {
       return unknown(fileName, wheel.sha256(), wheel.file());
     }
+    boolean isPure = WheelName.tryParse(fileName).filter(WheelName::isForAnyPlatform).isPresent();
     List<Component> embedded = new EmbeddedComponents(shipped).all();
     List<String> packages =
         Stream.of(
                 shipped.tools().stream()
                     .map(tool -> Component.purl("pypi", tool.name(), tool.version())),
                 RepairTools.PINS.stream()
-                    .filter(_ -> isRepaired)
+                    .filter(_ -> repairs && !isPure)
                     .map(tool ->
                         Component.purl("pypi", tool.name().value(), tool.version().toString())),
                 embedded.stream().map(Component::purl))
             .flatMap(purls -> purls)
             .toList();
-    boolean hidesLibraries = isRepaired && wheel.file().isEmpty();
+    // Only the file shows what a build has bundled, or linked statically from its own source.
+    boolean hidesLibraries = !isPure && wheel.file().isEmpty();
     List<Component> candidates =
         shipped.toolchain().stream()
             .filter(_ -> hidesLibraries)
             .map(pin -> Component.of(pin.name(), pin.version().orElse(""), ""))
             .toList();
-    // Only a hermetic build, which pins its Python too, takes no library from its machine.
-    boolean isHermetic = shipped.toolchain().stream().anyMatch(pin -> pin.name().equals("python"));
+
     return new BuildTools(
         fileName,
         wheel.sha256(),
         false,
         packages,
-        !hidesLibraries || isHermetic,
+        !hidesLibraries,
         candidates,
         embedded.stream().filter(component -> !PURL.matcher(component.purl()).matches()).toList());
   }
@@ -84,7 +86,7 @@ public record BuildTools(
     return new BuildTools(
         fileName,
         sha256,
-        false,
+        true,
         List.of(),
         false,
         List.of(),

@@ -3,6 +3,7 @@ package org.asaman.proof.verify;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.wheel.Tag;
@@ -26,6 +27,10 @@ import org.asaman.proof.tree.WheelTree;
 record PublishedMachineCode(Set<String> files) {
   private static final Set<Rule> ADDITIONS =
       Set.of(Rule.ADDED_FILE, Rule.MISPLACED_FILE, Rule.UNEXPECTED_MACHINE_CODE);
+  private static final Pattern LIBRARY = Pattern.compile(".*\\.(so(\\.[\\d.]+)?|dylib|dll|pyd|a)");
+
+  /// A bundled library, or a private extension module such as `_cffi_backend`.
+  private static final Pattern BESIDE_PACKAGE = Pattern.compile("[^/]+\\.(dy)?libs/[^/]+|_[^/]+");
 
   /// Returns empty for a wheel whose rebuild needs no compiler, and for one that only asaman's lock
   /// chooses.
@@ -51,8 +56,9 @@ record PublishedMachineCode(Set<String> files) {
     }
     Set<String> packages =
         screening.origins().stream()
-            .filter(
-                origin -> origin.kind() == FileOrigin.Kind.COPIED && origin.path().endsWith(".py"))
+            .filter(origin ->
+                origin.kind() == FileOrigin.Kind.COPIED
+                    || origin.kind() == FileOrigin.Kind.MACHINE_CODE)
             .map(origin -> topFolder(origin.path()))
             .filter(folder -> folder.matches("\\w+/"))
             .collect(Collectors.toSet());
@@ -68,17 +74,22 @@ record PublishedMachineCode(Set<String> files) {
   }
 
   /// Whether a file is machine code, or data that a compilation writes beside it, such as a header
-  /// of Cython.
+  /// of Cython. It must not replace a script, or lie in the folder of another project's package.
   private boolean isBuildOutput(Finding finding, Set<String> packages) {
     String path = finding.member();
     boolean isAdded = ADDITIONS.contains(finding.rule());
     if ((!isAdded && finding.rule() != Rule.CHANGED_FILE) || FileRole.mayRunAtStart(path)) {
       return false;
     }
-    return files.contains(path)
-        || (finding.role() == FileRole.DATA
-            && packages.contains(topFolder(path))
-            && (isAdded || InertFile.isForDevelopers(path)));
+    boolean isInPackage = packages.contains(topFolder(path));
+    if (files.contains(path)) {
+      // auditwheel and strip change a library that the sdist already contains.
+      return (isAdded || LIBRARY.matcher(path).matches())
+          && (isInPackage || BESIDE_PACKAGE.matcher(path).matches());
+    }
+    return isInPackage
+        && finding.role() == FileRole.DATA
+        && (isAdded || InertFile.isForDevelopers(path));
   }
 
   private static String topFolder(String path) {

@@ -150,10 +150,12 @@ public record BuildInventory(
     }
     WheelFile wheel = planned.chosenWheel();
     return List.of(
-        BuildTools.of(
-            wheel.fileName(),
-            LockedBuilds.describe(planned, wheel.hash()),
-            repairs && !wheel.name().isForAnyPlatform()));
+        BuildTools.of(wheel.fileName(), LockedBuilds.describe(planned, wheel.hash()), repairs));
+  }
+
+  /// Whether a wheel that a synced project builds is not there to be searched.
+  public boolean lacksOwnWheels() {
+    return synced.stream().anyMatch(build -> !build.isComplete() && !build.isPublished());
   }
 
   public List<BuildTools> all() {

@@ -2,9 +2,11 @@ package org.asaman.sync.describe;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.asaman.engine.environment.BuildPin;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.evidence.Part;
@@ -37,7 +39,7 @@ public final class LockedBuilds {
             new ShippedWheel(
                 wheel,
                 ShippedWheel.listed(entry.sdist()),
-                lock.pins(entry).stream().map(pin -> tool(pin, lock)).toList(),
+                tools(entry, lock),
                 lock.toolchain()
                     .map(shared -> shared.with(entry.pins()).packages())
                     .orElse(List.of()),
@@ -48,12 +50,24 @@ public final class LockedBuilds {
         .orElseGet(() -> ShippedWheel.withoutBuild(wheel, true));
   }
 
+  /// Returns a package's build tools, and then the tools that built any of them from source.
+  private static List<Part> tools(LockedPackage entry, BuildLock lock) {
+    return Stream.concat(
+            Stream.of(entry),
+            lock.withSourceTools(entry.release()).stream()
+                .flatMap(tool -> Stream.ofNullable(lock.packages().get(tool))))
+        .flatMap(user -> lock.pins(user).stream())
+        .map(pin -> tool(pin, lock))
+        .distinct()
+        .toList();
+  }
+
   /// A build tool gets a hash only if the lock allows a single wheel of it.
   private static Part tool(BuildPin pin, BuildLock lock) {
     List<String> hashes =
         lock.files(pin).orElse(List.of()).stream()
             .filter(DistributionFile::isWheel)
-            .flatMap(file -> file.sha256().stream())
+            .map(file -> file.sha256().orElse(""))
             .toList();
     return new Part(
         pin.name().value(),

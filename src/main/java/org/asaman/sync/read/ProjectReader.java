@@ -48,6 +48,14 @@ public final class ProjectReader {
     boolean describes = request.mode() == SyncRequest.Mode.DESCRIBE;
     // Only a sync follows this machine's Python, and its settings of pip and uv.
     boolean ignoresMachine = describes || request.verifies();
+    // `verify wheels` proves no build record, so a description must not depend on one.
+    if (describes && layout.hasTable()) {
+      wheels
+          .values()
+          .forEach(candidates ->
+              candidates.replaceAll(wheel ->
+                  new WheelFile(wheel.file(), wheel.digest(), Optional.empty(), wheel.origin())));
+    }
     SyncProject project =
         new SyncProject(
             request,

@@ -90,6 +90,22 @@ final class GeneratedInputsTest {
   }
 
   @Test
+  void aRecordChangesNoDescriptionOfAFileWithoutNotes() throws Exception {
+    world.shell(DROP_NOTES + "; sed -i s/tool/forged/ " + RECORD);
+    assertThat(listings()).isEqualTo(honestListings);
+    assertThat(sbom()).isEqualTo(honestSbom);
+  }
+
+  @Test
+  void theToolsOfABuildToolAreListedToo() throws Exception {
+    world.files.sdist("maker", "1.0", "tool");
+    world.write(
+        "requirements.txt", SyncWorld.pin("user", world.files.sdist("user", "1.0", "maker")));
+    ends(0, world.sync("--exclude-newer", "2025-01-01"));
+    ends(1, affected("tool", "wheels"), "user-1.0", "built with tool 1.0");
+  }
+
+  @Test
   void evidenceDescribesTheRebuildInsteadOfTheRecord() throws Exception {
     world.shell("sed -i s/tool/forged/ " + RECORD);
     ends(

@@ -29,7 +29,9 @@ final class PublishedMachineCodeTest {
           "fast_core/api.h",
           "int old;\n",
           "fast_core/roots.pem",
-          "trusted\n");
+          "trusted\n",
+          "fast_core/run",
+          "#!python\n");
 
   @TempDir Path folder;
   private LockWorld world;
@@ -119,7 +121,12 @@ final class PublishedMachineCodeTest {
             "certifi/cacert.pem",
             "start.pth")
         .forEach(path -> changes.put(path, "import marker\n"));
-    Stream.of("sitecustomize.so", "fast_core/binary.py")
+    Stream.of(
+            "sitecustomize.so",
+            "fast_core/binary.py",
+            "fast_core/run",
+            "other/__init__.so",
+            "fast-1.0.data/scripts/pytest")
         .forEach(path -> changes.put(path, MACHINE_CODE));
     sync(changes);
     ends(

@@ -89,6 +89,9 @@ public final class AffectedCommand extends ProgramCommand {
     if (!unknown.isEmpty()) {
       console.line("not known what these were built with: " + unknown);
     }
+    if (inventory.lacksOwnWheels()) {
+      console.note("note: to search your own wheels too, fetch them with asaman sync --locked");
+    }
     return lines.isEmpty() && unknown.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
   }
 }
