@@ -54,6 +54,7 @@ final class EarlierStateTest {
     "tags/origin/trunk, HEAD...origin/trunk",
     "tags/origin/unfetched, origin/unfetched",
     "tags/origin, origin",
+    "tags/upstream/main, upstream/main",
     "tags/trunk, trunk",
     "tags/stable, stable",
     "tags/HEAD, HEAD",
