@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockKind;
@@ -43,38 +44,45 @@ public final class ProjectReader {
     ProjectOptions.BuildMatrix matrix = options.resolve();
     SyncRequest request = matrix.request();
     VerifiedFileIndex listed = verifiedFile(request);
-    Map<Release, List<WheelFile>> wheels = WheelFile.readAll(request.output());
+    Map<Release, List<WheelFile>> wheels = wheels(request, listed);
     InputFiles.Lock lock = files.lockOf(request.input());
     boolean describes = request.mode() == SyncRequest.Mode.DESCRIBE;
     // Only a sync follows this machine's Python, and its settings of pip and uv.
     boolean ignoresMachine = describes || request.verifies();
-    // `verify wheels` proves no build record, so a description must not depend on one.
-    if (describes && layout.hasTable()) {
-      wheels
-          .values()
-          .forEach(candidates ->
-              candidates.replaceAll(wheel ->
-                  new WheelFile(wheel.file(), wheel.digest(), Optional.empty(), wheel.origin())));
+    return new SyncProject(
+        request,
+        files,
+        matrix.targets(),
+        lock.readable(),
+        Optional.empty(),
+        lockDifferences(request, matrix.targets(), lock).stream()
+            .filter(difference -> !ignoresMachine || !difference.mayDependOnMachine(request.kind()))
+            .toList(),
+        describes || request.sources().hasWheelhouse()
+            ? listed.withAssumedSeals(assumedSeals(request, matrix.targets(), listed, wheels))
+            : listed,
+        wheels);
+  }
+
+  /// Reads the output folder. A description sees only what `verify wheels` proves: the listed
+  /// wheels, without their build records.
+  private static Map<Release, List<WheelFile>> wheels(SyncRequest request, VerifiedFileIndex listed)
+      throws InterruptedException {
+    Map<Release, List<WheelFile>> wheels = new TreeMap<>(WheelFile.readAll(request.output()));
+    if (request.mode() == SyncRequest.Mode.DESCRIBE) {
+      wheels.replaceAll((_, candidates) ->
+          candidates.stream()
+              // A pointer of Git LFS stays, so that an error can name it as the cause.
+              .filter(wheel -> listed.has(wheel) || LfsPointer.is(wheel.file()))
+              // In an older project, only its record shows that a wheel is outdated.
+              .map(wheel ->
+                  request.layout().hasTable()
+                      ? new WheelFile(
+                          wheel.file(), wheel.digest(), Optional.empty(), wheel.origin())
+                      : wheel)
+              .toList());
     }
-    SyncProject project =
-        new SyncProject(
-            request,
-            files,
-            matrix.targets(),
-            lock.readable(),
-            Optional.empty(),
-            lockDifferences(request, matrix.targets(), lock).stream()
-                .filter(
-                    difference -> !ignoresMachine || !difference.mayDependOnMachine(request.kind()))
-                .toList(),
-            describes || request.sources().hasWheelhouse()
-                ? listed.withAssumedSeals(assumedSeals(request, matrix.targets(), listed, wheels))
-                : listed,
-            wheels);
-    // A pointer of Git LFS stays, so that an error can name it as the reason for a missing wheel.
-    return describes
-        ? project.withWheels(wheel -> listed.has(wheel) || LfsPointer.is(wheel.file()))
-        : project;
+    return wheels;
   }
 
   /// For `verify wheels`, a damaged file lists nothing. That fails the check, and is no error of
