@@ -49,9 +49,9 @@ def pack_wheel(files):
     return packed.getvalue()
 
 
-def wheel(name, version, files, more_metadata=""):
-    info = {"METADATA": metadata(name, version, more_metadata), "WHEEL": "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n"}
-    return {f"{name}-{version}-py3-none-any.whl": pack_wheel(files | {f"{name}-{version}.dist-info/{file}": info[file] for file in info})}
+def wheel(name, version, files, more_metadata="", tag="py3-none-any"):
+    info = {"METADATA": metadata(name, version, more_metadata), "WHEEL": f"Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: {tag}\n"}
+    return {f"{name}-{version}-{tag}.whl": pack_wheel(files | {f"{name}-{version}.dist-info/{file}": info[file] for file in info})}
 
 
 def tiny(*names):

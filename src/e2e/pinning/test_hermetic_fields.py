@@ -60,3 +60,15 @@ def test_only_the_settings_let_a_patch_release_of_python_drop_a_build_requiremen
     asaman("verify wheels", f"name {version} in the setting 'python'", code=1)
     project.run(f"sed -i 's/\"3.11\"/\"{version}\"/' asaman.toml")
     asaman("verify wheels")
+
+
+def test_a_published_wheel_that_two_pythons_share_must_be_the_best_for_both(project, asaman, index):
+    ((file, content),) = wheel("closed", "1.0", {"closed.py": ""}).items()
+    project.write({"requirements.txt": index.publish({file: content}), "asaman.toml": 'only-binary = ["closed"]\n'})
+    project.run(f"{SYNC} --python 3.11 --python 3.12")
+    asaman("verify wheels")
+    better = wheel("closed", "1.0", {"closed.py": "FIXED = 1"}, tag="py312-none-any")
+    project.write({"requirements.txt": index.publish({file: content} | better)})
+    asaman("verify wheels", "closed-1.0-py312-none-any.whl fits better", "asaman lock --upgrade closed", code=1)
+    project.run(f"asaman lock --upgrade closed; {SYNC}")
+    asaman("verify wheels")

@@ -129,7 +129,7 @@ record TrustedRevision(
                     && other.wheelHashes().equals(line.wheelHashes()))
         && planned
             .published()
-            .map(file -> !line.wheelHashes().isEmpty() && old.get().published().contains(file))
+            .map(_ -> !line.wheelHashes().isEmpty() && pinsSamePublished(planned))
             .orElseGet(() ->
                 old.get().pinsAlike(release, current)
                     && hasInstallerSettings(planned)
@@ -138,6 +138,13 @@ record TrustedRevision(
                     && (listed.notesOf(release).isEmpty()
                         ? wheel.hasOriginalTags()
                         : isNoted(planned, wheel)));
+  }
+
+  /// Whether the revision took the same published wheel for this Python and platform.
+  boolean pinsSamePublished(PlannedWheel planned) {
+    return lock.flatMap(targets -> targets.find(planned.target().lock().target()))
+        .filter(old -> old.published().contains(planned.published().orElseThrow()))
+        .isPresent();
   }
 
   /// Whether asaman's lock agrees with the current build settings of pip and uv for this package.

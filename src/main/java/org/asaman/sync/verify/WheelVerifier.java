@@ -131,11 +131,19 @@ final class WheelVerifier {
                 + planned.line().origin());
         continue;
       }
-      if (planned.action() == PlannedWheel.Action.SHARE
-          || !seen.add(WheelRebuilds.Key.of(planned))) {
+      boolean isShared = planned.action() == PlannedWheel.Action.SHARE;
+      if (!isShared && !seen.add(WheelRebuilds.Key.of(planned))) {
         continue;
       }
       try {
+        // A shared wheel must also be the best one for this target.
+        if (planned.published().isPresent()
+            && !(trusted.pinsSamePublished(planned) && isUnchanged(plan.original(planned)))) {
+          planned.requireBestPublished(pythons, () -> project.indexesOfBuilds(planner).sdists());
+        }
+        if (isShared) {
+          continue;
+        }
         rebuilds.fileInFolder(planned).map(WheelFile::file).ifPresent(LfsPointer::refuse);
         if (rebuilds.of(planned).isEmpty() && isUnchanged(planned)) {
           unchanged.accept(
@@ -148,7 +156,6 @@ final class WheelVerifier {
                   + project.request().output()
                   + "; run asaman sync --locked");
         } else if (planned.published().isPresent()) {
-          planned.requireBestPublished(pythons, () -> project.indexesOfBuilds(planner).sdists());
           published(planned).ifPresent(published::add);
         } else {
           own(planned).ifPresent(own::add);
@@ -174,11 +181,8 @@ final class WheelVerifier {
     }
 
     if (rebuild.isPresent() && rebuild.get().verdict().isEmpty()) {
-      // A package that is missing from the verified file is reported elsewhere, so skip it here.
-      if (project.listed().has(wheel.get().name().release())) {
-        hasWrongHash = true;
-        errors.addWrongHash(wheel.get(), request.verifiedFile());
-      }
+      hasWrongHash = true;
+      errors.addWrongHash(wheel.get(), request.verifiedFile());
       return Optional.empty();
     }
     ExpectedInputs expected = planned.expectedInputs(wheel.get().name());
