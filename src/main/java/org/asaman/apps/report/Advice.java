@@ -18,7 +18,6 @@ import org.asaman.proof.recipe.InputsUsed;
 /// @param rules the ids of the rules and causes behind them, the worst first
 /// @param accept whether one can be accepted
 record Advice(Optional<String> rebuild, Set<String> hints, Set<String> rules, boolean accept) {
-
   static final String ACCEPT =
       "To accept a finding after a look, run asaman verify again with --accept.";
 
@@ -48,7 +47,7 @@ record Advice(Optional<String> rebuild, Set<String> hints, Set<String> rules, bo
         group.first().hasInputs(InputsUsed.Kind.PUBLISHED)
             ? "with a compiler installed, run asaman verify "
                 + group.first().artifact().release().map(ShellWords::quote).orElse("NAME==VERSION")
-                + "."
+                + ". If that matches, accept the finding."
             : "run asaman verify without --quick.";
     return Optional.of("A rebuild may explain it: " + command).filter(_ -> rebuildMayHelp(group));
   }

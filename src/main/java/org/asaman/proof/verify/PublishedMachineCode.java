@@ -3,9 +3,11 @@ package org.asaman.proof.verify;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.Tag;
 import org.asaman.proof.input.SyncedWheels;
 import org.asaman.proof.model.FileOrigin;
@@ -16,6 +18,7 @@ import org.asaman.proof.model.Screening;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.rules.DeclaredCode;
 import org.asaman.proof.rules.InertFile;
+import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.WheelTree;
 
 /// The machine code in a published wheel that the settings of a synced project name.
@@ -24,13 +27,16 @@ import org.asaman.proof.tree.WheelTree;
 /// must still be that of its sdist.
 ///
 /// @param files the extension modules, programs and bundled libraries, by their paths in the wheel
-record PublishedMachineCode(Set<String> files) {
+record PublishedMachineCode(ProjectName project, Set<String> files) {
   private static final Set<Rule> ADDITIONS =
       Set.of(Rule.ADDED_FILE, Rule.MISPLACED_FILE, Rule.UNEXPECTED_MACHINE_CODE);
+  private static final Pattern PACKAGE_FOLDER =
+      Pattern.compile("([^/]+\\.data/(pure|plat)lib/)?\\w+/");
   private static final Pattern LIBRARY = Pattern.compile(".*\\.(so(\\.[\\d.]+)?|dylib|dll|pyd|a)");
 
-  /// A bundled library, or a private extension module such as `_cffi_backend`.
-  private static final Pattern BESIDE_PACKAGE = Pattern.compile("[^/]+\\.(dy)?libs/[^/]+|_[^/]+");
+  /// The modules that the `.pth` files of virtualenv, uv and setuptools import at every start.
+  private static final Pattern STARTUP_MODULE =
+      Pattern.compile("_virtualenv|_distutils_hack|__editable__.*");
 
   /// Returns empty for a wheel whose rebuild needs no compiler, and for one that only asaman's lock
   /// chooses.
@@ -43,7 +49,9 @@ record PublishedMachineCode(Set<String> files) {
           tree.paths().stream()
               .filter(path -> DeclaredCode.isMachineCode(tree, path))
               .collect(Collectors.toSet());
-      return files.isEmpty() ? Optional.empty() : Optional.of(new PublishedMachineCode(files));
+      return files.isEmpty()
+          ? Optional.empty()
+          : Optional.of(new PublishedMachineCode(wheel.name().name(), files));
     } catch (AsamanException _) {
       return Optional.empty(); // The comparison reports a damaged wheel.
     }
@@ -59,8 +67,8 @@ record PublishedMachineCode(Set<String> files) {
             .filter(origin ->
                 origin.kind() == FileOrigin.Kind.COPIED
                     || origin.kind() == FileOrigin.Kind.MACHINE_CODE)
-            .map(origin -> topFolder(origin.path()))
-            .filter(folder -> folder.matches("\\w+/"))
+            .map(origin -> packageFolder(origin.path()))
+            .filter(folder -> !folder.isEmpty())
             .collect(Collectors.toSet());
     List<Finding> findings =
         screening.findings().stream()
@@ -81,18 +89,34 @@ record PublishedMachineCode(Set<String> files) {
     if ((!isAdded && finding.rule() != Rule.CHANGED_FILE) || FileRole.mayRunAtStart(path)) {
       return false;
     }
-    boolean isInPackage = packages.contains(topFolder(path));
+    boolean isInPackage = packages.contains(packageFolder(path));
     if (files.contains(path)) {
       // auditwheel and strip change a library that the sdist already contains.
       return (isAdded || LIBRARY.matcher(path).matches())
-          && (isInPackage || BESIDE_PACKAGE.matcher(path).matches());
+          && (isInPackage || isBesidePackage(path, packages));
     }
     return isInPackage
         && finding.role() == FileRole.DATA
         && (isAdded || InertFile.isForDevelopers(path));
   }
 
-  private static String topFolder(String path) {
-    return path.substring(0, path.indexOf('/') + 1);
+  /// Whether a file outside the wheel's packages belongs to its project: a bundled library, a
+  /// program or module with the project's name, or a private module such as `_cffi_backend`.
+  private boolean isBesidePackage(String path, Set<String> packages) {
+    String name = FilePaths.topName(path.replaceFirst("^[^/]+\\.data/scripts/", ""));
+    boolean hasProjectName = (ProjectName.normalise(name) + "-").startsWith(project.value() + "-");
+    if (path.matches("[^/]+\\.(libs|dylibs|data/scripts)/[^/]+")) {
+      return hasProjectName || packages.contains(name + "/");
+    }
+    boolean isPrivate = name.startsWith("_") || name.endsWith("__mypyc");
+    return !path.contains("/")
+        && (hasProjectName || isPrivate)
+        && !STARTUP_MODULE.matcher(name).matches();
+  }
+
+  /// Returns the folder of the top-level package that contains this file, or an empty string.
+  private static String packageFolder(String path) {
+    Matcher folder = PACKAGE_FOLDER.matcher(path);
+    return folder.lookingAt() ? folder.group() : "";
   }
 }

@@ -90,7 +90,11 @@ final class PublishedMachineCodeTest {
   void machineCodeLibrariesAndGeneratedDataPassWithoutABuild() throws IOException {
     sync(
         Map.of(
-            "other.libs/libssl-0123abcd.so.3",
+            "fast.libs/libssl-0123abcd.so.3",
+            MACHINE_CODE,
+            "fast_ext.abi3.so",
+            MACHINE_CODE,
+            "fast-1.0.data/scripts/fast",
             MACHINE_CODE,
             "fast_core/api.h",
             "int newer;\n",
@@ -123,6 +127,8 @@ final class PublishedMachineCodeTest {
         .forEach(path -> changes.put(path, "import marker\n"));
     Stream.of(
             "sitecustomize.so",
+            "_virtualenv.so",
+            "numpy.libs/libopenblas.so",
             "fast_core/binary.py",
             "fast_core/run",
             "other/__init__.so",
