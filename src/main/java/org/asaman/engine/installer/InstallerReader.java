@@ -189,17 +189,13 @@ public final class InstallerReader {
         .variable("UV_NO_BINARY_PACKAGE")
         .ifPresent(names -> noBinary(names, "UV_NO_BINARY_PACKAGE"));
     Optional<Table> script = script();
-    List<Table> files = new ArrayList<>(script.stream().toList());
     Table own = uv.inherited();
-    for (Table file : uv.files(own)) {
-      file.tableIfAny("pip").filter(_ -> pip).ifPresent(files::add);
-      files.add(file);
-    }
+    // The project's dates bind a verification even if `UV_NO_CONFIG` hides them from uv.
+    uvTables(script, List.of(own), pip).forEach(file -> projectDates.addAll(readDates(file)));
+    List<Table> files = uvTables(script, uv.files(own), pip);
     for (Table file : files) {
-      List<Setting> dates = readDates(trusted(file));
-      readUv(file, dates);
+      readUv(trusted(file));
       if (file.file().equals(own.file()) || script.filter(file::equals).isPresent()) {
-        projectDates.addAll(dates);
         readVariables(file);
       } else if (file.has("extra-build-variables")) {
         unapplied.add(
@@ -215,6 +211,16 @@ public final class InstallerReader {
     if (files.stream().noneMatch(file -> file.file().equals(project.file()))) {
       readUvConstraints(project);
     }
+  }
+
+  /// Returns the tables of uv's settings, the one with the highest priority first.
+  private static List<Table> uvTables(Optional<Table> script, List<Table> files, boolean pip) {
+    List<Table> tables = new ArrayList<>(script.stream().toList());
+    for (Table file : files) {
+      file.tableIfAny("pip").filter(_ -> pip).ifPresent(tables::add);
+      tables.add(file);
+    }
+    return tables;
   }
 
   private Optional<Table> script() {
@@ -261,10 +267,10 @@ public final class InstallerReader {
     return dates;
   }
 
-  private void readUv(Table file, List<Setting> dates) {
+  private void readUv(Table file) {
     String where = file.file();
     readUvConstraints(file);
-    shared.addAll(dates);
+    shared.addAll(readDates(file));
     readConfigSettings(file);
     eachPackage(
         file,

@@ -96,16 +96,29 @@ final class LockChoicesTest {
     ends(0, world.verify(), "which exclude-newer rules out");
   }
 
+  private Commands withVariable(String name, String value) {
+    return new Commands(
+        folder,
+        Optional.of(world.files.index),
+        (variables, out, err, arguments) -> {
+          variables.put(name, value);
+          return new Program("asaman", new Console(variables, out, err)).run(arguments);
+        });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UV_NO_CONFIG, 1", "UV_EXCLUDE_NEWER, 2025-01-01"})
+  void theVerifiersMachineCannotLiftTheProjectsDate(String name, String value) {
+    world.write("uv.toml", "exclude-newer = '2020-01-01'\n");
+    ends(
+        1,
+        withVariable(name, value).run("verify", world.app.resolve("wheels").toString()),
+        "which exclude-newer rules out");
+  }
+
   @Test
   void aDateOfTheVerifiersMachineOnlyWarns() {
-    Commands commands =
-        new Commands(
-            folder,
-            Optional.of(world.files.index),
-            (variables, out, err, arguments) -> {
-              variables.put("UV_EXCLUDE_NEWER", "2020-01-01");
-              return new Program("asaman", new Console(variables, out, err)).run(arguments);
-            });
+    Commands commands = withVariable("UV_EXCLUDE_NEWER", "2020-01-01");
     ends(
         0,
         commands.run("verify", world.app.resolve("wheels").toString()),
