@@ -40,6 +40,10 @@ public record ProjectSbom(
           request.input(), "has no wheels of your own yet", "run asaman sync");
     }
     SyncPlan plan = Sync.plan(request, engine, listener);
+    if (!plan.wheels().stream().allMatch(PlannedWheel::hasInstallerSettings)) {
+      throw request.wouldChange(
+          request.lockFile(), List.of("the settings of your installer changed"));
+    }
     List<SyncTarget> targets = targets(plan);
     SyncPlan complete = withAllWheels(plan);
     // An installer could take any other hash in the verified file, which this list would then lack.

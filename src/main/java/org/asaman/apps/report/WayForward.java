@@ -3,6 +3,7 @@ package org.asaman.apps.report;
 import java.util.List;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.RepositoryOutcome;
+import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
 
 /// Says what to do about the failures that nobody can accept.
@@ -20,6 +21,9 @@ public final class WayForward {
 
   private static String advice(WheelGroup group) {
     VerificationResult wheel = group.first();
+    if (wheel.has(Cause.NOT_IN_PLAN) && wheel.result() == Result.UNKNOWN && Counts.isStray(wheel)) {
+      return "it is outdated; run asaman sync";
+    }
     if (wheel.has(Cause.CHANGED) || wheel.has(Cause.NOT_IN_PLAN)) {
       return "your files do not give it; find out who changed it, and restore or delete it";
     }

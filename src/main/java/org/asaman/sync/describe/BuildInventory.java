@@ -87,8 +87,11 @@ public record BuildInventory(
         if (!(e.problem() instanceof Problem.Outdated)) {
           throw e;
         }
-        // A sync would delete the wheels that the user asks about, so show what their records
-        // claim.
+        // A sync would delete the wheels that the user asks about, so search them now.
+        listener.warn(
+            "the project needs a sync, so the answer for "
+                + output.folder()
+                + " comes from unverified build records");
         outdated.add(e.problem());
         files.addAll(content);
       }

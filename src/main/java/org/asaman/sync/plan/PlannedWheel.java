@@ -3,11 +3,14 @@ package org.asaman.sync.plan;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.installer.InstallerConfig;
+import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockedPackage;
+import org.asaman.engine.lockfile.LockedSettings;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.Pins;
 import org.asaman.engine.plan.PublishedPlan;
@@ -133,6 +136,18 @@ public record PlannedWheel(
 
   private Pins.Locked pins(boolean strict) {
     return new Pins.Locked(lockFile(strict), target.lock(), entry().orElseThrow());
+  }
+
+  /// Whether asaman's lock agrees with the current build settings of pip and uv for this package.
+  public boolean hasInstallerSettings() {
+    BuildLock lock = target.lock();
+    return entry().stream()
+        .flatMap(entry -> lock.withSourceTools(entry.release()).stream())
+        .flatMap(release -> Stream.ofNullable(lock.packages().get(release)))
+        .allMatch(entry ->
+            LockedSettings.outdated(
+                    lockFile(false), entry, target.input().installer().of(entry.release().name()))
+                .isEmpty());
   }
 
   private PinFile lockFile(boolean strict) {

@@ -8,14 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockKind;
 import org.asaman.engine.lockfile.LockReader;
 import org.asaman.engine.lockfile.LockTargets;
-import org.asaman.engine.lockfile.LockedSettings;
 import org.asaman.engine.request.Settings;
 import org.asaman.engine.store.Owners;
 import org.asaman.engine.store.ScratchFolder;
@@ -24,7 +22,6 @@ import org.asaman.formats.config.Config;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.project.ProjectRoot;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.Release;
@@ -132,7 +129,7 @@ record TrustedRevision(
             .map(_ -> !line.wheelHashes().isEmpty() && pinsSamePublished(planned))
             .orElseGet(() ->
                 old.get().pinsAlike(release, current)
-                    && hasInstallerSettings(planned)
+                    && planned.hasInstallerSettings()
                     && Set.copyOf(listed.notesOf(release))
                         .equals(Set.copyOf(project.listed().notesOf(release)))
                     && (listed.notesOf(release).isEmpty()
@@ -145,18 +142,6 @@ record TrustedRevision(
     return lock.flatMap(targets -> targets.find(planned.target().lock().target()))
         .filter(old -> old.published().contains(planned.published().orElseThrow()))
         .isPresent();
-  }
-
-  /// Whether asaman's lock agrees with the current build settings of pip and uv for this package.
-  private boolean hasInstallerSettings(PlannedWheel planned) {
-    BuildLock pins = planned.target().lock();
-    PinFile file = project.files().lockOf(project.request().input()).file();
-    return pins.withSourceTools(planned.lockedRelease()).stream()
-        .flatMap(release -> Stream.ofNullable(pins.packages().get(release)))
-        .allMatch(entry ->
-            LockedSettings.outdated(
-                    file, entry, planned.target().input().installer().of(entry.release().name()))
-                .isEmpty());
   }
 
   /// Whether the verified file may still list the wheels of all platforms on one line. It may not

@@ -165,6 +165,29 @@ final class GeneratedInputsTest {
   }
 
   @Test
+  void affectedNamesWhatItCannotSearchInAProjectThatNeedsASync() throws Exception {
+    world.shell("rm " + LOCK + " " + RECORD);
+    assertThat(
+            ends(
+                1,
+                affected("unused", "wheels"),
+                "unverified build records",
+                "not known",
+                "demo-1.0"))
+        .doesNotContain("built with unused");
+  }
+
+  @Test
+  void aNewBuildSettingOfTheInstallerStopsTheSbom() {
+    world.write("uv.toml", "extra-build-dependencies.demo = ['extra']\n");
+    ends(
+        1,
+        world.files.run("sbom", world.app.toString()),
+        "your installer changed",
+        "run asaman sync");
+  }
+
+  @Test
   void aMissingWheelFailsOnlyWhereWheelsAreCommitted() throws Exception {
     world.shell("rm wheels/*.json " + DEMO);
     ends(1, world.verify(), "its wheel is missing");
@@ -201,7 +224,7 @@ final class GeneratedInputsTest {
     assertThat(
             ends(
                 1,
-                world.files.runWithStore(cache, "verify", wheels),
+                world.files.runWithStore(cache, "verify", wheels, "--accept", "--reason=update"),
                 "other-1.0-py3-none-any.whl",
                 "is outdated",
                 "run asaman sync"))

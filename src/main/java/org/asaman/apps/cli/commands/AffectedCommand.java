@@ -72,7 +72,6 @@ public final class AffectedCommand extends ProgramCommand {
           .forEach(library -> lines.add(wheel + "  may bundle " + library));
     }
     lines.forEach(console::line);
-    AsamanException.throwIfAny(inventory.outdated());
     Set<String> known = inventory.knownHashes();
     String unknown =
         builds.stream()
@@ -80,7 +79,7 @@ public final class AffectedCommand extends ProgramCommand {
             .map(BuildTools::wheel)
             .distinct()
             .collect(Collectors.joining(", "));
-    if (lines.isEmpty()) {
+    if (lines.isEmpty() && inventory.outdated().isEmpty()) {
       console.line(
           (known.size() == 1 ? "the wheel was not" : "none of " + known.size() + " wheels was")
               + " built with "
@@ -92,6 +91,7 @@ public final class AffectedCommand extends ProgramCommand {
     if (inventory.lacksOwnWheels()) {
       console.note("note: to search your own wheels too, fetch them with asaman sync --locked");
     }
+    AsamanException.throwIfAny(inventory.outdated());
     return lines.isEmpty() && unknown.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
   }
 }
