@@ -50,7 +50,7 @@ public record Counts(
         && !isStray(entry.result());
   }
 
-  /// Whether it stands for the files of a virtual environment that belong to no package.
+  /// Whether it stands for a generated file, or for installed files that belong to no package.
   static boolean isStray(VerificationResult entry) {
     return (entry.result() == Result.DIFFERS || entry.isAltered() || entry.has(Cause.NOT_IN_PLAN))
         && entry.artifact().version().isEmpty();

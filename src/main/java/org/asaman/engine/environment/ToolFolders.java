@@ -75,12 +75,12 @@ final class ToolFolders {
 
   /// Bytecode that a root's interpreter made is for builds in that root alone.
   private Path folder(Environment part, Set<String> mountPoints, ToolFiles files) {
+    // The prefix skips the folders of older versions, which have no digest to check against.
     String name =
         Digest.ofUtf8(
                 String.join(
                     "\0",
-                    "checked tools 1", // Older versions share the cache, but do not seal their
-                                       // folders.
+                    "checked tools 1",
                     part.digest().toString(),
                     interpreter.fingerprint(),
                     interpreter.site().identity(),

@@ -28,7 +28,8 @@ import tools.jackson.databind.JsonNode;
 
 /// What a wheel was built with, as asaman's lock, its build record or a statement on it says.
 ///
-/// @param isPublished whether the wheel was built by somebody else, and only rebuilt with these
+/// @param isPublished whether somebody else may have built the wheel, so that `packages` are those
+///   of a rebuild
 /// @param packages as package URLs
 /// @param isComplete whether `packages` names everything that went into the wheel
 /// @param candidates the libraries that its build could bundle, if the wheel is not there to tell

@@ -82,12 +82,12 @@ record CheckSequence(
             plan -> {
               List<Original> wheels = new ArrayList<>(plan.wheels());
               wheels.removeIf(
-                  one -> !depth.apply(one).needsScreen() && !rebuilds.searchesHere(one));
-              wheels.forEach(one ->
+                  wheel -> !depth.apply(wheel).needsScreen() && !rebuilds.searchesHere(wheel));
+              wheels.forEach(wheel ->
                   screens
-                      .cached(one)
+                      .cached(wheel)
                       .map(afterScreen)
-                      .ifPresent(found -> screened.put(one, found)));
+                      .ifPresent(result -> screened.put(wheel, result)));
               wheels.removeIf(screened::containsKey);
               return wheels;
             });

@@ -54,7 +54,7 @@ final class FolderHashes implements HashSource {
     this.variables = variables;
     this.host = host;
     this.listener = listener;
-    // The reader refuses the lock of a sync whose table was deleted.
+    // A synced project gets here after `[tool.asaman.sync]` was deleted, and then has no plan.
     this.plan =
         lock.hermetic().size() < 2 || layout.isSynced()
             ? Optional.empty()

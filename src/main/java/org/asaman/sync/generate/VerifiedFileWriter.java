@@ -119,7 +119,6 @@ public record VerifiedFileWriter(
 
   /// @param needsFiles whether the wheels of a synced project must be in their folder
   private HashSource source(Path input, boolean needsFiles) throws InterruptedException {
-
     ProjectLayout layout = ProjectLayout.of(input);
     return layout.isManaged()
         ? new SyncedHashes(

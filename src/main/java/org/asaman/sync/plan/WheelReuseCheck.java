@@ -31,8 +31,8 @@ import org.asaman.sync.verified.WheelNote;
 ///
 /// The verified file must list its hash, with a note that ties that hash to asaman's lock. Only in
 /// a file without such notes does the wheel's build record take their place. Both are claims, which
-/// `asaman verify wheels` checks with a rebuild. A sync that may build also gets a wheel again to
-/// replace a wrong record.
+/// `asaman verify wheels` checks with a rebuild. A sync that may build also rebuilds or downloads a
+/// wheel whose record is wrong.
 public final class WheelReuseCheck {
   private final SyncProject project;
   private final VerifiedFileIndex listed;

@@ -64,8 +64,8 @@ public final class ProjectReader {
         wheels);
   }
 
-  /// Reads the output folder. A description sees only what `verify wheels` proves: the listed
-  /// wheels, without their build records.
+  /// Reads the output folder. `affected`, `sbom` and `asaman-generate` see only what `verify
+  /// wheels` proves: the listed wheels, without their build records.
   private static Map<Release, List<WheelFile>> wheels(SyncRequest request, VerifiedFileIndex listed)
       throws InterruptedException {
     Map<Release, List<WheelFile>> wheels = new TreeMap<>(WheelFile.readAll(request.output()));

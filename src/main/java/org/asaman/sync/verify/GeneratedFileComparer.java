@@ -105,7 +105,6 @@ record GeneratedFileComparer(
   /// lists must exist, and is added to `targets` to be compared with a rebuild.
   private void checkUnplanned(Path file, Set<String> wheelNames, VerifyTargets targets)
       throws InterruptedException {
-
     VerifiedFileIndex listed;
     try {
       listed = VerifiedFileIndex.read(file, folder.root());

@@ -50,8 +50,8 @@ record WheelStorage(boolean isOutsideGit, Set<Path> outdated) {
     return new WheelStorage(isFolder && !commitsWheels, outdated);
   }
 
-  /// Without a repository, as in an exported tree, only the build records show that these wheels
-  /// are no downloads.
+  /// Whether git tracks one of these wheels, or one has a build record. In a tree that was exported
+  /// without its repository, those records are the only sign.
   private static boolean areCommitted(List<WheelFile> wheels, TrackedFiles tracked) {
     return wheels.stream().anyMatch(WheelFile::hasRecordFile)
         || !Attempt.get(() -> tracked.among(wheels.stream().map(WheelFile::file).toList()))
