@@ -35,6 +35,7 @@ def test_its_sbom_has_the_same_components(project, asaman, sample):
     assert (new["components"], new["dependencies"]) == (old["components"], old["dependencies"])
 
 
+@pytest.mark.heavy
 def test_sorted_settings_give_the_same_files(project, asaman):
     settings = re.sub(r'(?<== )\[".*"\]', lambda array: json.dumps(sorted(json.loads(array[0]))), project.read("pyproject.toml"))
     assert '["3.11", "3.14t"]' in settings and '["yaml", "zlib"]' in settings
