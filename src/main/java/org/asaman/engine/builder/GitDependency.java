@@ -181,8 +181,8 @@ public record GitDependency(
 
   private Packed pack(Target.Git target, Optional<Version> version, int hiddenTags) {
     try (Clone repository =
-        new GitCache(store, environment, new CodeHosts(List.of(), true))
-            .open(new Remote(target.source().address(), true))) {
+        new GitCache(store, environment, CodeHosts.includingParentServer())
+            .open(Remote.fromUser(target.source().address()))) {
       CommitArchive.Packed<Instant> packed =
           CommitArchive.ofCommit(
               store,

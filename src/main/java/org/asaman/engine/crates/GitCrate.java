@@ -36,6 +36,6 @@ record GitCrate(String name, String url, String reference, String commit, Remote
         parts.group(1),
         URLDecoder.decode(Objects.requireNonNullElse(parts.group(2), ""), StandardCharsets.UTF_8),
         parts.group(3),
-        new Remote(address, false));
+        Remote.fromPackage(address));
   }
 }

@@ -45,8 +45,8 @@ final class SystemCalls {
         case "riscv64" -> new Numbers(0xc00000f3, SHARED, 198, 220, 97, 167, 277);
         default ->
             throw new AsamanException(
-                new Problem.NoSandbox(
-                    "there is no sandbox for processors of the kind " + name, "", true));
+                Problem.NoSandbox.optional(
+                    "there is no sandbox for processors of the kind " + name, ""));
       };
     }
 
@@ -127,10 +127,9 @@ final class SystemCalls {
   static synchronized void giveUp() {
     if (!givenUp && !install()) {
       throw new AsamanException(
-          new Problem.NoSandbox(
+          Problem.NoSandbox.optional(
               "the kernel does not support seccomp, which the sandbox needs",
-              "install bubblewrap",
-              true));
+              "install bubblewrap"));
     }
     givenUp = true;
   }

@@ -36,7 +36,11 @@ public final class Clone implements AutoCloseable {
       new LinkedHashMap<>(64, 0.75f, true);
   private int keptEntries;
 
-  Clone(GitCache cache, Remote remote, boolean isSubmodule) {
+  Clone(GitCache cache, Remote remote) {
+    this(cache, remote, /* isSubmodule= */ false);
+  }
+
+  private Clone(GitCache cache, Remote remote, boolean isSubmodule) {
     this.cache = cache;
     this.remote = remote;
     this.isSubmodule = isSubmodule;
@@ -199,7 +203,7 @@ public final class Clone implements AutoCloseable {
 
   /// The copy of a submodule's repository; it is closed with this one.
   Clone submodule(Remote other) {
-    return submodules.computeIfAbsent(other, _ -> new Clone(cache, other, true));
+    return submodules.computeIfAbsent(other, _ -> new Clone(cache, other, /* isSubmodule= */ true));
   }
 
   Commit pinned(String id) {

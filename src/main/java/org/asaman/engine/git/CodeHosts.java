@@ -18,7 +18,12 @@ import java.util.regex.Pattern;
 ///   as with ssh
 public record CodeHosts(Collection<String> added, boolean besideParent) {
   public CodeHosts(Collection<String> added) {
-    this(added, false);
+    this(added, /* besideParent= */ false);
+  }
+
+  /// The default hosts and, for a submodule, the server of its parent repository.
+  public static CodeHosts includingParentServer() {
+    return new CodeHosts(List.of(), /* besideParent= */ true);
   }
 
   /// A repository is always `owner/name` on these. Others may have nested groups.
@@ -76,13 +81,13 @@ public record CodeHosts(Collection<String> added, boolean besideParent) {
               URI.create("/" + parent.address().substring(server.end()) + "/")
                   .resolve(url)
                   .getRawPath();
-          return Optional.of(new Remote(server.group() + path.substring(1), true));
+          return Optional.of(Remote.fromUser(server.group() + path.substring(1)));
         }
         Matcher other = SERVER.matcher(url);
         if (other.lookingAt()
             && !server.group(1).isEmpty()
             && other.group(1).equals(server.group(1))) {
-          return Optional.of(new Remote(url, true));
+          return Optional.of(Remote.fromUser(url));
         }
       }
       Optional<String> absolute =

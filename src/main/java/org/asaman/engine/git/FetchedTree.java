@@ -146,7 +146,7 @@ final class FetchedTree implements CommitTree {
                 .submodule(copy.remote(), url)
                 .orElseThrow(() ->
                     AsamanException.badFile(
-                        new Remote(url, false), "is not on a known code host", "")));
+                        Remote.fromPackage(url), "is not on a known code host", "")));
     return new Mount(other, pin.path(), other.pinned(pin.id()).tree());
   }
 

@@ -38,7 +38,7 @@ public record GitCache(
 
   /// Contacts nobody yet.
   public Clone open(Remote remote) {
-    return new Clone(this, remote, false);
+    return new Clone(this, remote);
   }
 
   /// Submodules need no history, and are kept apart from the copies that may.

@@ -252,7 +252,7 @@ final class GitOrigin implements AutoCloseable {
     if (!name.find() || !api.startsWith(server().equals(GITHUB) ? API : server())) {
       return Optional.empty();
     }
-    Git plain = prepare(lister, api, false, false);
+    Git plain = prepareAnonymous(api);
     Map<String, String> variables = new HashMap<>(plain.environment());
     contacts.tokens.addForApi(variables, server(), api);
     Git git = plain.with(List.of("http." + api + ".followRedirects=false"), variables);
@@ -320,8 +320,7 @@ final class GitOrigin implements AutoCloseable {
   /// lands in the query.
   private Reply page(String repository) {
     return new Reply(
-        prepare(lister, repository + PAGE + "?", false, false)
-            .attempt(remote, "", "ls-remote", NAME));
+        prepareAnonymous(repository + PAGE + "?").attempt(remote, "", "ls-remote", NAME));
   }
 
   /// Git itself would follow to any host. The same server is fine, since it may be the user's
@@ -353,11 +352,17 @@ final class GitOrigin implements AutoCloseable {
     } else {
       throw AsamanException.badFile(
           remote,
-          "redirects to " + new Remote(target, false) + ", which is not on a known code host",
+          "redirects to "
+              + Remote.withoutCredentials(target)
+              + ", which is not on a known code host",
           "");
     }
     rewriting = List.of("url.%1$s.insteadOf=%1$s".formatted(server));
     url = null;
+  }
+
+  private Git prepareAnonymous(String to) {
+    return prepare(lister, to, /* withToken= */ false, /* withHelpers= */ false);
   }
 
   /// Waits until the server may be asked.
@@ -378,7 +383,7 @@ final class GitOrigin implements AutoCloseable {
     }
     if (isHttp()) {
       // The user's setting for a URL would outrank a general one.
-      settings.add("http." + new Remote(url(), false) + ".followRedirects=false");
+      settings.add("http." + Remote.withoutCredentials(url()) + ".followRedirects=false");
     }
     return git.with(settings, variables);
   }

@@ -10,6 +10,15 @@ import org.asaman.formats.problem.Problem;
 /// @param fromUser whether the user named it. Only then may git ask its credential helpers, since a
 ///   package could name a private repository to have its lines printed.
 public record Remote(String address, boolean fromUser) {
+  public static Remote fromUser(String address) {
+    return new Remote(address, /* fromUser= */ true);
+  }
+
+  /// A repository that a package names, for example in its metadata.
+  public static Remote fromPackage(String address) {
+    return new Remote(address, /* fromUser= */ false);
+  }
+
   /// Code hosts ignore case, and a final `.git`.
   public String identity() {
     String plain = toString();
@@ -21,6 +30,10 @@ public record Remote(String address, boolean fromUser) {
   /// Without credentials.
   @Override
   public String toString() {
+    return withoutCredentials(address);
+  }
+
+  public static String withoutCredentials(String address) {
     return address.replaceFirst("://[^/]*@", "://");
   }
 

@@ -67,7 +67,7 @@ public record ExpectedInputs(
                         one.project().equals(Optional.of(wheel.name()))
                             && entries.stream().noneMatch(other -> other.meets(one))))
             .min(Comparator.comparing(one -> entry.filter(found -> found.meets(one)).isEmpty()));
-    PinFile pins = new PinFile(LockFile.of(file), PinFile.Kind.REQUIREMENTS_LOCK, true);
+    PinFile pins = PinFile.strict(LockFile.of(file), PinFile.Kind.REQUIREMENTS_LOCK);
     return new ExpectedInputs(
         wheel,
         file,
@@ -82,7 +82,7 @@ public record ExpectedInputs(
   /// tools.
   public static ExpectedInputs in(
       Path folder, WheelName wheel, Optional<BuildRecord> record, InstallerConfig installer) {
-    PinFile pins = new PinFile(LockFile.ofProject(folder), PinFile.Kind.PROJECT_LOCK, true);
+    PinFile pins = PinFile.strict(LockFile.ofProject(folder), PinFile.Kind.PROJECT_LOCK);
     return new ExpectedInputs(
         wheel,
         folder.resolve("pyproject.toml"),

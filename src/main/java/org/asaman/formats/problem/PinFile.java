@@ -12,6 +12,10 @@ public record PinFile(Path path, Kind kind, boolean strict) {
     this(path, kind, kind == Kind.RECORD_OR_RECIPE);
   }
 
+  public static PinFile strict(Path path, Kind kind) {
+    return new PinFile(path, kind, /* strict= */ true);
+  }
+
   /// The error for a pin that the source, the settings or the index do not support.
   public AsamanException refuse(String what) {
     return refuse(what, "");

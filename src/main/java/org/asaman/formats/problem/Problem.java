@@ -74,11 +74,11 @@ public sealed interface Problem {
     public static final String SDIST = "source distribution";
 
     public NotFound(String what, String where, String hint) {
-      this(what, where, hint, false);
+      this(what, where, hint, /* ofSdist= */ false);
     }
 
     public static NotFound sdistOf(String release, String where, String hint) {
-      return new NotFound(SDIST + " of " + release, where, hint, true);
+      return new NotFound(SDIST + " of " + release, where, hint, /* ofSdist= */ true);
     }
   }
 
@@ -98,7 +98,7 @@ public sealed interface Problem {
   record Unresolved(String subject, List<String> detail, String hint, boolean unreached)
       implements Problem {
     public Unresolved(String subject, List<String> detail, String hint) {
-      this(subject, detail, hint, false);
+      this(subject, detail, hint, /* unreached= */ false);
     }
   }
 
@@ -142,7 +142,11 @@ public sealed interface Problem {
   /// @param optional whether the build could also run without one
   record NoSandbox(String what, String hint, boolean optional) implements Problem {
     public NoSandbox(String what, String hint) {
-      this(what, hint, false);
+      this(what, hint, /* optional= */ false);
+    }
+
+    public static NoSandbox optional(String what, String hint) {
+      return new NoSandbox(what, hint, /* optional= */ true);
     }
   }
 

@@ -22,10 +22,19 @@ public record Component(
     SortedMap<String, String> hashes,
     boolean shipped) {
   /// An SPDX expression, or the name of a licence in any words.
-  public record License(String text, boolean isExpression) {}
+  public record License(String text, boolean isExpression) {
+    public static License expression(String text) {
+      return new License(text, /* isExpression= */ true);
+    }
+
+    public static License named(String name) {
+      return new License(name, /* isExpression= */ false);
+    }
+  }
 
   public static Component of(String name, String version, String purl) {
-    return new Component(name, version, purl, List.of(), List.of(), new TreeMap<>(), true);
+    return new Component(
+        name, version, purl, List.of(), List.of(), new TreeMap<>(), /* shipped= */ true);
   }
 
   /// Returns a package URL such as `pkg:pypi/six@1.17.0`.

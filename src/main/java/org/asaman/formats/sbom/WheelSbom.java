@@ -117,7 +117,7 @@ public record WheelSbom(List<Component> components, Map<Component, List<Componen
         identifiers.stream().filter(CPE.asMatchPredicate()).toList(),
         Stream.concat(
                 node.path("licenses").valueStream().map(WheelSbom::license),
-                Stream.of(new Component.License(text(node.path("licenseDeclared")), true)))
+                Stream.of(Component.License.expression(text(node.path("licenseDeclared")))))
             .filter(license -> !license.text().isEmpty() && !license.text().equals("NOASSERTION"))
             .toList(),
         hashes,
@@ -126,7 +126,7 @@ public record WheelSbom(List<Component> components, Map<Component, List<Componen
 
   private static Component.License license(JsonNode node) {
     return node.has("expression")
-        ? new Component.License(text(node.path("expression")), true)
+        ? Component.License.expression(text(node.path("expression")))
         : new Component.License(
             text(node.at(node.path("license").has("id") ? "/license/id" : "/license/name")),
             node.path("license").has("id"));

@@ -49,12 +49,12 @@ final class FoldedText {
   }
 
   static FoldedText forReading(String text) {
-    return new FoldedText(text, false);
+    return new FoldedText(text, /* everyComment= */ false);
   }
 
   /// Also replaces every other comment, because tomlj changes the spacing of those that it moves.
   static FoldedText forEditing(String text) {
-    return new FoldedText(text, true);
+    return new FoldedText(text, /* everyComment= */ true);
   }
 
   String text() {

@@ -386,7 +386,7 @@ public final class BillOfMaterials {
   private static List<Component.License> licenses(MetadataHeaders metadata) {
     List<String> expression = metadata.all("License-Expression");
     if (!expression.isEmpty()) {
-      return List.of(new Component.License(expression.getFirst(), true));
+      return List.of(Component.License.expression(expression.getFirst()));
     }
     return Stream.concat(
             metadata.all("Classifier").stream()
@@ -397,7 +397,7 @@ public final class BillOfMaterials {
                 .filter(text -> text.length() <= LONGEST_LICENCE && !text.contains("\n")))
         .filter(name -> !name.isBlank() && !name.equals("UNKNOWN"))
         .distinct()
-        .map(name -> new Component.License(name, false))
+        .map(Component.License::named)
         .toList();
   }
 }

@@ -148,7 +148,7 @@ final class EmbeddedComponents {
 
   /// Readers of evidence find the licence of a build record under `license.name`.
   private static List<Component.License> licenses(BuildRecord.Owner owner) {
-    return owner.license().map(text -> new Component.License(text, false)).stream().toList();
+    return owner.license().map(Component.License::named).stream().toList();
   }
 
   private Component withRecordedLicense(Component library) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CloneTest {
-  private static final Remote REMOTE = new Remote("https://github.com/o/demo", false);
+  private static final Remote REMOTE = Remote.fromPackage("https://github.com/o/demo");
   private static final CodeHosts HOSTS = new CodeHosts(List.of("code.example:8443"));
   @TempDir Path folder;
   private GitHost host;
@@ -71,7 +71,7 @@ class CloneTest {
             Duration.ofMinutes(1),
             50_000,
             new Contacts(new Tokens(host.environment(""))));
-    for (Remote remote : List.of(REMOTE, new Remote(folder.resolve("o/demo").toString(), true))) {
+    for (Remote remote : List.of(REMOTE, Remote.fromUser(folder.resolve("o/demo").toString()))) {
       try (Clone copy = small.open(remote)) {
         CommitTree tree = tip(copy);
         assertThat(tree.content(tree.entry("a/b.py").orElseThrow(), 4)).isEmpty();

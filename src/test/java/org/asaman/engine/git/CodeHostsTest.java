@@ -2,7 +2,6 @@ package org.asaman.engine.git;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,7 +16,7 @@ class CodeHostsTest {
   })
   void aSubmoduleOfADependencyStaysOnItsServer(String parent, String url, String followed) {
     Optional<Remote> found =
-        new CodeHosts(List.of(), true).submodule(new Remote(parent, true), url);
+        CodeHosts.includingParentServer().submodule(Remote.fromUser(parent), url);
     assertThat(found.map(Remote::address)).isEqualTo(Optional.ofNullable(followed));
   }
 }

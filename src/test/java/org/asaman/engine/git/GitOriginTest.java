@@ -73,8 +73,12 @@ class GitOriginTest {
     return cache(host, "other.example=x\n" + host.name() + "=" + TOKEN);
   }
 
-  private static Remote remote(String name, boolean fromUser) {
-    return new Remote("https://github.com/o/" + name, fromUser);
+  private static Remote fromUser(String name) {
+    return Remote.fromUser("https://github.com/o/" + name);
+  }
+
+  private static Remote fromPackage(String name) {
+    return Remote.fromPackage("https://github.com/o/" + name);
   }
 
   private static CommitTree tip(Clone copy) {
@@ -83,8 +87,8 @@ class GitOriginTest {
     return copy.files(copy.commit(main.getFirst().commit()).orElseThrow(), Optional.empty());
   }
 
-  private static String read(GitCache cache, String name, boolean fromUser) {
-    try (Clone copy = cache.open(remote(name, fromUser))) {
+  private static String read(GitCache cache, Remote remote) {
+    try (Clone copy = cache.open(remote)) {
       CommitTree tree = tip(copy);
       return new String(tree.content(tree.entry("a").orElseThrow(), 100).orElseThrow(), UTF_8);
     }
@@ -100,15 +104,15 @@ class GitOriginTest {
   void triesAgainAndThenLeavesTheHostAlone(int status) throws Exception {
     GitCache cache = cache(host, "");
     throttle(status, 3);
-    assertThat(read(cache, "demo", false)).isEqualTo("public");
+    assertThat(read(cache, fromPackage("demo"))).isEqualTo("public");
     host.commit("o/next", Map.of("a", "next"));
     throttle(status, 100);
-    assertThatThrownBy(() -> read(cache, "next", false))
+    assertThatThrownBy(() -> read(cache, fromPackage("next")))
         .isInstanceOf(SetupException.class)
         .hasMessageContainingAll("is limiting", Tokens.VARIABLE);
     assertThat(host.throttled).hasValue(96);
     host.requests.clear();
-    assertThatThrownBy(() -> read(cache, "third", true)).isInstanceOf(SetupException.class);
+    assertThatThrownBy(() -> read(cache, fromUser("third"))).isInstanceOf(SetupException.class);
     assertThat(host.requests).isEmpty();
   }
 
@@ -116,7 +120,7 @@ class GitOriginTest {
   @ValueSource(ints = {502, 0})
   void triesAgainAfterAFaultOfTheServer(int status) throws Exception {
     throttle(status, 1);
-    try (Clone copy = cache(host, "").open(remote("demo", false))) {
+    try (Clone copy = cache(host, "").open(fromPackage("demo"))) {
       CommitTree tree = tip(copy);
       throttle(status, 1);
       assertThat(tree.content(tree.entry("a").orElseThrow(), 100)).isPresent();
@@ -139,11 +143,11 @@ class GitOriginTest {
     throttle(429, 100);
     GitCache cache = withToken();
     for (String name : List.of("secret", "decoy", "missing")) {
-      assertThatThrownBy(() -> read(cache, name, false))
+      assertThatThrownBy(() -> read(cache, fromPackage(name)))
           .hasMessageContaining("does not exist, or needs a login");
     }
     assertThat(host.logins.values()).containsOnly("Bearer " + TOKEN);
-    assertThat(read(cache, "old", false)).isEqualTo("public");
+    assertThat(read(cache, fromPackage("old"))).isEqualTo("public");
   }
 
   @Test
@@ -151,12 +155,12 @@ class GitOriginTest {
     host.retryAfter = "1";
     throttle(429, 1);
     Instant start = Instant.now();
-    assertThat(read(cache(host, ""), "demo", false)).isEqualTo("public");
+    assertThat(read(cache(host, ""), fromPackage("demo"))).isEqualTo("public");
     assertThat(Duration.between(start, Instant.now())).isGreaterThan(Duration.ofSeconds(1));
     for (String late : List.of("3600", "Fri, 31 Dec 2100 23:59:59 GMT")) {
       host.retryAfter = late;
       throttle(429, 1);
-      assertThatThrownBy(() -> read(cache(host, ""), "demo", false))
+      assertThatThrownBy(() -> read(cache(host, ""), fromPackage("demo")))
           .isInstanceOf(SetupException.class);
     }
   }
@@ -171,15 +175,15 @@ class GitOriginTest {
       GitCache cache = withToken();
       throttle(status, requests);
       for (String name : List.of("secret", "decoy")) {
-        assertThatThrownBy(() -> read(cache, name, false))
+        assertThatThrownBy(() -> read(cache, fromPackage(name)))
             .isInstanceOf(AsamanException.class)
             .hasMessageContaining("does not exist, or needs a login");
       }
-      assertThat(read(cache, "old", false)).isEqualTo("public");
+      assertThat(read(cache, fromPackage("old"))).isEqualTo("public");
     }
     assertThat(host.logins.keySet()).isNotEmpty().allMatch(path -> path.startsWith("/o/demo/"));
     assertThat(host.logins.values()).containsOnly("Basic " + LOGIN);
-    assertThat(read(withToken(), "secret", true)).isEqualTo("secret");
+    assertThat(read(withToken(), fromUser("secret"))).isEqualTo("secret");
     try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         assertThat(Files.readString(file, ISO_8859_1)).doesNotContain(TOKEN, LOGIN);
@@ -203,12 +207,12 @@ class GitOriginTest {
     }
     host.hidden.add("/o/secret");
     host.commit("o/demo", Map.of(".gitmodules", list.toString()));
-    try (Clone copy = withToken().open(remote("demo", true))) {
+    try (Clone copy = withToken().open(fromUser("demo"))) {
       assertThat(tip(copy).submodule("secret").orElseThrow().unavailable().orElseThrow())
           .contains("needs a login");
     }
     assertThat(host.logins.keySet()).allMatch(path -> path.startsWith("/o/demo/"));
-    try (Clone copy = cache(host, "").open(remote("demo", true))) {
+    try (Clone copy = cache(host, "").open(fromUser("demo"))) {
       CommitTree tree = tip(copy);
       throttle(401, 100);
       assertThatThrownBy(() -> tree.submodule("open")).isInstanceOf(SetupException.class);
@@ -217,32 +221,33 @@ class GitOriginTest {
 
   @Test
   void sendsNoTokenToAnotherHostOrWithoutTls() throws Exception {
-    assertThat(read(cache(host, "github.com=" + TOKEN), "demo", true)).isEqualTo("public");
+    assertThat(read(cache(host, "github.com=" + TOKEN), fromUser("demo"))).isEqualTo("public");
     assertThat(host.logins).isEmpty();
     try (GitHost plain = new GitHost(folder)) {
-      assertThat(read(cache(plain, plain.name() + "=" + TOKEN), "demo", true)).isEqualTo("public");
+      assertThat(read(cache(plain, plain.name() + "=" + TOKEN), fromUser("demo")))
+          .isEqualTo("public");
       assertThat(plain.logins).isEmpty();
     }
   }
 
   @Test
   void listsAndFetchesOverOneConnection() throws Exception {
-    assertThat(read(cache(host, ""), "demo", false)).isEqualTo("public");
+    assertThat(read(cache(host, ""), fromPackage("demo"))).isEqualTo("public");
     assertThat(host.requests).filteredOn(path -> path.endsWith("/info/refs")).hasSize(1);
   }
 
   @Test
   void readsFromAServerWithoutProtocol2OrFilters() throws Exception {
     host.filters = false;
-    assertThat(read(cache(host, ""), "demo", false)).isEqualTo("public");
+    assertThat(read(cache(host, ""), fromPackage("demo"))).isEqualTo("public");
     host.protocol2 = false;
     host.commit("o/old", Map.of("a", "old"));
-    assertThat(read(cache(host, ""), "old", false)).isEqualTo("old");
+    assertThat(read(cache(host, ""), fromPackage("old"))).isEqualTo("old");
   }
 
   @Test
   void triesAgainWhenThrottlingStartsInTheMiddleOfAConnection() throws Exception {
-    try (Clone copy = cache(host, "").open(remote("demo", false))) {
+    try (Clone copy = cache(host, "").open(fromPackage("demo"))) {
       CommitTree tree = tip(copy);
       throttle(429, 2);
       assertThat(tree.content(tree.entry("a").orElseThrow(), 100)).isPresent();
@@ -252,7 +257,7 @@ class GitOriginTest {
   @Test
   void readsAPublicRepositoryWhoseOwnerBarsTheToken() throws Exception {
     host.barsLogins = true;
-    assertThat(read(withToken(), "demo", false)).isEqualTo("public");
+    assertThat(read(withToken(), fromPackage("demo"))).isEqualTo("public");
     assertThat(host.logins).isNotEmpty();
   }
 
@@ -261,7 +266,7 @@ class GitOriginTest {
     host.git("o/demo", "tag", "1.0");
     String other = host.commit("o/demo", Map.of("a", "marker"));
     Files.writeString(folder.resolve("o/demo/.git/packed-refs"), other + " refs/tags/1.0\u2003\n");
-    try (Clone copy = cache(host, "").open(remote("demo", false))) {
+    try (Clone copy = cache(host, "").open(fromPackage("demo"))) {
       assertThat(copy.refs().tags())
           .extracting(Refs.Ref::commit)
           .hasSize(2)
@@ -272,7 +277,7 @@ class GitOriginTest {
   @Test
   void namesABadTokenWithoutShowingIt() {
     host.status = 401;
-    assertThatThrownBy(() -> read(withToken(), "demo", true))
+    assertThatThrownBy(() -> read(withToken(), fromUser("demo")))
         .isInstanceOf(SetupException.class)
         .hasMessageContaining("refuses the token");
     assertThatThrownBy(() -> cache(host, TOKEN))

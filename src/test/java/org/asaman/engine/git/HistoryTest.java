@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class HistoryTest {
   private static final String REPO = "o/demo";
-  private static final Remote HOSTED = new Remote("https://github.com/o/demo", false);
+  private static final Remote HOSTED = Remote.fromPackage("https://github.com/o/demo");
   @TempDir Path folder;
   private GitHost host;
   private Store store;
@@ -115,7 +115,7 @@ class HistoryTest {
     String tip = host.commit(REPO, Map.of("a", "three"));
     git("o", "clone -q --depth=1 " + folder.resolve(REPO).toUri() + " shallow");
     git("o/shallow", "fetch -q --depth=1 origin tag old");
-    try (Clone copy = local("o/shallow", true)) {
+    try (Clone copy = local("o/shallow", /* fromUser= */ true)) {
       fetchAll(copy);
       CommitTree tree = copy.files(copy.commit(tip).orElseThrow(), Optional.empty());
       assertThat(tree.content(tree.entry("a").orElseThrow(), 9).orElseThrow())
@@ -136,9 +136,9 @@ class HistoryTest {
     git("o", "clone -q demo clone");
     git("o/clone", "checkout -q --detach");
     git("o/clone", "branch -D main");
-    try (Clone own = local("o/clone", true);
-        Clone named = cache.open(new Remote("https://github.com/o/clone", true));
-        Clone foreign = local("o/clone", false)) {
+    try (Clone own = local("o/clone", /* fromUser= */ true);
+        Clone named = cache.open(Remote.fromUser("https://github.com/o/clone"));
+        Clone foreign = local("o/clone", /* fromUser= */ false)) {
       assertThat(own.refs().branches())
           .extracting(Ref::name)
           .containsExactly("origin/1.x", "origin/main", "HEAD");
@@ -161,7 +161,7 @@ class HistoryTest {
     git("", "init -q -b main --object-format=sha256 " + REPO);
     String first = host.commit(REPO, Map.of("a/b", "one"));
     String tip = host.commit(REPO, Map.of("a/b", "two"));
-    for (Clone opened : List.of(cache.open(HOSTED), local(REPO, true))) {
+    for (Clone opened : List.of(cache.open(HOSTED), local(REPO, /* fromUser= */ true))) {
       try (Clone copy = opened) {
         fetchAll(copy);
         CommitTree tree = copy.files(copy.commit(tip).orElseThrow(), Optional.empty());

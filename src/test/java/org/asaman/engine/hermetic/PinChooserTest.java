@@ -182,7 +182,7 @@ final class PinChooserTest {
               .of(source);
       new PinCheck(store, channel, PYTHON.markers())
           .require(
-              new PinFile(sdist, PinFile.Kind.REQUIREMENTS_LOCK, true),
+              PinFile.strict(sdist, PinFile.Kind.REQUIREMENTS_LOCK),
               source.with(pins),
               shared.with(pins),
               _ -> {});

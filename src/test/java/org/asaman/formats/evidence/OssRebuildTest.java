@@ -84,7 +84,11 @@ final class OssRebuildTest {
     OssRebuild said = read(text(EQUIVALENCE, REBUILT, "{}"), text(BUILD, REBUILT, "{}"));
     assertThat(said)
         .isEqualTo(
-            new OssRebuild("tool-1.0-py3-none-any.whl", PUBLISHED, false, "2026-06-01T12:00:00Z"));
+            new OssRebuild(
+                "tool-1.0-py3-none-any.whl",
+                PUBLISHED,
+                /* identical= */ false,
+                "2026-06-01T12:00:00Z"));
   }
 
   @Test

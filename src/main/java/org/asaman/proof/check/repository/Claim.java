@@ -43,13 +43,13 @@ record Claim(Remote remote, ClaimedBy by, Optional<String> commit) {
                 .flatMap(hosts::repository)
                 .map(address ->
                     new Claim(
-                        new Remote(address, false),
+                        Remote.fromPackage(address),
                         ClaimedBy.ATTESTATION,
                         attestation.flatMap(Attestation::commit))),
             links.stream()
                 .flatMap(link -> hosts.repository(link).stream())
                 .findFirst()
-                .map(address -> new Claim(new Remote(address, false), ClaimedBy.METADATA)))
+                .map(address -> new Claim(Remote.fromPackage(address), ClaimedBy.METADATA)))
         .flatMap(Optional::stream)
         .forEach(claim -> claims.putIfAbsent(claim.remote().identity(), claim));
     return List.copyOf(claims.values());

@@ -75,7 +75,7 @@ record EarlierReleases(PackageIndex index, GitCache git) {
           return Optional.of(
               new Obstacle(
                   Reason.OTHER_REPOSITORY,
-                  version + " names " + new Remote(elsewhere.get(), false)));
+                  version + " names " + Remote.withoutCredentials(elsewhere.get())));
         }
         unconfirmed =
             Optional.of(

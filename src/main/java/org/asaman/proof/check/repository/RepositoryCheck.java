@@ -104,7 +104,7 @@ public final class RepositoryCheck {
 
     String configured = config.repositories().get(subject.release().name());
     if (configured != null) {
-      return follow(new Claim(new Remote(configured, true), ClaimedBy.SETTINGS), subject).outcome();
+      return follow(new Claim(Remote.fromUser(configured), ClaimedBy.SETTINGS), subject).outcome();
     }
     List<String> unused = new ArrayList<>();
     RepositoryOutcome outcome =
@@ -144,11 +144,11 @@ public final class RepositoryCheck {
     attestation
         .flatMap(Attestation::repository)
         .filter(url -> git.hosts().repository(url).isEmpty())
-        .ifPresent(url -> unused.accept(new Remote(url, false) + " is not on a known code host"));
+        .ifPresent(
+            url -> unused.accept(Remote.withoutCredentials(url) + " is not on a known code host"));
     List<Claim> claims = Claim.of(attestation, Claim.links(files.metadata()), git.hosts());
     if (claims.isEmpty()) {
-      Optional<String> link =
-          Claim.sourceLink(files.metadata()).map(url -> new Remote(url, false).toString());
+      Optional<String> link = Claim.sourceLink(files.metadata()).map(Remote::withoutCredentials);
       return link.isPresent()
           ? RepositoryOutcome.stopped(Reason.HOST_NOT_ALLOWED, link.get())
           : followEarlierRelease(subject);

@@ -79,7 +79,7 @@ public final class Chain {
       throws Exception {
     try (Clone copy =
             new GitCache(store, Map.of("PATH", System.getenv("PATH")), new CodeHosts(List.of()))
-                .open(new Remote(repository.toString(), true));
+                .open(Remote.fromUser(repository.toString()));
         ReleaseFiles files = ReleaseFiles.read(sdist.getFileName().toString(), sdist, store);
         WheelTree installed = new WheelTree("wheel", wheel)) {
       List<Refs.Ref> branches = copy.refs().branches();

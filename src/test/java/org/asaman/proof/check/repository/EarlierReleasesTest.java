@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class EarlierReleasesTest {
-  private static final Remote OLD = new Remote("https://github.com/o/old", false);
-  private static final Remote CLAIMED = new Remote("https://github.com/o/new", false);
+  private static final Remote OLD = Remote.fromPackage("https://github.com/o/old");
+  private static final Remote CLAIMED = Remote.fromPackage("https://github.com/o/new");
 
   @Test
   void aBranchMayAdvanceDuringARunButNotDropTheRelease(@TempDir Path folder) throws Exception {

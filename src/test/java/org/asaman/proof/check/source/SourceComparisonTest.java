@@ -80,7 +80,7 @@ class SourceComparisonTest {
                 "GIT_CONFIG_GLOBAL",
                 folder.resolve("gitconfig").toString()),
             new CodeHosts(List.of()))
-        .open(new Remote(repository.toString(), true));
+        .open(Remote.fromUser(repository.toString()));
   }
 
   @AfterEach
