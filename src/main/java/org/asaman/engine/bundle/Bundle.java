@@ -41,9 +41,9 @@ public final class Bundle {
   public static void write(
       Path target, BuildLock lock, SortedMap<String, Digest> files, long seconds, Store store) {
     SortedMap<String, Item> members = new TreeMap<>();
-    files.forEach((name, digest) -> members.put(name, new Item.File(store.path(digest), false)));
+    files.forEach((name, digest) -> members.put(name, new Item.File(store.path(digest))));
     Digest text = store.putText(LockWriter.portable(lock));
-    members.put(LOCK, new Item.File(store.path(text), false));
+    members.put(LOCK, new Item.File(store.path(text)));
     Attempt.write(
         target,
         "name another file with -o",

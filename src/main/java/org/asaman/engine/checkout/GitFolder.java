@@ -51,7 +51,7 @@ record GitFolder(WorkTree tree, Snapshot into, boolean detached) {
             + "\n"
             + text(real("info/exclude")));
     if (windows.isPresent()) {
-      into.content(inside("index"), windows.get().index(into.store()), false);
+      into.content(inside("index"), windows.get().index(into.store()), /* executable= */ false);
     } else {
       into.file(inside("index"), real("index"));
     }

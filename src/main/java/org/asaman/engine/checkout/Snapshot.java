@@ -60,7 +60,7 @@ final class Snapshot {
   }
 
   void text(Path place, String text) {
-    entries.put(name(place), new SourceTree.Entry.File(store.putText(text), false));
+    entries.put(name(place), new SourceTree.Entry.File(store.putText(text)));
   }
 
   void content(Path place, byte[] content, boolean executable) {

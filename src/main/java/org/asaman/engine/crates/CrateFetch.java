@@ -71,7 +71,7 @@ record CrateFetch(
     Tree root = new Tree();
     root.directory(WORK + "/input", new BareSource(store).of(subject, source));
     String script = Resource.text(CrateFetch.class, "fetch.py");
-    root.file(WORK + "/fetch.py", store.putText(script), false);
+    root.file(WORK + "/fetch.py", store.putText(script));
     byte[] request =
         JSON.writeValueAsBytes(
             new TreeMap<>(
@@ -86,7 +86,7 @@ record CrateFetch(
                     wanted.versions().stream()
                         .map(crate -> crate.replaceFirst(Crate.FOLDER, "$1 $2"))
                         .toList())));
-    root.file(WORK + "/request.json", store.put(request), false);
+    root.file(WORK + "/request.json", store.put(request));
     SortedMap<String, String> variables = libraryPath.addTo(variables());
     rust.ifPresent(tools -> {
       tools.addTo(root, WORK);
@@ -97,7 +97,7 @@ record CrateFetch(
         .get()
         .filter(Files::isRegularFile)
         .ifPresent(file -> {
-          root.file(WORK + "/certificates.pem", store.putFile(real(file)), false);
+          root.file(WORK + "/certificates.pem", store.putFile(real(file)));
           variables.put("CARGO_HTTP_CAINFO", "/" + WORK + "/certificates.pem");
         });
     Command command = new Command(List.of(python, "fetch.py"), variables, WORK, List.of(OUTPUT));

@@ -271,7 +271,7 @@ public record Crates(
     String checksum = "{\"files\":{},\"package\":\"" + crate.sha256() + "\"}";
     Digest content = store.putText(checksum);
     entries.keySet().removeIf(path -> path.startsWith(".cargo-checksum.json/"));
-    entries.put(".cargo-checksum.json", new SourceTree.Entry.File(content, false));
+    entries.put(".cargo-checksum.json", new SourceTree.Entry.File(content));
     Digest folder = Sources.store(new SourceTree(entries), store);
     store.cache(key, folder);
     return folder;

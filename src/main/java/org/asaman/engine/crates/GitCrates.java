@@ -88,7 +88,7 @@ record GitCrates(Store store, Map<String, String> environment, Optional<String> 
       if (wanted.remove(name)) {
         String folder = path.substring(0, path.length() - MANIFEST.length());
         added.symlink(".asaman/" + name, ("../" + folder).replaceFirst("/$", ""));
-        added.file(folder + ".cargo-checksum.json", store.putText("{\"files\":{}}"), false);
+        added.file(folder + ".cargo-checksum.json", store.putText("{\"files\":{}}"));
       }
     }
     if (!wanted.isEmpty() || folders.read(files).containsKey(".asaman")) {

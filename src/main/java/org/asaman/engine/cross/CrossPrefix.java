@@ -53,10 +53,10 @@ record CrossPrefix(Folders folders, Platform target) {
     // A script such as xml2-config describes a library, so the target's counts.
     programs.directory("bin", store(only(builder, "bin", name -> !name.matches(".*[-_]config"))));
     Tree added = new Tree();
-    added.file(PYTHON, program(ofTarget, "python" + python), true);
+    added.executableFile(PYTHON, program(ofTarget, "python" + python));
     Digest _ = program(builder, "qemu-execve-" + target.machine());
     for (String name : FILES) {
-      added.file(OWN + name, folders.store().putText(text(name, PythonName.of(python))), true);
+      added.executableFile(OWN + name, folders.store().putText(text(name, PythonName.of(python))));
     }
     return List.of(
             glibc(neutral),

@@ -100,7 +100,7 @@ record PlainWheel(Store store, Interpreter interpreter) {
     List<Environment.Entry> entries = new ArrayList<>();
     Map<String, Digest> recorded = new HashMap<>();
     commands.forEach((path, script) -> {
-      entries.add(new Environment.Entry.File(path, true, script));
+      entries.add(new Environment.Entry.File(path, /* executable= */ true, script));
       recorded.put("../".repeat(packages.split("/").length) + path, script);
     });
     String record = wheel.distInfo() + "/RECORD";

@@ -154,7 +154,7 @@ final class ToolInstaller {
       List<String> names = new ArrayList<>();
       for (ToolWheel wheel : wheels.stream().sorted(ToolWheel.ORDER).toList()) {
         Path file = links.resolve(wheel.fileName());
-        store.place(wheel.digest(), file, false);
+        store.place(wheel.digest(), file);
         ZipArchive.open(file, LIMITS).close(); // uv would unpack it whatever it expands to
         names.add(wheel.fileName());
       }

@@ -10,7 +10,12 @@ import org.asaman.formats.digest.Digest;
 public record Directory(SortedMap<String, Node> nodes) {
 
   public sealed interface Node {
-    record File(Digest content, boolean executable) implements Node {}
+    record File(Digest content, boolean executable) implements Node {
+      /// Creates a file that is not executable.
+      public File(Digest content) {
+        this(content, /* executable= */ false);
+      }
+    }
 
     /// A folder, by the digest of its own message.
     record Folder(Digest message) implements Node {}

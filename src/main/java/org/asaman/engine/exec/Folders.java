@@ -42,7 +42,7 @@ public record Folders(Store store) {
     SortedMap<String, Node> nodes = read(folder);
     int slash = path.indexOf('/');
     if (slash < 0) {
-      nodes.put(path, new Node.File(content, false));
+      nodes.put(path, new Node.File(content));
     } else {
       String name = path.substring(0, slash);
       if (!(nodes.get(name) instanceof Node.Folder(Digest inner))) {
@@ -61,9 +61,7 @@ public record Folders(Store store) {
         .forEach((name, node) -> {
           switch (node) {
             case Node.File(Digest content, boolean _) ->
-                change
-                    .apply(name, content)
-                    .ifPresent(made -> nodes.put(name, new Node.File(made, false)));
+                change.apply(name, content).ifPresent(made -> nodes.put(name, new Node.File(made)));
             case Node.Folder(Digest inner) ->
                 nodes.put(
                     name,

@@ -15,8 +15,17 @@ public final class Tree {
   private final SortedMap<String, Node> nodes = new TreeMap<>();
   private final Map<String, Tree> folders = new TreeMap<>();
 
+  /// Adds a file that is not executable.
+  public void file(String path, Digest digest) {
+    file(path, digest, /* executable= */ false);
+  }
+
   public void file(String path, Digest digest, boolean executable) {
     put(path, new Node.File(digest, executable));
+  }
+
+  public void executableFile(String path, Digest digest) {
+    file(path, digest, /* executable= */ true);
   }
 
   public void symlink(String path, String target) {

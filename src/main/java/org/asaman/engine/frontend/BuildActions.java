@@ -97,9 +97,9 @@ public final class BuildActions {
     root.directory(work + "/input", input(source, crates));
     crates.ifPresent(vendored -> {
       root.directory(work + "/crates", vendored.tree());
-      root.file(work + "/.cargo/config.toml", vendored.configuration(), false);
+      root.file(work + "/.cargo/config.toml", vendored.configuration());
     });
-    root.file(work + "/runner.py", store.putText(runner), false);
+    root.file(work + "/runner.py", store.putText(runner));
     if (!variant.runner().isEmpty()) {
       addScript(root, work, "variant.py");
     }
@@ -108,7 +108,7 @@ public final class BuildActions {
         addScript(root, work, part + ".py");
       }
     }
-    root.file(work + "/request.json", store.put(request(source, known, onlyAsk, variant)), false);
+    root.file(work + "/request.json", store.put(request(source, known, onlyAsk, variant)));
     environment.ifPresent(tree -> root.directory(work + "/" + ENVIRONMENT, tree));
     String script = OperatingSystem.isWindows() ? "windows.py" : "runner.py";
     if (OperatingSystem.isWindows()) {
@@ -157,8 +157,8 @@ public final class BuildActions {
     source
         .pins()
         .wraps()
-        .forEach(wrap ->
-            cache.file(source.inProject(MesonWraps.CACHE + wrap.name()), wrap.content(), false));
+        .forEach(
+            wrap -> cache.file(source.inProject(MesonWraps.CACHE + wrap.name()), wrap.content()));
     return new Folders(store).merge(input, cache.store(store));
   }
 
@@ -217,6 +217,6 @@ public final class BuildActions {
   }
 
   private void addScript(Tree root, String work, String name) {
-    root.file(work + "/" + name, store.putText(Resource.text(BuildActions.class, name)), false);
+    root.file(work + "/" + name, store.putText(Resource.text(BuildActions.class, name)));
   }
 }

@@ -118,7 +118,7 @@ public record BuildLogs(
         store.root().resolve("logs").resolve(name + result.log().hash().substring(0, 8) + ".log");
     try {
       if (!Files.exists(log)) {
-        store.place(result.log(), log, false);
+        store.place(result.log(), log);
       }
     } catch (FileAlreadyExistsException _) {
       // Another run was faster.

@@ -100,15 +100,12 @@ public record LoadAction(Store store, TargetSystem system, BuildActions actions)
     request.put("seconds", IMPORT_LIMIT.toSeconds());
     String work = BuildVariables.workingDirectory(wheel.release(), BuildVariant.NONE);
     Tree root = new Tree();
-    root.file(
-        work + "/request.json", store.put(JsonMapper.shared().writeValueAsBytes(request)), false);
+    root.file(work + "/request.json", store.put(JsonMapper.shared().writeValueAsBytes(request)));
     for (String script : List.of("load.py", "imports.py")) {
-      root.file(work + "/" + script, store.putText(Resource.text(LoadAction.class, script)), false);
+      root.file(work + "/" + script, store.putText(Resource.text(LoadAction.class, script)));
     }
-    root.file(work + "/own.whl", wheel.digest(), false);
-    dependencies
-        .present()
-        .forEach((name, file) -> root.file(work + "/dependencies/" + name, file, false));
+    root.file(work + "/own.whl", wheel.digest());
+    dependencies.present().forEach((name, file) -> root.file(work + "/dependencies/" + name, file));
     Command command =
         new Command(
             system

@@ -78,7 +78,7 @@ public record SdistMaker(
             .digest();
     Path folder = store.temporaryFolder(SDIST);
     try {
-      store.place(raw, folder.resolve(name), false);
+      store.place(raw, folder.resolve(name));
       Path canonical =
           CanonicalSdist.write(
                   folder.resolve(name),
@@ -110,7 +110,7 @@ public record SdistMaker(
   /// Gives it its name in a temporary folder.
   public Path place(BuiltWheel sdist, Path folder) {
     Path file = folder.resolve(sdist.fileName());
-    Attempt.write(file, "", () -> store.place(sdist.digest(), file, false));
+    Attempt.write(file, "", () -> store.place(sdist.digest(), file));
     return file;
   }
 

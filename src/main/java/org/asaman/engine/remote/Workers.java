@@ -97,9 +97,9 @@ record Workers(Server server, Executor executor, Consumer<String> warnings) {
     request.put("questions", expected.root().isPresent() ? List.of() : Toolchains.QUESTIONS);
     String script = Resource.text(Workers.class, "look.py");
     Tree root = new Tree();
-    root.file(WORK + "/look.py", server.store.putText(script), false);
+    root.file(WORK + "/look.py", server.store.putText(script));
     root.symlink(WORK + "/python", expected.interpreter()); // as a build environment has it
-    root.file(WORK + "/request.json", server.store.put(JSON.writeValueAsBytes(request)), false);
+    root.file(WORK + "/request.json", server.store.put(JSON.writeValueAsBytes(request)));
     Command command =
         new Command(
             List.of("/" + WORK + "/python", "-I", "look.py"),

@@ -97,7 +97,7 @@ public record RepairActions(
     String work = BuildVariables.workingDirectory(source.release(), variant);
     Tree root = new Tree();
     system.compilers().ifPresent(tools -> tools.get().addTo(root, work));
-    root.file(work + "/" + wheel.fileName(), wheel.wheel(), false);
+    root.file(work + "/" + wheel.fileName(), wheel.wheel());
     List<String> scripts =
         system.rules().shipsFiles()
             ? List.of("shipping.py", "repair.py", "portable.py", "certificates.c")
@@ -105,9 +105,8 @@ public record RepairActions(
                 ? List.of("repair.py", "portable.py")
                 : List.of("repair.py");
     scripts.forEach(name ->
-        root.file(
-            work + "/" + name, store.putText(Resource.text(RepairActions.class, name)), false));
-    root.file(work + "/request.json", store.putText(JSON.writeValueAsString(request)), false);
+        root.file(work + "/" + name, store.putText(Resource.text(RepairActions.class, name))));
+    root.file(work + "/request.json", store.putText(JSON.writeValueAsString(request)));
     root.directory(work + "/env", environment.directory());
     SortedMap<String, String> variables = actions.fixed().usual(source.release(), variant);
     variables.put("PYTHONUTF8", "1"); // auditwheel reads RECORD as the locale says

@@ -178,7 +178,8 @@ record Image(Digest id, List<String> layers, Parts parts, List<String> variables
     }
     if (!variables.isEmpty()) {
       byte[] text = (String.join("\n", variables) + "\n").getBytes(StandardCharsets.UTF_8);
-      new LayerWriter(folder).file(RootFolder.VARIABLES, false, new ByteArrayInputStream(text));
+      new LayerWriter(folder)
+          .file(RootFolder.VARIABLES, /* executable= */ false, new ByteArrayInputStream(text));
     }
   }
 }

@@ -53,7 +53,7 @@ public record CanonicalSdist(Path file, Digest digest, List<String> changes) {
               .orElseThrow(() ->
                   AsamanException.badArchive(
                       sdist.toString(), "", "is not an sdist: it has no PKG-INFO"));
-      added.forEach((name, content) -> members.add(top + name, new Item.File(content, false)));
+      added.forEach((name, content) -> members.add(top + name, new Item.File(content)));
       try (OutputStream out = Files.newOutputStream(file)) {
         CanonicalTarGz.write(out, members.items(), scratch.resolve("tar"), epochSecond);
       }

@@ -91,7 +91,7 @@ public final class SdistReader implements MemberSink {
       String fileName, String shown, Digest content, Store store, Consumer<Path> read) {
     try (ScratchFolder folder = store.scratchFolder("sdist")) {
       Path archive = folder.resolve(ArchiveName.plain(fileName));
-      store.place(content, archive, false);
+      store.place(content, archive);
       read.accept(archive);
     } catch (AsamanException e) {
       throw e.problem() instanceof Problem.BadArchive(String _, String member, String what)

@@ -14,7 +14,12 @@ public record SourceTree(SortedMap<String, Entry> entries) {
 
   /// What stands at a path; folders are there with what is in them.
   public sealed interface Entry {
-    record File(Digest content, boolean executable) implements Entry {}
+    record File(Digest content, boolean executable) implements Entry {
+      /// Creates a file that is not executable.
+      public File(Digest content) {
+        this(content, /* executable= */ false);
+      }
+    }
 
     /// A symbolic link that leads to somewhere in the tree.
     record Link(String target) implements Entry {}

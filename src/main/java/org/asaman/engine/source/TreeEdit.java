@@ -26,7 +26,7 @@ public final class TreeEdit {
 
   /// Puts a file where there is none.
   public void add(String path, Digest content) {
-    put(path, new Entry.File(content, false));
+    put(path, new Entry.File(content));
   }
 
   /// Puts a tree where there is nothing, or an empty folder, as that of a submodule is.

@@ -163,7 +163,7 @@ public final class Store implements AutoCloseable {
   }
 
   private void keep(Path temporary, Digest digest) throws IOException {
-    Permissions.readOnly(temporary, false);
+    Permissions.readOnly(temporary, /* executable= */ false);
     try {
       move(temporary, file("cas", digest));
     } catch (FileSystemException e) {
@@ -211,6 +211,11 @@ public final class Store implements AutoCloseable {
   /// Where that can be it is a further name of the file in the store: to be read, never written.
   public void place(Digest digest, Path target, boolean executable) throws IOException {
     link(path(digest), target, executable);
+  }
+
+  /// Places content as a read-only file that is not executable.
+  public void place(Digest digest, Path target) throws IOException {
+    place(digest, target, /* executable= */ false);
   }
 
   /// Gives a read-only file a further name, or copies it if it has another mode.
@@ -433,7 +438,7 @@ public final class Store implements AutoCloseable {
   public Path withName(Digest content, String fileName) {
     Path file = temporaryFolder("named").resolve(fileName);
     try {
-      place(content, file, false);
+      place(content, file);
       return file;
     } catch (IOException e) {
       throw failed(e);

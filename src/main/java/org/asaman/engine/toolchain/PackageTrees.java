@@ -80,7 +80,7 @@ record PackageTrees(Store store, Rattler client, PackageFiles files, boolean for
   Digest unpack(CondaPackage one, UnpackedSize size) {
     try (ScratchFolder work = store.scratchFolder("toolchain")) {
       Path unpacked = work.resolve("files");
-      store.place(one.content(), work.resolve(one.fileName()), false);
+      store.place(one.content(), work.resolve(one.fileName()));
       client.unpack(work.resolve(one.fileName()), unpacked, () -> size.check(one, unpacked));
       size.add(one, unpacked);
       Digest tree = prepare(unpacked);

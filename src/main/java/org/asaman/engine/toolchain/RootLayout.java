@@ -100,10 +100,8 @@ record RootLayout(Store store, PackageFiles packageFiles) {
           "usr/" + spec.platform().sysroot() + "/usr/local/" + folder, "../../../../" + folder);
     }
     added.file(
-        "usr/lib/python" + spec.python() + "/sitecustomize.py",
-        store.putText(siteCustomize(spec)),
-        false);
-    added.file(RootFolder.LIBRARIES, store.putText(libraries(ofTarget)), false);
+        "usr/lib/python" + spec.python() + "/sitecustomize.py", store.putText(siteCustomize(spec)));
+    added.file(RootFolder.LIBRARIES, store.putText(libraries(ofTarget)));
     return folders.merge(root.store(store), added.store(store));
   }
 
@@ -118,15 +116,14 @@ record RootLayout(Store store, PackageFiles packageFiles) {
         String specs = packageFiles.text(folders.file(usr, "lib/gcc/" + path).orElseThrow());
         added.file(
             "usr/lib/gcc/" + path,
-            store.putText(specs.stripTrailing() + "\n\n" + text(spec, "hardening.specs")),
-            false);
+            store.putText(specs.stripTrailing() + "\n\n" + text(spec, "hardening.specs")));
       }
     }
     folders
         .file(usr, "bin/rustc")
         .ifPresent(rustc -> {
-          added.file("usr/bin/rustc.real", rustc, true);
-          added.file("usr/bin/rustc", store.putText(text(spec, "rustc.sh")), true);
+          added.executableFile("usr/bin/rustc.real", rustc);
+          added.executableFile("usr/bin/rustc", store.putText(text(spec, "rustc.sh")));
         });
   }
 
@@ -141,7 +138,7 @@ record RootLayout(Store store, PackageFiles packageFiles) {
           folders
               .file(modules, name)
               .map(file -> store.putText(packageFiles.text(file).replace("-O2", "-O3")))
-              .ifPresent(file -> added.file("usr/" + library + "/" + name, file, false));
+              .ifPresent(file -> added.file("usr/" + library + "/" + name, file));
         }
       }
     }
@@ -151,10 +148,10 @@ record RootLayout(Store store, PackageFiles packageFiles) {
   private void addUsualNames(Digest usr, ToolchainSpec spec, Tree added) {
     Folders folders = new Folders(store);
     if (folders.at(usr, "include/zlib-ng.h").isPresent()) {
-      added.file("usr/include/zlib-ng/zlib.h", store.putText(text(spec, "zlib.h")), false);
+      added.file("usr/include/zlib-ng/zlib.h", store.putText(text(spec, "zlib.h")));
     }
     if (folders.at(usr, "lib/libopenblas64_.so").isPresent()) {
-      added.file("usr/lib/libopenblas64.so", store.putText(text(spec, "openblas64.ld")), false);
+      added.file("usr/lib/libopenblas64.so", store.putText(text(spec, "openblas64.ld")));
     }
   }
 

@@ -41,16 +41,14 @@ record ToolchainLayout(Store store) {
                 .replace("@TRIPLE@", Platform.BUILDER.triple("conda"))
                 .replace("@MULTIARCH@", Platform.BUILDER.multiarch()));
     PREFIXES.forEach(prefix ->
-        COMPILERS.forEach(name -> added.file(PROGRAMS + "/" + prefix + name, script, true)));
+        COMPILERS.forEach(name -> added.executableFile(PROGRAMS + "/" + prefix + name, script)));
     // Debian keeps one of Python's headers among those of the system, where this compiler does not
     // look.
     for (int minor = 8; minor < 30; minor++) {
       String header =
           "/usr/include/" + Platform.BUILDER.multiarch() + "/python3." + minor + "/pyconfig.h";
       added.file(
-          Platform.BUILDER.sysroot() + header,
-          store.putText("#include \"" + header + "\"\n"),
-          false);
+          Platform.BUILDER.sysroot() + header, store.putText("#include \"" + header + "\"\n"));
     }
     return folders.merge(merged, added.store(store));
   }

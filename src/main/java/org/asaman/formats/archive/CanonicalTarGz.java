@@ -26,7 +26,12 @@ public final class CanonicalTarGz {
   private CanonicalTarGz() {}
 
   public sealed interface Item {
-    record File(Path content, boolean executable) implements Item {}
+    record File(Path content, boolean executable) implements Item {
+      /// Creates a file that is not executable.
+      public File(Path content) {
+        this(content, /* executable= */ false);
+      }
+    }
 
     record Link(String target) implements Item {}
 

@@ -51,7 +51,12 @@ public final class CanonicalZip {
   }
 
   /// A regular file to be written.
-  public record Item(String name, boolean executable, Content content) {}
+  public record Item(String name, boolean executable, Content content) {
+    /// Creates a file that is not executable.
+    public Item(String name, Content content) {
+      this(name, /* executable= */ false, content);
+    }
+  }
 
   /// Writes the items in the given order, all with the given time (not before 1980).
   ///

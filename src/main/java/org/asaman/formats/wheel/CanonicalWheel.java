@@ -95,7 +95,7 @@ public record CanonicalWheel(Path file, Digest digest, List<Change> changes) {
         });
     items.add(
         new CanonicalZip.Item(
-            RecordFile.path(wheel.distInfo()), false, CanonicalZip.Content.of(recordFile)));
+            RecordFile.path(wheel.distInfo()), CanonicalZip.Content.of(recordFile)));
     return items;
   }
 

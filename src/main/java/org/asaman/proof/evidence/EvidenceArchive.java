@@ -120,7 +120,7 @@ public final class EvidenceArchive {
             members.put("SHA256SUMS.sig", CanonicalZip.Content.of(signature));
           });
       List<CanonicalZip.Item> items = new ArrayList<>();
-      members.forEach((name, content) -> items.add(new CanonicalZip.Item(name, false, content)));
+      members.forEach((name, content) -> items.add(new CanonicalZip.Item(name, content)));
       Path whole = store.temporaryFolder("archive").resolve("evidence.zip");
       CanonicalZip.write(whole, items, epochSecond);
       WholeFile.write(target, out -> Files.copy(whole, out));

@@ -204,7 +204,7 @@ record BuildRecordCheck(
     Store store = service.store();
     try (ScratchFolder folder = store.scratchFolder("other")) {
       Path theirs = folder.resolve("other.whl");
-      store.place(other, theirs, false);
+      store.place(other, theirs);
       Map<String, List<Difference>> byMember =
           new Comparer()
               .compare(theirs, own).differences().stream()

@@ -66,8 +66,7 @@ record SeedWheels(InstalledCheck check) {
           copy,
           zip.stream()
               .filter(entry -> !entry.isDirectory())
-              .map(entry ->
-                  new CanonicalZip.Item(entry.getName(), false, () -> zip.getInputStream(entry)))
+              .map(entry -> new CanonicalZip.Item(entry.getName(), () -> zip.getInputStream(entry)))
               .toList(),
           Settings.DEFAULT_EPOCH);
       return copy;

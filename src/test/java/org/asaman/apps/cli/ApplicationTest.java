@@ -42,7 +42,7 @@ final class ApplicationTest {
     CanonicalZip.write(
         wheel,
         Stream.of(paths)
-            .map(path -> new CanonicalZip.Item(path, false, CanonicalZip.Content.of(content)))
+            .map(path -> new CanonicalZip.Item(path, CanonicalZip.Content.of(content)))
             .toList(),
         Settings.DEFAULT_EPOCH);
     world.index.add("demo", DEMO, Files.readAllBytes(wheel));

@@ -329,7 +329,7 @@ class CratesTest {
             text.startsWith("-> ")
                 ? new SourceTree.Entry.Link(text.substring(3))
                 : new SourceTree.Entry.File(
-                    store.put(text.replace("AT", stranger.authority()).getBytes(UTF_8)), false)));
+                    store.put(text.replace("AT", stranger.authority()).getBytes(UTF_8)))));
     SourceTree tree = new SourceTree(entries);
     Interpreter python = Interpreter.probe("python3", environment);
     Crates crates =

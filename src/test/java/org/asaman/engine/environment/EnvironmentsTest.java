@@ -163,7 +163,8 @@ class EnvironmentsTest {
       Digest content = store.put(new byte[0]);
       String path = PYTHON.sitePackages() + "/a\n" + other;
       Environment environment =
-          new Environment(content, List.of(new Environment.Entry.File(path, false, content)));
+          new Environment(
+              content, List.of(new Environment.Entry.File(path, /* executable= */ false, content)));
       new Bytecode(store, PYTHON).add(environment, new GrowingFolder(tree));
     }
     assertThat(folder.resolve("__pycache__")).doesNotExist();
@@ -356,8 +357,10 @@ class EnvironmentsTest {
                 content,
                 List.of(
                     new Environment.Entry.Link(link, elsewhere.toString()),
-                    new Environment.Entry.File(packages + "/module.py", false, module),
-                    new Environment.Entry.File(packages + "/package/module.py", false, module)));
+                    new Environment.Entry.File(
+                        packages + "/module.py", /* executable= */ false, module),
+                    new Environment.Entry.File(
+                        packages + "/package/module.py", /* executable= */ false, module)));
         assertThatThrownBy(() -> withoutUv(store).onDisk("foo 1.0", environment, List.of()))
             .hasMessageContaining("cannot create a build environment there");
       }
@@ -383,9 +386,10 @@ class EnvironmentsTest {
       String pyc = PYTHON.sitePackages() + "/__pycache__/a." + PYTHON.cacheTag() + ".pyc";
       var module =
           new Environment.Entry.File(
-              PYTHON.sitePackages() + "/a.py", false, store.put(new byte[0]));
+              PYTHON.sitePackages() + "/a.py", /* executable= */ false, store.put(new byte[0]));
       var planted =
-          new Environment.Entry.File(pyc.replace("pycache", "PYCACHE"), false, module.content());
+          new Environment.Entry.File(
+              pyc.replace("pycache", "PYCACHE"), /* executable= */ false, module.content());
       GrowingFolder hostile = new GrowingFolder(store.temporaryFolder("hostile"));
       GrowingFolder other = new GrowingFolder(store.temporaryFolder("other"));
       Files.createFile(hostile.place(pyc));

@@ -40,7 +40,8 @@ final class ToolFoldersTest {
   }
 
   private Environment.Entry file(String path, String text) {
-    return new Environment.Entry.File(path, false, store.put(text.getBytes(UTF_8)));
+    return new Environment.Entry.File(
+        path, /* executable= */ false, store.put(text.getBytes(UTF_8)));
   }
 
   private Path layOut(ToolFolders run, int version) {

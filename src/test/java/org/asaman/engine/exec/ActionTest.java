@@ -21,8 +21,8 @@ final class ActionTest {
         new Directory(
             new TreeMap<>(
                 Map.of(
-                    "ü", new Node.File(X, true),
-                    "a", new Node.File(EMPTY, false),
+                    "ü", new Node.File(X, /* executable= */ true),
+                    "a", new Node.File(EMPTY),
                     "z", new Node.Folder(EMPTY),
                     "b", new Node.Folder(X),
                     "l", new Node.Link("../t"),

@@ -19,7 +19,7 @@ class HostInputsTest {
     Path box = Files.createDirectory(folder.resolve("box"));
     try (Store store = Store.open(folder.resolve("store"))) {
       Tree tree = new Tree();
-      tree.file("input/tools/run", store.put("run".getBytes(UTF_8)), true);
+      tree.executableFile("input/tools/run", store.put("run".getBytes(UTF_8)));
       tree.symlink("input/a", "data");
       tree.symlink("input/data", "tools");
       tree.symlink("input/tools/again", "run");

@@ -146,7 +146,7 @@ final class HostileBuildTest {
     Path inputs = Permissions.folder(folder.resolve("inputs"));
     try (Store store = Store.open(folder.resolve("store"))) {
       Digest digest = store.put("content".getBytes(UTF_8));
-      store.place(digest, inputs.resolve("file"), false);
+      store.place(digest, inputs.resolve("file"));
       Path file = store.path(digest);
       if (Unprivileged.isRoot()) {
         Files.setAttribute(file, "unix:uid", 65534); // who builds are outside

@@ -270,7 +270,7 @@ final class LocalExecutorTest {
   void aFolderIsWholeAsLongAsAllThatIsInItIsThere() throws IOException {
     Tree tree = new Tree();
     Digest deep = store.put(new byte[] {1});
-    tree.file("a/b/c", deep, false);
+    tree.file("a/b/c", deep);
     Digest root = tree.store(store);
     assertThat(Tree.isWhole(root, store)).isTrue();
     Files.delete(store.path(deep));
@@ -287,11 +287,11 @@ final class LocalExecutorTest {
   @Test
   void actionsAreEqualWhateverTheOrderOfTheirMaking() {
     Tree one = new Tree();
-    one.file("b/c", store.put(new byte[] {1}), false);
-    one.file("a", store.put(new byte[] {2}), true);
+    one.file("b/c", store.put(new byte[] {1}));
+    one.executableFile("a", store.put(new byte[] {2}));
     Tree two = new Tree();
-    two.file("a", store.put(new byte[] {2}), true);
-    two.file("b/c", store.put(new byte[] {1}), false);
+    two.executableFile("a", store.put(new byte[] {2}));
+    two.file("b/c", store.put(new byte[] {1}));
     assertThat(one.store(store)).isEqualTo(two.store(store));
   }
 
@@ -424,13 +424,13 @@ final class LocalExecutorTest {
         choice != SandboxChoice.BWRAP || bwrap.isPresent() || "true".equals(System.getenv("CI")),
         "bubblewrap is not installed");
     Tree tree = new Tree();
-    tree.file(WORK + "/input/a.txt", store.put("content of a\n".getBytes(UTF_8)), false);
+    tree.file(WORK + "/input/a.txt", store.put("content of a\n".getBytes(UTF_8)));
     for (String shadow :
         List.of("setpriv", "unshare", "prlimit", "env", "setsid", "sh", "taskset", "setarch")) {
       byte[] program = "#!/bin/sh\necho shadowed; id; exec false\n".getBytes(UTF_8);
-      tree.file(WORK + "/env/bin/" + shadow, store.put(program), true);
+      tree.executableFile(WORK + "/env/bin/" + shadow, store.put(program));
     }
-    tree.file(WORK + "/run.sh", store.put(script.getBytes(UTF_8)), false);
+    tree.file(WORK + "/run.sh", store.put(script.getBytes(UTF_8)));
     Command command =
         new Command(
             List.of("/bin/sh", "run.sh"),

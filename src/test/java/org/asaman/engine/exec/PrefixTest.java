@@ -72,7 +72,7 @@ final class PrefixTest {
   private String run(SandboxChoice choice, Interpreter python, String script) throws Exception {
     try (Store store = Store.open(folder.resolve("store"))) {
       Tree tree = new Tree();
-      tree.file("tmp/work/script.py", store.put(script.getBytes(UTF_8)), false);
+      tree.file("tmp/work/script.py", store.put(script.getBytes(UTF_8)));
       Command command =
           new Command(
               List.of(python.executable().toString(), "script.py"),

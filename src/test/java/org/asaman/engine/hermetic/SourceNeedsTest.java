@@ -30,7 +30,7 @@ class SourceNeedsTest {
   private SourceNeeds needs(Store store, Map<String, String> files) {
     SortedMap<String, SourceTree.Entry> entries = new TreeMap<>();
     files.forEach((path, text) ->
-        entries.put(path, new SourceTree.Entry.File(store.put(text.getBytes(UTF_8)), false)));
+        entries.put(path, new SourceTree.Entry.File(store.put(text.getBytes(UTF_8)))));
     Sources sources =
         new Sources(store, PackageIndex.none("here"), _ -> false, Version.parse("3.11"));
     return new SourceNeeds(sources.get(new SourceTree(entries), folder, PackageConfig.NONE), store);

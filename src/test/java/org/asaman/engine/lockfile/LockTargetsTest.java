@@ -186,7 +186,6 @@ class LockTargetsTest {
         List.of(
             new CanonicalZip.Item(
                 "psycopg2-2.dist-info/sboms/a.json",
-                false,
                 CanonicalZip.Content.of(sbom.getBytes(UTF_8)))),
         315532800);
     BundledLibraries bundled = new BundledLibraries(List.of(wheel));

@@ -29,7 +29,7 @@ final class MissingDependenciesTest {
         file,
         List.of(
             new CanonicalZip.Item(
-                name + "-1.0.dist-info/METADATA", false, CanonicalZip.Content.of(content))),
+                name + "-1.0.dist-info/METADATA", CanonicalZip.Content.of(content))),
         1_600_000_000);
     Digest digest = Digest.ofFile(file);
     return new Outcome.Wheel(

@@ -47,8 +47,7 @@ final class HostileResultsTest {
     Digest wheel = fake.cas.put("other".getBytes(UTF_8));
     fake.work = _ -> World.file(path, wheel);
     refused("an output file that lies nowhere");
-    Directory hidden =
-        new Directory(new TreeMap<>(Map.of(path, new Directory.Node.File(wheel, false))));
+    Directory hidden = new Directory(new TreeMap<>(Map.of(path, new Directory.Node.File(wheel))));
     if (!path.equals("out//x") && !path.startsWith("out/")) {
       fake.work = _ -> inFolder(hidden.toBytes());
       refused("an output file that lies nowhere");

@@ -185,7 +185,9 @@ final class SharedResultsTest {
 
   private ActionResult built() {
     return new ActionResult(
-        List.of(new ActionResult.OutputFile(World.OUTPUT, world.store.put(World.WHEEL), false)),
+        List.of(
+            new ActionResult.OutputFile(
+                World.OUTPUT, world.store.put(World.WHEEL), /* executable= */ false)),
         0,
         world.store.put("log".getBytes(UTF_8)),
         "bwrap",

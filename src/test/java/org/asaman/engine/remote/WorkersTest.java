@@ -187,7 +187,7 @@ final class WorkersTest {
       Path program = Files.createDirectories(folder.resolve(name)).resolve("program");
       Path _ = Files.writeString(program, name);
       Tree tree = new Tree();
-      tree.file("program", Digest.ofUtf8(name), false);
+      tree.file("program", Digest.ofUtf8(name));
       RootFolder root = new RootFolder(folder.resolve(name), tree.digest());
       expected = new Expected("/program", LibraryPath.NONE, List.of(), Optional.of(root));
       answers(

@@ -74,8 +74,7 @@ final class World implements AutoCloseable {
     Digest digest = fake.cas.put(wheel);
     Directory folder =
         new Directory(
-            new TreeMap<>(
-                Map.of("demo-1.0-py3-none-any.whl", new Directory.Node.File(digest, false))));
+            new TreeMap<>(Map.of("demo-1.0-py3-none-any.whl", new Directory.Node.File(digest))));
     return Reapi.ActionResult.newBuilder()
         .addOutputDirectories(
             OutputDirectory.newBuilder()
@@ -105,7 +104,7 @@ final class World implements AutoCloseable {
 
   Action action(Duration timeout, byte[] input) {
     Tree tree = new Tree();
-    tree.file("tmp/work/input.txt", store.put(input), false);
+    tree.file("tmp/work/input.txt", store.put(input));
     Command command =
         new Command(
             List.of("/bin/true"), new TreeMap<>(Map.of("A", "b")), "tmp/work", List.of("out"));

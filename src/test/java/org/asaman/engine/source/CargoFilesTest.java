@@ -36,7 +36,7 @@ class CargoFilesTest {
   private static CargoFiles of(String... paths) {
     SortedMap<String, SourceTree.Entry> entries = new TreeMap<>();
     List.of(paths)
-        .forEach(path -> entries.put(path, new SourceTree.Entry.File(Digest.ofUtf8(path), false)));
+        .forEach(path -> entries.put(path, new SourceTree.Entry.File(Digest.ofUtf8(path))));
     return CargoFiles.of(new SourceTree(entries), "");
   }
 }

@@ -109,7 +109,6 @@ class PkgInfoTest {
   }
 
   private SourceTree tree(byte[] content) {
-    return new SourceTree(
-        new TreeMap<>(Map.of("PKG-INFO", new Entry.File(store.put(content), false))));
+    return new SourceTree(new TreeMap<>(Map.of("PKG-INFO", new Entry.File(store.put(content)))));
   }
 }

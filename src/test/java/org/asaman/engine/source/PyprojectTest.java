@@ -169,7 +169,7 @@ class PyprojectTest {
   @Test
   void refusesWhatIsNotUtf8() {
     TreeMap<String, Entry> entries = new TreeMap<>();
-    entries.put("pyproject.toml", new Entry.File(store.put(new byte[] {'#', (byte) 0xfc}), false));
+    entries.put("pyproject.toml", new Entry.File(store.put(new byte[] {'#', (byte) 0xfc})));
 
     assertProblem(new SourceTree(entries), "pyproject.toml", "is not UTF-8");
   }
@@ -203,7 +203,7 @@ class PyprojectTest {
 
   private SourceTree tree(String path, String text) {
     TreeMap<String, Entry> entries = new TreeMap<>();
-    entries.put(path, new Entry.File(store.put(text.getBytes(StandardCharsets.UTF_8)), false));
+    entries.put(path, new Entry.File(store.put(text.getBytes(StandardCharsets.UTF_8))));
     return new SourceTree(entries);
   }
 }

@@ -56,9 +56,9 @@ class SdistReaderTest {
             """);
 
     TreeMap<String, Entry> expected = new TreeMap<>();
-    expected.put("setup.py", new Entry.File(Digest.ofUtf8("setup"), false));
-    expected.put("run", new Entry.File(Digest.ofUtf8("run"), true));
-    expected.put("same", new Entry.File(Digest.ofUtf8("run"), true));
+    expected.put("setup.py", new Entry.File(Digest.ofUtf8("setup")));
+    expected.put("run", new Entry.File(Digest.ofUtf8("run"), /* executable= */ true));
+    expected.put("same", new Entry.File(Digest.ofUtf8("run"), /* executable= */ true));
     expected.put("link", new Entry.Link("run"));
     expected.put("empty", new Entry.Folder());
     assertThat(tree.entries()).isEqualTo(expected);
@@ -153,7 +153,7 @@ class SdistReaderTest {
     Path file = folder.resolve("p-1.zip");
     List<Item> items =
         Stream.of(names)
-            .map(name -> new Item(name, false, Content.of(name.getBytes(StandardCharsets.UTF_8))))
+            .map(name -> new Item(name, Content.of(name.getBytes(StandardCharsets.UTF_8))))
             .toList();
     CanonicalZip.write(file, items, 0);
     return file;

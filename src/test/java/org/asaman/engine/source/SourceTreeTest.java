@@ -51,7 +51,7 @@ class SourceTreeTest {
   }
 
   private static Entry file() {
-    return new Entry.File(CONTENT, false);
+    return new Entry.File(CONTENT);
   }
 
   private static SourceTree tree(Map<String, Entry> entries) {

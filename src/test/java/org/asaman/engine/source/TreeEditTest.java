@@ -41,8 +41,8 @@ final class TreeEditTest {
 
   private SourceTree tree(Map<String, String> files) {
     TreeMap<String, Entry> entries = new TreeMap<>();
-    files.forEach((path, text) ->
-        entries.put(path, new Entry.File(store.put(text.getBytes(ISO_8859_1)), false)));
+    files.forEach(
+        (path, text) -> entries.put(path, new Entry.File(store.put(text.getBytes(ISO_8859_1)))));
     return new SourceTree(entries);
   }
 

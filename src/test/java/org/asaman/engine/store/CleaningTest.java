@@ -186,7 +186,7 @@ final class CleaningTest {
       Path one = Files.createDirectory(folder.resolve("trees/one"));
       Path two = Files.createDirectory(folder.resolve("trees/two"));
       Files.createLink(two.resolve("a.py"), Files.writeString(one.resolve("a.py"), "shared"));
-      store.place(put(store, "blob"), one.resolve("b.py"), false);
+      store.place(put(store, "blob"), one.resolve("b.py"));
 
       assertThat(store.cleaning().sizes())
           .containsEntry("trees", new Size(2, BLOCK + BLOCK / 2))

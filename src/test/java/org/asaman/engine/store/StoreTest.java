@@ -65,8 +65,8 @@ final class StoreTest {
       Digest digest = store.cachedDigest(key).orElseThrow();
       assertThat(store.read(digest)).asString().isEqualTo("hello");
       Path folder = store.temporaryFolder("placed");
-      store.place(digest, folder.resolve("plain"), false);
-      store.place(digest, folder.resolve("program"), true);
+      store.place(digest, folder.resolve("plain"));
+      store.place(digest, folder.resolve("program"), /* executable= */ true);
       assertThat(folder.resolve("plain")).content().isEqualTo("hello");
       assertThat(folder.resolve("program")).content().isEqualTo("hello");
       assertThat(Permissions.isExecutable(folder.resolve("program")))
@@ -495,12 +495,12 @@ final class StoreTest {
     try (Store own = Store.open(work.resolve("store"))) {
       // Older caches have executable blobs.
       Digest executable = own.put(new byte[5000]);
-      Permissions.readOnly(own.path(executable), true);
+      Permissions.readOnly(own.path(executable), /* executable= */ true);
       for (Digest program : List.of(executable, own.put(new byte[6000]))) {
         Path uses = own.temporaryFolder("uses");
-        own.place(program, uses.resolve("before"), false);
-        own.place(program, uses.resolve("program"), true);
-        own.place(program, uses.resolve("after"), false);
+        own.place(program, uses.resolve("before"));
+        own.place(program, uses.resolve("program"), /* executable= */ true);
+        own.place(program, uses.resolve("after"));
         for (String name : List.of("before", "program", "after")) {
           assertThat(Permissions.isExecutable(uses.resolve(name)))
               .isEqualTo(name.equals("program"));

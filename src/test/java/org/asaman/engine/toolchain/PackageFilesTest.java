@@ -22,7 +22,7 @@ final class PackageFilesTest {
       List<String> names = List.of("damaged", "sound");
       for (String name : names) {
         Files.writeString(folder.resolve(name), "sound");
-        tree.file(name, Digest.ofUtf8(name), false);
+        tree.file(name, Digest.ofUtf8(name));
       }
       PackageFiles files = new PackageFiles(store);
       files.add(tree.store(store), folder, false);

@@ -63,9 +63,9 @@ final class RootBoundsTest {
 
   private static Digest tree(Store store, String dependency, String... files) {
     Tree tree = new Tree();
-    tree.file("info/index.json", store.putText("{\"depends\": [\"" + dependency + "\"]}"), false);
+    tree.file("info/index.json", store.putText("{\"depends\": [\"" + dependency + "\"]}"));
     for (String file : files) {
-      tree.file(file, store.putText(file + dependency), false);
+      tree.file(file, store.putText(file + dependency));
     }
     return tree.store(store);
   }

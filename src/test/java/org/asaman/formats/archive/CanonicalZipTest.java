@@ -75,15 +75,15 @@ class CanonicalZipTest {
               }
             };
 
-    assertThat(zip(List.of(new Item("a", false, dribbling)), EPOCH))
-        .isEqualTo(zip(List.of(new Item("a", false, Content.of(content))), EPOCH));
+    assertThat(zip(List.of(new Item("a", dribbling)), EPOCH))
+        .isEqualTo(zip(List.of(new Item("a", Content.of(content))), EPOCH));
   }
 
   @Test
   void writesZip64EndRecordsForVeryManyMembers() throws IOException {
     List<Item> items =
         IntStream.range(0, 70_000)
-            .mapToObj(i -> new Item("f" + i, false, Content.of(new byte[0])))
+            .mapToObj(i -> new Item("f" + i, Content.of(new byte[0])))
             .toList();
     Path file = Files.write(folder.resolve("many.zip"), zip(items, EPOCH));
 
@@ -120,10 +120,10 @@ class CanonicalZipTest {
 
   private static List<Item> small() {
     return List.of(
-        new Item("pkg/__init__.py", false, Content.of("x = 1\n".getBytes(StandardCharsets.UTF_8))),
-        new Item("pkg/tool", true, Content.of(text(5000))),
-        new Item("pkg/nothing", false, Content.of(new byte[0])),
-        new Item("pkg/\u00fc.txt", false, Content.of(new byte[] {1, 2, 3})));
+        new Item("pkg/__init__.py", Content.of("x = 1\n".getBytes(StandardCharsets.UTF_8))),
+        new Item("pkg/tool", /* executable= */ true, Content.of(text(5000))),
+        new Item("pkg/nothing", Content.of(new byte[0])),
+        new Item("pkg/\u00fc.txt", Content.of(new byte[] {1, 2, 3})));
   }
 
   private static byte[] text(int length) {

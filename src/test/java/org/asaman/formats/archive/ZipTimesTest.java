@@ -22,8 +22,7 @@ class ZipTimesTest {
         file,
         List.of(members).stream()
             .map(member ->
-                new CanonicalZip.Item(
-                    member, false, CanonicalZip.Content.of(member.getBytes(UTF_8))))
+                new CanonicalZip.Item(member, CanonicalZip.Content.of(member.getBytes(UTF_8))))
             .toList(),
         time);
     return file;

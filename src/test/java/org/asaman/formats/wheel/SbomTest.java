@@ -200,7 +200,6 @@ final class SbomTest {
             .map(file ->
                 new CanonicalZip.Item(
                     INFO + "sboms/" + file.getKey(),
-                    false,
                     () -> new ByteArrayInputStream(file.getValue().getBytes(UTF_8))))
             .toList(),
         EPOCH);

@@ -65,10 +65,10 @@ public final class TestWheels {
       byte[] content = file[1].getBytes(UTF_8);
       listed.append(file[0]).append(",sha256=").append(hash(content)).append(',');
       listed.append(content.length).append('\n');
-      items.add(new CanonicalZip.Item(file[0], false, CanonicalZip.Content.of(content)));
+      items.add(new CanonicalZip.Item(file[0], CanonicalZip.Content.of(content)));
     }
     byte[] recorded = (listed + info + "RECORD,,\n").getBytes(UTF_8);
-    items.add(new CanonicalZip.Item(info + "RECORD", false, CanonicalZip.Content.of(recorded)));
+    items.add(new CanonicalZip.Item(info + "RECORD", CanonicalZip.Content.of(recorded)));
     Files.createDirectories(folder);
     Path wheel = folder.resolve(fileName);
     CanonicalZip.write(wheel, items, 1_309_379_017);

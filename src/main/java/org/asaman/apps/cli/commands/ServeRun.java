@@ -353,7 +353,7 @@ final class ServeRun implements Jobs {
       Digest content =
           listed.index().downloadKnown(ProjectName.of(source.project()), file, service.store());
       Path sdist = folder.resolve(file.filename());
-      Attempt.write(sdist, "", () -> service.store().place(content, sdist, false));
+      Attempt.write(sdist, "", () -> service.store().place(content, sdist));
       SourceOptions what = new SourceOptions();
       what.sources = List.of(sdist);
       BuildRequest request =

@@ -45,7 +45,7 @@ record Judge(Store store, HostedWheel hosted, SdistContent sdist, Supplier<Proje
     Path folder = store.temporaryFolder("reproduce");
     try {
       Path file = folder.resolve("made.whl");
-      store.place(result.wheel(), file, false);
+      store.place(result.wheel(), file);
       try (WheelTree published = new WheelTree(hosted.name().fileName(), hosted.file());
           WheelTree rebuilt = new WheelTree(result.fileName(), file)) {
         return judge(
