@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.asaman.engine.builder.SourceTools.OnMissingWheel;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.environment.BuildPin;
 import org.asaman.engine.environment.BuildRequirements;
@@ -57,19 +58,18 @@ public final class BuildTools {
   }
 
   public RequirementSource of(PackagePlan plan, SourcePackage source) {
-    return of(plan, source, Optional::empty, wheels(plan), true);
+    return of(plan, source, Optional::empty, wheels(plan), OnMissingWheel.BUILD);
   }
 
   /// The same within a run of many packages.
   ///
   /// @param newest the newest upload time of the run's sdists
-  /// @param mayBuild whether resolving may build a tool that has no wheel
   public RequirementSource of(
       PackagePlan plan,
       SourcePackage source,
       Supplier<Optional<Instant>> newest,
       ToolWheels given,
-      boolean mayBuild) {
+      OnMissingWheel onMissingWheel) {
     ToolWheels wheels = sourceTools.or(given);
     InstallerConfig installer = plan.installer();
     if (!settings.isolation()) {
@@ -104,7 +104,7 @@ public final class BuildTools {
       case Pins.Project pins ->
           resolved(
               source,
-              new SourceTools.Choice(() -> List.of(pins.date()), installer, mayBuild),
+              new SourceTools.Choice(() -> List.of(pins.date()), installer, onMissingWheel),
               wheels);
       case Pins.Recorded pins when pins.tools().isPresent() ->
           new RequirementSource.Locked(
@@ -116,7 +116,9 @@ public final class BuildTools {
               wheels);
       case Pins.Recorded _, Pins.None _ ->
           resolved(
-              source, new SourceTools.Choice(moments(source, newest), installer, mayBuild), wheels);
+              source,
+              new SourceTools.Choice(moments(source, newest), installer, onMissingWheel),
+              wheels);
     };
   }
 
@@ -138,14 +140,18 @@ public final class BuildTools {
             .<Moments>map(date -> () -> List.of(date))
             .orElseGet(() -> moments(source, Optional::empty));
     return resolved(
-        source, new SourceTools.Choice(moments, plan.installer(), true), sourceTools.or(offered));
+        source,
+        new SourceTools.Choice(moments, plan.installer(), OnMissingWheel.BUILD),
+        sourceTools.or(offered));
   }
 
   /// Wheels of the index, as of the first of these dates at which they fit together.
   public RequirementSource asOf(SourcePackage source, Instant... dates) {
     List<AsOf> asked = Stream.of(dates).map(date -> new AsOf(date, AsOf.Reason.ASKED)).toList();
     return resolved(
-        source, new SourceTools.Choice(() -> asked, InstallerConfig.NONE, false), offered);
+        source,
+        new SourceTools.Choice(() -> asked, InstallerConfig.NONE, OnMissingWheel.FAIL),
+        offered);
   }
 
   /// Exactly the tools of a recipe. If it is a stranger's, the index must confirm each file.

@@ -109,11 +109,20 @@ public final class SourceTools {
     BuiltWheel build(Path folder, InstallerConfig installer) throws InterruptedException;
   }
 
+  /// What resolving does with a tool that has no wheel.
+  public enum OnMissingWheel {
+    BUILD,
+    FAIL
+  }
+
   /// How requirements are resolved.
   ///
   /// @param choices the first of these dates counts at which they fit together
-  /// @param buildsTools whether a tool without a wheel is built from its source
-  public record Choice(Moments choices, InstallerConfig installer, boolean buildsTools) {}
+  public record Choice(Moments choices, InstallerConfig installer, OnMissingWheel onMissingWheel) {
+    boolean buildsTools() {
+      return onMissingWheel == OnMissingWheel.BUILD;
+    }
+  }
 
   /// A tool that is not a wheel of an index.
   ///

@@ -364,9 +364,8 @@ record Advisor(
   private Hint advise(String sentence, BuildAdvice advice) {
     return advice.lists().isEmpty() && advice.environment().isEmpty()
         ? Hint.followed(sentence + ", though it has the setting for that")
-        : new Hint(
+        : Hint.of(
             sentence + config.file().advice(advice),
-            Optional.of(advice).filter(_ -> known().anyMatch(release.name()::equals)),
-            false);
+            Optional.of(advice).filter(_ -> known().anyMatch(release.name()::equals)));
   }
 }

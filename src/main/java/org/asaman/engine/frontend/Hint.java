@@ -11,10 +11,14 @@ import org.asaman.formats.problem.BuildAdvice;
 ///   another cause
 public record Hint(String text, Optional<BuildAdvice> advice, boolean followed) {
   public static Hint of(String text) {
-    return new Hint(text, Optional.empty(), false);
+    return of(text, Optional.empty());
+  }
+
+  static Hint of(String text, Optional<BuildAdvice> advice) {
+    return new Hint(text, advice, /* followed= */ false);
   }
 
   static Hint followed(String text) {
-    return new Hint(text, Optional.empty(), true);
+    return new Hint(text, Optional.empty(), /* followed= */ true);
   }
 }

@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.engine.builder.BuildTools;
 import org.asaman.engine.builder.BuiltWheel;
+import org.asaman.engine.builder.SourceTools.OnMissingWheel;
 import org.asaman.engine.builder.WheelBuilder;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.environment.BuildPin;
@@ -166,7 +167,7 @@ public final class PackagePinner {
                   Stream.concat(newestKept.stream(), newest.get().stream())
                       .max(Comparator.naturalOrder()),
               tools.wheels(plan),
-              true);
+              OnMissingWheel.BUILD);
       if (builds.wants(plan)) {
         Repair repair = builds.wheels().request().settings().repair();
         outcomes.put(task, builds.output().wheel(build(task, source, from, repair)));

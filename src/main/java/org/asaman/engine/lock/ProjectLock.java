@@ -2,14 +2,13 @@ package org.asaman.engine.lock;
 
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.engine.builder.LockedTools;
 import org.asaman.engine.builder.SourceTools;
+import org.asaman.engine.builder.SourceTools.OnMissingWheel;
 import org.asaman.engine.crates.LockedCrates;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.environment.BuildPin;
@@ -64,7 +63,8 @@ public record ProjectLock(
                 Stream.concat(requires.stream(), needs.dynamic().stream())
                     .map(Requirement::parse)
                     .toList(),
-                new SourceTools.Choice(() -> List.of(moment), plan.installer(), true));
+                new SourceTools.Choice(
+                    () -> List.of(moment), plan.installer(), OnMissingWheel.BUILD));
     tools.dateWarnings(entries.sources().index()).forEach(listener::warn);
     SortedMap<Release, LockedRequirement> files = new TreeMap<>();
     for (BuildPin pin : tools.pins()) {
@@ -79,8 +79,8 @@ public record ProjectLock(
     LockedPackage entry =
         new LockedPackage(
             SourcePackage.FOLDER,
-            Optional.empty(),
-            true,
+            /* source= */ Optional.empty(),
+            /* requested= */ true,
             tools.asOf(),
             tools.undated(),
             system.backend(),
@@ -92,14 +92,7 @@ public record ProjectLock(
             LockedCrates.NONE,
             needs.folder().pins(),
             needs.sdist().installer());
-    return LockMaker.make(
-            target.python(),
-            false,
-            new TreeMap<>(Map.of(entry.release(), entry)),
-            files,
-            Set.of(),
-            Set.of())
-        .with(target.toolchain());
+    return LockMaker.forProject(target.python(), entry, files).with(target.toolchain());
   }
 
   private boolean holds(ProjectPlan plan, ProjectBuild.Folder folder, AsOf moment)

@@ -211,7 +211,10 @@ public record BuildLock(
     return Stream.of(
             interpreter,
             new LockedInterpreter(
-                interpreter.implementation(), interpreter.version(), interpreter.platform(), true))
+                interpreter.implementation(),
+                interpreter.version(),
+                interpreter.platform(),
+                /* freeThreaded= */ true))
         .limit(hermetic().isPresent() ? 1 : 2);
   }
 

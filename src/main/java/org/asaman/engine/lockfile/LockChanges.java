@@ -74,7 +74,7 @@ public record LockChanges(Set<Release> removed, Set<Release> added, Map<Pin, Use
     if (!old.equals(now)) {
       pins.put(
           new Pin(Kind.SETTING, name, text.apply(old), text.apply(now)),
-          new Users(new TreeSet<>(), false));
+          new Users(new TreeSet<>(), /* shared= */ false));
     }
   }
 

@@ -32,7 +32,8 @@ public record LockKind(
     boolean fromSource) {
   /// That of `asaman lock` without options.
   public static final LockKind PLAIN =
-      new LockKind(List.of(), List.of(), false, BuildRules.FIRST, false);
+      new LockKind(
+          List.of(), List.of(), /* hermetic= */ false, BuildRules.FIRST, /* fromSource= */ false);
 
   private static final Pattern TOOLCHAIN_SPEC =
       Pattern.compile("\\n\\h*+spec\\h*+=\\h*+[\"']([^\"'\\n]++)");
@@ -42,6 +43,12 @@ public record LockKind(
         hermetic && !platforms.isEmpty()
             ? platforms.stream().distinct().sorted().toList()
             : List.of(Platform.BUILDER);
+  }
+
+  /// The defaults of a new hermetic lock: the newest build rules, and build tools as wheels.
+  public static LockKind newHermetic(List<String> pythons, List<Platform> platforms) {
+    return new LockKind(
+        pythons, platforms, /* hermetic= */ true, BuildRules.NEWEST, /* fromSource= */ false);
   }
 
   public static LockKind of(LockTargets lock) {

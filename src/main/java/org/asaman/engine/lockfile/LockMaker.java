@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -46,6 +47,20 @@ public final class LockMaker {
     }
     AsamanException.throwIfAny(unbrokenCycles(lock, seeds));
     return markSeeds(lock, seeds);
+  }
+
+  /// The lock of a project's own build tools, which has no chain of tools built from source.
+  public static BuildLock forProject(
+      Interpreter interpreter,
+      LockedPackage project,
+      SortedMap<Release, LockedRequirement> requirements) {
+    return make(
+        interpreter,
+        /* fromSource= */ false,
+        new TreeMap<>(Map.of(project.release(), project)),
+        requirements,
+        /* seeds= */ Set.of(),
+        /* binaries= */ Set.of());
   }
 
   /// Marks the seeds of a chain: of the projects that may be one, the releases that are in a cycle.

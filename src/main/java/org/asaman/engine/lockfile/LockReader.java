@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.crates.Crate;
@@ -47,13 +48,13 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
 
   /// Reads the text of a project's lock.
   public static LockTargets readProject(String text) {
-    return new LockReader(Path.of("").toAbsolutePath(), true, false)
+    return new LockReader(Path.of("").toAbsolutePath(), /* ofProject= */ true, /* partial= */ false)
         .read(LockFile.OF_PROJECT, text);
   }
 
   /// Reads the text of a lock that is shown as `file`.
   public static LockTargets read(String file, String text, Path folder) {
-    return new LockReader(folder, false, false).read(file, text);
+    return new LockReader(folder, /* ofProject= */ false, /* partial= */ false).read(file, text);
   }
 
   LockTargets read(String file, String text) {
@@ -179,7 +180,7 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
             packages,
             requirements,
             toolchain,
-            root.tables("only-binary").stream().map(one -> file(one, true)).toList());
+            root.tables("only-binary").stream().map(this::wheel).toList());
     if (fromSource && !partial) {
       requireChain(root, lock);
     }
@@ -242,7 +243,7 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
     LockTable.rejectUnknownKeys(table, LockTable.PACKAGE);
     Release release = ofProject ? SourcePackage.FOLDER : release(table);
     Optional<DistributionFile> sdist =
-        ofProject ? Optional.empty() : Optional.of(file(table.table("sdist"), false));
+        ofProject ? Optional.empty() : Optional.of(sdist(table.table("sdist")));
     if (sdist.filter(file -> file.content().isEmpty()).isPresent()) {
       throw table.refuse("sdist", "the sdist of " + release + " has no size or no sha256", HINT);
     }
@@ -315,8 +316,8 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
     LockTable.rejectUnknownKeys(table, LockTable.BUILD_REQUIREMENT);
     List<DistributionFile> files =
         Stream.concat(
-                table.tableIfAny("sdist").stream().map(one -> file(one, false)),
-                table.tables("wheels").stream().map(one -> file(one, true)))
+                table.tableIfAny("sdist").stream().map(this::sdist),
+                table.tables("wheels").stream().map(this::wheel))
             .toList();
     if (files.isEmpty() && !table.isTrue("from-project")) {
       throw table.refuse("wheels", release(table) + " has no file", HINT);
@@ -333,7 +334,15 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
     };
   }
 
-  private DistributionFile file(Table table, boolean wheel) {
+  private DistributionFile wheel(Table table) {
+    return file(table, "a wheel", name -> name.endsWith(".whl"));
+  }
+
+  private DistributionFile sdist(Table table) {
+    return file(table, "an sdist", ArchiveName::isSdist);
+  }
+
+  private DistributionFile file(Table table, String kind, Predicate<String> isValidName) {
     LockTable.rejectUnknownKeys(table, LockTable.FILE);
     List<Hash> all = table.hashes();
     if (all.isEmpty()) {
@@ -344,10 +353,8 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
       throw table.refuse("size", "a negative size", HINT);
     }
     String name = table.text("name");
-    boolean fits = wheel ? name.endsWith(".whl") : ArchiveName.isSdist(name);
-    if (!DistributionFile.isFileName(name) || !fits) {
-      throw table.refuse(
-          "name", "'" + name + "' is not the name of " + (wheel ? "a wheel" : "an sdist"), HINT);
+    if (!DistributionFile.isFileName(name) || !isValidName.test(name)) {
+      throw table.refuse("name", "'" + name + "' is not the name of " + kind, HINT);
     }
     return new DistributionFile(
         name,

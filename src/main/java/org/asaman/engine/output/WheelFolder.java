@@ -51,7 +51,13 @@ public record WheelFolder(
       Hash hash,
       boolean foreign,
       Optional<BuildRecord> buildRecord,
-      boolean readable) {}
+      boolean readable) {
+    /// Describes a wheel whose file is not available for reading.
+    public static Checked withoutContent(
+        Path file, long size, Hash hash, boolean foreign, Optional<BuildRecord> buildRecord) {
+      return new Checked(file, size, hash, foreign, buildRecord, /* readable= */ false);
+    }
+  }
 
   public WheelFolder(Path place, String hint) {
     this(place, hint, new TreeMap<>(), new ArrayList<>(), _ -> false);
@@ -158,7 +164,8 @@ public record WheelFolder(
             "is not the wheel that asaman built (its build record differs)",
             "build it again");
       }
-      return new Checked(file, digest.size(), Hash.sha256(digest.hash()), foreign, record, true);
+      return new Checked(
+          file, digest.size(), Hash.sha256(digest.hash()), foreign, record, /* readable= */ true);
     } catch (IOException _) {
       throw AsamanException.badFile(file, "cannot be read", "check who may read it");
     }

@@ -79,8 +79,9 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
             plain.getFirst(), "has no hermetic pins", "run asaman lock --hermetic");
       }
       return asked.hermetic()
-          ? new LockKind(pythons(), asked.platforms(), true, BuildRules.NEWEST, false)
-              .targets().stream().map(target -> Wanted.of(spec(asked.spec(), target))).toList()
+          ? LockKind.newHermetic(pythons(), asked.platforms()).targets().stream()
+              .map(target -> Wanted.of(spec(asked.spec(), target)))
+              .toList()
           : List.of();
     }
     refuseIf(

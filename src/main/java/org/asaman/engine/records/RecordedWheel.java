@@ -48,10 +48,17 @@ import org.asaman.formats.wheel.WheelName;
 ///
 /// @param named whether the user named the wheel, and not its folder
 public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, boolean named) {
+  public RecordedWheel(Path wheel, Digest digest, BuildRecord record) {
+    this(wheel, digest, record, /* named= */ false);
+  }
+
+  public RecordedWheel withNamed(boolean isNamed) {
+    return new RecordedWheel(wheel, digest, record, isNamed);
+  }
 
   /// Reads the record of a wheel, and compares the wheel with it.
-  public static RecordedWheel read(Path wheel, boolean named) {
-    RecordedWheel read = claimed(wheel, named);
+  public static RecordedWheel read(Path wheel) {
+    RecordedWheel read = claimed(wheel);
     if (!read.hasRecordedHash()) {
       throw new AsamanException(
           new Problem.HashMismatch(
@@ -67,7 +74,7 @@ public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, boole
   }
 
   /// The same for a wheel that may have changed since its record was written.
-  public static RecordedWheel claimed(Path wheel, boolean named) {
+  public static RecordedWheel claimed(Path wheel) {
     LfsPointer.refuse(wheel);
     Path file = Path.of(wheel + BuildRecord.SUFFIX);
     if (!Files.isRegularFile(file)) {
@@ -91,7 +98,7 @@ public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, boole
     }
 
     try {
-      RecordedWheel read = new RecordedWheel(wheel, digest, record, named);
+      RecordedWheel read = new RecordedWheel(wheel, digest, record);
       if (!read.name().release().isBuildOf(read.release())) {
         throw AsamanException.badFile(
             wheel, "has the build record of another release", "build it again");

@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.engine.builder.BuiltWheel;
 import org.asaman.engine.builder.SourceTools;
+import org.asaman.engine.builder.SourceTools.OnMissingWheel;
 import org.asaman.engine.builder.WheelBuilder;
 import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.environment.ToolWheels;
@@ -140,7 +141,7 @@ public final class BuildRun<T> implements Pipeline.Steps {
     BuiltWheel wheel =
         builder.buildAlone(
             source,
-            builder.tools().of(plan, source, newest, wheels(plan, source), true),
+            builder.tools().of(plan, source, newest, wheels(plan, source), OnMissingWheel.BUILD),
             forBuild ? Repair.NONE : settings.repair());
     if (forBuild) {
       Event.Outcome how = wheel.cached() ? Event.Outcome.CACHED : Event.Outcome.BUILT;

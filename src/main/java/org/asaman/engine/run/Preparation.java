@@ -6,6 +6,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.asaman.engine.builder.BuildTools;
+import org.asaman.engine.builder.SourceTools.OnMissingWheel;
 import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.frontend.Frontend;
@@ -38,7 +39,8 @@ public final class Preparation implements AutoCloseable {
         downloads.submit(() -> {
           List<ToolWheel> first =
               frontend.firstTools(
-                  source, tools.of(plan, source, Optional::empty, tools.wheels(plan), false));
+                  source,
+                  tools.of(plan, source, Optional::empty, tools.wheels(plan), OnMissingWheel.FAIL));
           if (unpacks) {
             Future<?> _ =
                 unpacking.submit(

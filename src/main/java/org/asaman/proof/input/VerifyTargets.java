@@ -308,7 +308,7 @@ public final class VerifyTargets {
       originals.add(Original.OnDisk.of(path));
       return;
     }
-    RecordedWheel wheel = RecordedWheel.read(path, named);
+    RecordedWheel wheel = RecordedWheel.read(path).withNamed(named);
     if (recorded.stream()
         .anyMatch(other ->
             other.release().equals(wheel.release()) && python(other).equals(python(wheel)))) {

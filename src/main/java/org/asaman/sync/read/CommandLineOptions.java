@@ -18,7 +18,6 @@ import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.plan.InputFiles;
 import org.asaman.engine.plan.Planner;
 import org.asaman.engine.python.PythonRequest;
-import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.config.SyncTable;
@@ -118,7 +117,7 @@ public record CommandLineOptions(
             .summary()
             .get()
             .kind()
-            .orElse(new LockKind(List.of(), List.of(), true, BuildRules.NEWEST, false));
+            .orElse(LockKind.newHermetic(List.of(), List.of()));
     return switch (request.layout().source()) {
       case TABLE -> request.build().packages().stated().orElseThrow().kind();
       case DELETED_TABLE -> locked.withPythons(List.of());

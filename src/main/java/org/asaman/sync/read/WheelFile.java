@@ -75,7 +75,7 @@ public record WheelFile(
   }
 
   private static WheelFile read(Path file) {
-    Optional<RecordedWheel> recorded = Attempt.get(() -> RecordedWheel.read(file, false));
+    Optional<RecordedWheel> recorded = Attempt.get(() -> RecordedWheel.read(file));
     return new WheelFile(
         file,
         recorded.map(RecordedWheel::digest).orElseGet(() -> RecordedWheel.digest(file)),
@@ -111,7 +111,7 @@ public record WheelFile(
 
   /// Pairs the wheel with the JSON file that says how it was built, if it has one.
   public Optional<RecordedWheel> recorded() {
-    return record.map(build -> new RecordedWheel(file, digest, build, false));
+    return record.map(build -> new RecordedWheel(file, digest, build));
   }
 
   /// Whether asaman built this wheel from source, as opposed to downloading the published one.

@@ -112,13 +112,12 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
       folder.add(
           wheel.release(),
           () ->
-              new WheelFolder.Checked(
+              WheelFolder.Checked.withoutContent(
                   output.resolve(wheel.fileName()),
                   wheel.digest().size(),
                   wheel.hash(),
                   published.contains(wheel.file()),
-                  wheel.record(),
-                  false));
+                  wheel.record()));
     }
     return folder;
   }

@@ -65,7 +65,9 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
         for (Hash hash : entry.hashes()) {
           wheels.add(
               entry.release(),
-              () -> new WheelFolder.Checked(file, 0, hash, published, Optional.empty(), false));
+              () ->
+                  WheelFolder.Checked.withoutContent(
+                      file, /* size= */ 0, hash, published, Optional.empty()));
         }
       }
       return wheels;

@@ -138,10 +138,7 @@ final class WheelRebuilds implements BuildPurpose {
     Store store = engine.store();
     RecordedWheel rebuilt =
         new RecordedWheel(
-            store.withName(built.digest(), built.fileName()),
-            built.digest(),
-            engine.record(built),
-            false);
+            store.withName(built.digest(), built.fileName()), built.digest(), engine.record(built));
     Optional<WheelFile> file =
         Optional.ofNullable(inFolder.get(key)).filter(wheel -> !LfsPointer.is(wheel.file()));
     RecordedWheel tested = file.map(wheel -> withRecord(wheel, rebuilt)).orElse(rebuilt);
@@ -169,15 +166,14 @@ final class WheelRebuilds implements BuildPurpose {
   /// Pairs a wheel with the record of its rebuild. Its own record is read only if the two wheels
   /// differ, to name a cause such as another compiler.
   private static RecordedWheel withRecord(WheelFile wheel, RecordedWheel rebuilt) {
-    RecordedWheel described =
-        new RecordedWheel(wheel.file(), wheel.digest(), rebuilt.record(), false);
+    RecordedWheel described = new RecordedWheel(wheel.file(), wheel.digest(), rebuilt.record());
     return wheel.digest().equals(rebuilt.digest())
         ? described
         : withOwnRecord(wheel).orElse(described);
   }
 
   private static Optional<RecordedWheel> withOwnRecord(WheelFile wheel) {
-    return Attempt.get(() -> RecordedWheel.claimed(wheel.file(), false));
+    return Attempt.get(() -> RecordedWheel.claimed(wheel.file()));
   }
 
   /// Whether the verified file has this wheel's hash.

@@ -23,6 +23,7 @@ import org.asaman.engine.crates.LockedCrates;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.request.BuildDeps;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.config.InstallerSettings;
@@ -39,7 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class LockReaderTest {
   private static final LockedInterpreter CPYTHON =
-      new LockedInterpreter("cpython", "3.11.7", "linux-x86_64", false);
+      new LockedInterpreter("cpython", "3.11.7", "linux-x86_64", /* freeThreaded= */ false);
 
   @TempDir Path folder;
 
@@ -52,13 +53,13 @@ final class LockReaderTest {
         OptionalLong.of(12));
   }
 
-  private static LockedPackage built(String release, boolean requested, String... needs) {
+  private static LockedPackage built(String release, String... needs) {
     Release parsed = Release.parse(release);
     return new LockedPackage(
         parsed,
         Optional.of(
             file(parsed.name() + "-1.0.tar.gz", "https://h.invalid/" + parsed.name() + ".tar.gz")),
-        requested,
+        /* requested= */ false,
         Optional.of(
             new AsOf(Instant.parse("2024-01-02T03:04:05Z"), AsOf.Reason.INTERPRETER_RELEASE)),
         new TreeSet<>(Set.of(ProjectName.of("undated"))),
@@ -86,26 +87,31 @@ final class LockReaderTest {
   }
 
   private static BuildLock lock(
-      boolean fromSource, List<LockedPackage> packages, List<LockedRequirement> requirements) {
+      BuildDeps buildDeps, List<LockedPackage> packages, List<LockedRequirement> requirements) {
     return new BuildLock(
         CPYTHON,
-        fromSource,
+        buildDeps == BuildDeps.SOURCE,
         new TreeMap<>(packages.stream().collect(Collectors.toMap(LockedPackage::release, p -> p))),
         new TreeMap<>(
             requirements.stream().collect(Collectors.toMap(LockedRequirement::release, r -> r))));
   }
 
-  private static BuildLock chain(boolean seed) {
+  private static BuildLock seededChain() {
+    return chain(needed("b==1.0", "SEED"));
+  }
+
+  private static BuildLock unseededChain() {
+    return chain(needed("b==1.0"));
+  }
+
+  private static BuildLock chain(LockedRequirement b) {
     return lock(
-        true,
+        BuildDeps.SOURCE,
         List.of(
-            built("a==1", true, "b==1.0", "d==4"),
-            built("b==1.0", false, "c==1"),
-            built("c==1", false, "b==1.0")),
-        List.of(
-            seed ? needed("b==1.0", "SEED") : needed("b==1.0"),
-            needed("c==1"),
-            needed("d==4", "ALLOWED")));
+            built("a==1", "b==1.0", "d==4").withRequested(true),
+            built("b==1.0", "c==1"),
+            built("c==1", "b==1.0")),
+        List.of(b, needed("c==1"), needed("d==4", "ALLOWED")));
   }
 
   @Test
@@ -124,13 +130,13 @@ final class LockReaderTest {
   void whatIsWrittenIsReadAndWrittenAgainTheSame() {
     BuildLock lock =
         lock(
-            false,
+            BuildDeps.BINARY,
             List.of(
                 new LockedPackage(
                     Release.parse("p==1"),
                     Optional.of(
                         file("p-1.tar.gz", folder.resolve("sub/p-1.tar.gz").toUri().toString())),
-                    true,
+                    /* requested= */ true,
                     Optional.empty(),
                     new TreeSet<>(),
                     "x",
@@ -152,7 +158,7 @@ final class LockReaderTest {
 
   @Test
   void everyTextSurvives() {
-    BuildLock lock = chain(true);
+    BuildLock lock = seededChain();
     String text =
         LockWriter.text(new LockTargets(List.of(lock)), PackageChoice.DEFAULT, folder)
             .replace("\\\"odd\\\\ \\ttext\\u0001", "odd");
@@ -175,7 +181,7 @@ final class LockReaderTest {
                 LockReader.read(
                     "shown",
                     LockWriter.text(
-                        new LockTargets(List.of(chain(true))), PackageChoice.DEFAULT, folder),
+                        new LockTargets(List.of(seededChain())), PackageChoice.DEFAULT, folder),
                     folder));
 
     assertThat(e.problem())
@@ -185,7 +191,7 @@ final class LockReaderTest {
 
   @Test
   void aSeedIsAWheelForThoseThatItNeedsAndForNoOther() {
-    LockGraph graph = new LockGraph(chain(true));
+    LockGraph graph = new LockGraph(seededChain());
 
     assertThat(graph.cycle()).isEmpty();
     assertThat(graph.origin(Release.parse("c==1"), Release.parse("b==1.0")))
@@ -195,12 +201,13 @@ final class LockReaderTest {
     assertThat(graph.origin(Release.parse("a==1"), Release.parse("d==4")))
         .isEqualTo(ToolWheel.Origin.ALLOWED);
     assertThat(graph.builtBefore(Release.parse("a==1"))).containsExactly(Release.parse("b==1"));
-    assertThat(new LockGraph(chain(false)).cycle())
+    assertThat(new LockGraph(unseededChain()).cycle())
         .containsExactlyInAnyOrder(Release.parse("b==1"), Release.parse("c==1"));
-    assertThat(LockMaker.unbrokenCycles(chain(false), Set.of())).hasSize(1);
-    assertThat(LockMaker.unbrokenCycles(chain(false), Set.of(ProjectName.of("c")))).isEmpty();
-    assertThat(LockMaker.markSeeds(chain(false), Set.of(ProjectName.of("d"), ProjectName.of("b"))))
-        .isEqualTo(chain(true));
+    assertThat(LockMaker.unbrokenCycles(unseededChain(), Set.of())).hasSize(1);
+    assertThat(LockMaker.unbrokenCycles(unseededChain(), Set.of(ProjectName.of("c")))).isEmpty();
+    assertThat(
+            LockMaker.markSeeds(unseededChain(), Set.of(ProjectName.of("d"), ProjectName.of("b"))))
+        .isEqualTo(seededChain());
   }
 
   @Test
@@ -211,24 +218,25 @@ final class LockReaderTest {
     for (int i = 0; i < length; i++) {
       packages.add(
           i + 1 < length
-              ? built("p" + i + "==1", i == 0, "p" + (i + 1) + "==1")
-              : built("p" + i + "==1", false));
+              ? built("p" + i + "==1", "p" + (i + 1) + "==1").withRequested(i == 0)
+              : built("p" + i + "==1"));
       requirements.add(needed("p" + i + "==1"));
     }
-    BuildLock line = lock(true, packages, requirements);
+    BuildLock line = lock(BuildDeps.SOURCE, packages, requirements);
     assertThat(new LockGraph(line).cycle()).isEmpty();
     assertThat(GraphFormat.TEXT.print(line)).startsWith("p0 1 (requested)\n  p1 1\n");
-    packages.set(length - 1, built("p" + (length - 1) + "==1", false, "p0==1"));
-    assertThat(new LockGraph(lock(true, packages, requirements)).cycle()).hasSize(length);
+    packages.set(length - 1, built("p" + (length - 1) + "==1", "p0==1"));
+    assertThat(new LockGraph(lock(BuildDeps.SOURCE, packages, requirements)).cycle())
+        .hasSize(length);
   }
 
   @Test
   void theSameLockIsNotWrittenAgain() throws Exception {
     Path file = folder.resolve("x.build.toml");
 
-    assertThat(LockFile.write(new LockTargets(List.of(chain(true))), PackageChoice.DEFAULT, file))
+    assertThat(LockFile.write(new LockTargets(List.of(seededChain())), PackageChoice.DEFAULT, file))
         .isTrue();
-    assertThat(LockFile.write(new LockTargets(List.of(chain(true))), PackageChoice.DEFAULT, file))
+    assertThat(LockFile.write(new LockTargets(List.of(seededChain())), PackageChoice.DEFAULT, file))
         .isFalse();
     try (var files = Files.list(folder)) {
       assertThat(files).containsExactly(file);
@@ -259,7 +267,7 @@ final class LockReaderTest {
                 List.of(
                     "linux-64/gxx_impl_linux-64-14.2.0" + rest,
                     "noarch/sysroot_linux-64-2.28" + rest)));
-    BuildLock plain = lock(false, List.of(), List.of());
+    BuildLock plain = lock(BuildDeps.BINARY, List.of(), List.of());
     String text = LockWriter.portable(plain.with(toolchain));
     assertThat(LockReader.read("lock", text, folder).first().toolchain()).isEqualTo(toolchain);
     assertThat(LockWriter.portable(plain)).doesNotContain("toolchain");

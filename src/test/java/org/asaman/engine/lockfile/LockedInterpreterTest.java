@@ -37,12 +37,18 @@ final class LockedInterpreterTest {
 
   @Test
   void anOlderLockThatIsNotHermeticStillServesAFreeThreadedPython() {
-    LockedInterpreter standard = new LockedInterpreter("cpython", "3.14.2", "linux-x86_64", false);
-    LockedInterpreter threaded = new LockedInterpreter("cpython", "3.14.2", "linux-x86_64", true);
+    LockedInterpreter standard =
+        new LockedInterpreter("cpython", "3.14.2", "linux-x86_64", /* freeThreaded= */ false);
+    LockedInterpreter threaded =
+        new LockedInterpreter("cpython", "3.14.2", "linux-x86_64", /* freeThreaded= */ true);
 
-    assertThat(new BuildLock(standard, false, new TreeMap<>(), new TreeMap<>()).isFor(threaded))
+    assertThat(
+            new BuildLock(standard, /* fromSource= */ false, new TreeMap<>(), new TreeMap<>())
+                .isFor(threaded))
         .isTrue();
-    assertThat(new BuildLock(threaded, false, new TreeMap<>(), new TreeMap<>()).isFor(standard))
+    assertThat(
+            new BuildLock(threaded, /* fromSource= */ false, new TreeMap<>(), new TreeMap<>())
+                .isFor(standard))
         .isFalse();
   }
 

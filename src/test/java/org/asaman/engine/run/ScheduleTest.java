@@ -113,7 +113,7 @@ final class ScheduleTest {
   private static Schedule released(List<Set<Integer>> before, ToLongFunction<Integer> effort) {
     Schedule schedule = new Schedule(before, 1);
     for (int task = 0; task < before.size(); task++) {
-      schedule.release(task, effort.applyAsLong(task), false);
+      schedule.release(task, effort.applyAsLong(task), /* isWide= */ false);
     }
     return schedule;
   }
@@ -122,14 +122,14 @@ final class ScheduleTest {
   void aTaskThatIsNotReadyKeepsNoOtherWaiting() throws InterruptedException {
     List<Integer> order = new CopyOnWriteArrayList<>();
     Schedule schedule = new Schedule(List.of(Set.of(), Set.of(2), Set.of()), 1);
-    schedule.release(1, 0, false);
+    schedule.release(1, 0, /* isWide= */ false);
     schedule.skip(2);
 
     schedule.run(
         1,
         task -> {
           order.add(task);
-          schedule.release(0, 9, false);
+          schedule.release(0, 9, /* isWide= */ false);
         });
 
     assertThat(order).containsExactly(1, 0);
@@ -138,9 +138,9 @@ final class ScheduleTest {
   @Test
   void tasksThatUseAllProcessorsTakeTurnsWhileOthersRun() throws InterruptedException {
     Schedule schedule = new Schedule(Collections.nCopies(3, Set.of()), 1);
-    schedule.release(0, 9, true);
-    schedule.release(1, 8, true);
-    schedule.release(2, 0, false);
+    schedule.release(0, 9, /* isWide= */ true);
+    schedule.release(1, 8, /* isWide= */ true);
+    schedule.release(2, 0, /* isWide= */ false);
     CountDownLatch narrowEnded = new CountDownLatch(1);
     List<Integer> order = new CopyOnWriteArrayList<>();
 
