@@ -311,8 +311,8 @@ where state = 'done' and report not like '%"not-proven"%'
           OptionalLong.of(size),
           file.requiresPython(),
           file.yanked(),
-          Optional.empty(),
-          Optional.empty());
+          /* provenance= */ Optional.empty(),
+          /* metadata= */ Optional.empty());
     }
   }
 

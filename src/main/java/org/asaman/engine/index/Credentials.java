@@ -55,7 +55,7 @@ final class Credentials {
       case AUTO -> known(url, first);
       case ALWAYS -> {
         if (lacksPassword(url)) {
-          lookFor(url, true);
+          lookFor(url, /* certain= */ true);
         }
         yield Optional.of(
             known(url, first)

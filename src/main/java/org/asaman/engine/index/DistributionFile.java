@@ -59,15 +59,16 @@ public record DistributionFile(
         Optional.empty());
   }
 
+  /// A file whose upload time and size are unknown.
+  public DistributionFile(String filename, URI url, List<Hash> hashes) {
+    this(filename, url, hashes, Optional.empty(), OptionalLong.empty());
+  }
+
   /// A file that no index lists, or about which one says no more than its address.
   public static DistributionFile of(URI url) {
     String name = Urls.fileName(url);
     return new DistributionFile(
-        isFileName(name) ? name : NAMELESS,
-        Urls.withoutFragment(url),
-        fragmentHashes(url),
-        Optional.empty(),
-        OptionalLong.empty());
+        isFileName(name) ? name : NAMELESS, Urls.withoutFragment(url), fragmentHashes(url));
   }
 
   /// The SHA-256 that the index states, if it does.

@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.engine.process.Backoff;
@@ -85,9 +84,7 @@ public record ImageRegistry(Transport transport, URI registry, String name, Stri
         new DistributionFile(
             "sha256:" + sha256,
             at(manifest ? "manifests" : "blobs", "sha256:" + sha256),
-            List.of(Hash.sha256(sha256)),
-            Optional.empty(),
-            OptionalLong.empty());
+            List.of(Hash.sha256(sha256)));
     try (FileDownload download = new FileDownload(file, List.of(), target, _ -> {})) {
       transport.get(file.url(), download, authorization());
     }

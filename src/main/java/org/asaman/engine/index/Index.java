@@ -8,7 +8,7 @@ import java.util.Optional;
 /// @param flat whether it is one folder or page with the files of all projects
 public record Index(URI url, boolean flat) {
   public Index(URI url) {
-    this(url, false);
+    this(url, /* flat= */ false);
   }
 
   public Index {

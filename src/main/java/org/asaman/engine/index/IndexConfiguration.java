@@ -44,7 +44,7 @@ public record IndexConfiguration(
         List.of(),
         TIMEOUT,
         RETRIES,
-        false,
+        /* noIndex= */ false,
         List.of(),
         List.of(),
         IndexRoutes.NONE,

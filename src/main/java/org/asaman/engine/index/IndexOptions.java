@@ -19,7 +19,8 @@ public record IndexOptions(
     List<IndexSource> sources) {
   /// Names no index, and no other place with files.
   static final IndexOptions NO_INDEX =
-      new IndexOptions(Optional.empty(), List.of(), List.of(), true, List.of(), List.of());
+      new IndexOptions(
+          Optional.empty(), List.of(), List.of(), /* noIndex= */ true, List.of(), List.of());
 
   /// A location as `--find-links` and `--index-url` take it: an address, or a path on this machine.
   public static URI location(String text) {

@@ -137,7 +137,7 @@ public final class PipConfiguration {
                 Duration.ofMillis((long) (1000 * Math.clamp(seconds, 1, LONGEST_TIMEOUT_SECONDS))))
             .orElse(IndexConfiguration.TIMEOUT),
         Math.clamp(settings.number("retries").map(Double::intValue).orElse(most), 0, most),
-        false,
+        /* noIndex= */ false,
         List.of(),
         settings.flag("no-index")
             ? List.of("pip's configured no-index is not used; pass --no-index to use it")

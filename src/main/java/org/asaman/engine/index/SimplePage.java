@@ -51,7 +51,7 @@ record SimplePage(ReleaseFilter wanted, Map<String, String> conditions, int most
       Map<String, String> validators,
       boolean unchanged) {
     Listing(List<DistributionFile> files, Optional<Project.Status> status) {
-      this(files, status, Map.of(), false);
+      this(files, status, Map.of(), /* unchanged= */ false);
     }
   }
 
@@ -85,7 +85,7 @@ record SimplePage(ReleaseFilter wanted, Map<String, String> conditions, int most
                 .header(stated)
                 .filter(value -> value.matches("[ -~]{1,200}"))
                 .ifPresent(value -> validators.put(asked, value)));
-    return new Listing(listing.files(), listing.status(), validators, false);
+    return new Listing(listing.files(), listing.status(), validators, /* unchanged= */ false);
   }
 
   @Override
@@ -102,7 +102,8 @@ record SimplePage(ReleaseFilter wanted, Map<String, String> conditions, int most
       return Optional.empty();
     }
     if (takes(answer.status())) {
-      return Optional.of(new Listing(List.of(), Optional.empty(), conditions, true));
+      return Optional.of(
+          new Listing(List.of(), Optional.empty(), conditions, /* unchanged= */ true));
     }
     byte[] body = decoded(answer).readNBytes(mostBytes + 1);
     if (body.length > mostBytes) {

@@ -228,7 +228,7 @@ final class Transport {
         }
         boolean ofIndex = credentials.isConfigured(url) || credentials.isConfigured(first);
         boolean signIn = ofIndex && SignInPage.is(answer, first);
-        if (signIn && findsLogin(first, true, login, sentFirst)) {
+        if (signIn && findsLogin(first, /* certain= */ true, login, sentFirst)) {
           url = first;
           continue;
         }

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.process.Backoff;
@@ -224,9 +223,7 @@ public final class Wheelhouse {
   private Answer download(DistributionFile listed, Wanted wanted) {
     Path folder = store.temporaryFolder("download");
     Path target = folder.resolve("file");
-    DistributionFile file =
-        new DistributionFile(
-            listed.filename(), listed.url(), List.of(), Optional.empty(), OptionalLong.empty());
+    DistributionFile file = new DistributionFile(listed.filename(), listed.url(), List.of());
     try (FileDownload download = new FileDownload(file, List.of(wanted.hash()), target, listener)) {
       download.limit = Math.min(wanted.mostBytes(), FileDownload.MOST_BYTES);
       Optional<Miss> miss = receive(file.url(), download, target);

@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -213,9 +212,7 @@ public record Witnesses(
         new DistributionFile(
             wheel.sha256() + ".whl",
             IndexOptions.below(builder.evidence(), wheel.path()),
-            List.of(hash),
-            Optional.empty(),
-            OptionalLong.empty());
+            List.of(hash));
     return Attempt.get(() -> index.download(file, List.of(hash), store));
   }
 

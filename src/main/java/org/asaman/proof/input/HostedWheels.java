@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.asaman.engine.environment.ReleaseDates;
 import org.asaman.engine.index.DistributionFile;
@@ -240,8 +239,7 @@ public record HostedWheels(Store store, PackageIndex index) {
           new Problem.BadArchive(file.filename(), "", "is a file that the index does not have"));
     }
     URI url = PackageIndex.stated(file.url());
-    return new DistributionFile(
-        file.filename(), url, List.of(hash), Optional.empty(), OptionalLong.empty());
+    return new DistributionFile(file.filename(), url, List.of(hash));
   }
 
   private Project project(ProjectName name) {

@@ -8,7 +8,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Project;
 import org.asaman.formats.config.VerifyConfig;
@@ -42,9 +41,7 @@ final class RepositoryResultsTest {
         new DistributionFile(
             "tool-1.0-py3-none-any.whl",
             known.isSource() ? Wheels.Built.PLACE : URI.create("file:/tool"),
-            List.of(new Hash("sha256", SHA256)),
-            Optional.empty(),
-            OptionalLong.empty());
+            List.of(new Hash("sha256", SHA256)));
     return new UnprovenFiles(
             new Policy(Result.MATCH, VerifyConfig.NONE.with(VerifySwitch.REPOSITORY, required)),
             _ -> Optional.empty())

@@ -137,9 +137,7 @@ class PlainResolverTest {
       served.add(LockFixture.wheel(folder, "back", "1.0"), START.toString());
       served.add(LockFixture.wheel(folder, "low", "1.0"), START.toString());
       Path links = LockFixture.wheel(folder.resolve("links"), "low", "2.0").getParent();
-      IndexOptions options =
-          new IndexOptions(
-              Optional.empty(), List.of(), List.of(), false, List.of(links.toUri()), List.of());
+      IndexOptions options = UsualIndex.withFindLinks(links.toUri());
       PackageIndex index =
           new PackageIndex(
               options, () -> LockFixture.index(served.url("", "dated")).with(options), Map.of());

@@ -40,7 +40,7 @@ class UvToolTest {
         List.of(),
         Duration.ofMillis(100),
         5,
-        false,
+        /* noIndex= */ false,
         List.of(),
         List.of(),
         IndexRoutes.NONE,

@@ -200,7 +200,13 @@ final class PinChooserTest {
             TreeMap::new,
             Optional.of(scratch.resolve("channel").toString()),
             address ->
-                new CondaChannel(address, true, IndexConfiguration.of(), Map.of(), store, _ -> {})),
+                new CondaChannel(
+                    address,
+                    /* isMirror= */ true,
+                    IndexConfiguration.of(),
+                    Map.of(),
+                    store,
+                    _ -> {})),
         Optional.empty(),
         () -> cutoff,
         _ -> {});

@@ -37,7 +37,7 @@ final class CondaChannelTest {
       CondaChannel channel =
           new CondaChannel(
               "http://user:secret@" + mirror.authority(),
-              true,
+              /* isMirror= */ true,
               IndexConfiguration.of(),
               Map.of(),
               store,

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,13 +44,8 @@ class CredentialsTest {
         IndexConfiguration.of(
                 Index.of("https://index.example/simple"), Index.of("http://localhost:8080/simple"))
             .with(
-                new IndexOptions(
-                    Optional.empty(),
-                    List.of(),
-                    List.of(),
-                    false,
-                    List.of(URI.create("https://own:4@links.example/"), folder.toUri()),
-                    List.of()));
+                UsualIndex.withFindLinks(
+                    URI.create("https://own:4@links.example/"), folder.toUri()));
 
     assertThat(
             new Credentials(configuration, Map.of("NETRC", netrc.toString()))

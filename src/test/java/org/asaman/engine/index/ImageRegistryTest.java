@@ -96,7 +96,7 @@ class ImageRegistryTest {
   @Test
   void theTokenGoesToTheRegistryAlone() {
     Path target = folder.resolve("layer");
-    open("@sha256:" + SHA256).get(SHA256, false, target);
+    open("@sha256:" + SHA256).get(SHA256, /* manifest= */ false, target);
     assertThat(target).hasBinaryContent(CONTENT);
     assertThat(elsewhere).containsExactly("null");
   }
@@ -104,7 +104,8 @@ class ImageRegistryTest {
   @Test
   void whatHasAnotherHashIsRefused() {
     String other = "0".repeat(64);
-    assertThatThrownBy(() -> open("@sha256:" + other).get(other, true, folder.resolve("manifest")))
+    assertThatThrownBy(() ->
+            open("@sha256:" + other).get(other, /* manifest= */ true, folder.resolve("manifest")))
         .hasMessageContaining(SHA256);
     assertThat(folder).isEmptyDirectory();
   }

@@ -141,9 +141,7 @@ class PackageIndexTest {
 
   @Test
   void nothingIsAskedBeforeItIsNeeded() {
-    IndexOptions options =
-        new IndexOptions(
-            Optional.empty(), List.of(), List.of(), true, List.of(folder.toUri()), List.of());
+    IndexOptions options = UsualIndex.onlyFindLinks(folder.toUri());
     PackageIndex index =
         new PackageIndex(
             options,
@@ -208,14 +206,7 @@ class PackageIndexTest {
   }
 
   private List<DistributionFile> linked(String location) {
-    IndexOptions options =
-        new IndexOptions(
-            Optional.empty(),
-            List.of(),
-            List.of(),
-            true,
-            List.of(IndexOptions.location(location)),
-            List.of());
+    IndexOptions options = UsualIndex.onlyFindLinks(IndexOptions.location(location));
     return new PackageIndex(options, () -> IndexConfiguration.of().with(options), Map.of())
         .project(FOO)
         .orElseThrow()

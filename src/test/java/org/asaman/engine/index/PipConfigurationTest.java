@@ -194,7 +194,7 @@ class PipConfigurationTest {
             Optional.of(Index.of("http://mine.example/")),
             List.of(Index.of("http://extra.example/")),
             List.of("mine.example"),
-            false,
+            /* noIndex= */ false,
             List.of(IndexOptions.location(folder.toString())),
             List.of());
     IndexConfiguration configuration =

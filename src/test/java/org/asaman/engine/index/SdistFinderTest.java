@@ -55,7 +55,7 @@ class SdistFinderTest {
             Optional.of(fake.index()),
             List.of(),
             List.of(),
-            false,
+            /* noIndex= */ false,
             List.of(findLinks).stream().map(Path::toUri).toList(),
             List.of());
     return new SdistFinder(

@@ -82,7 +82,7 @@ class TlsTest {
             setting.trusted(),
             Duration.ofSeconds(10),
             5,
-            false,
+            /* noIndex= */ false,
             List.of(),
             List.of(),
             IndexRoutes.NONE,

@@ -169,7 +169,7 @@ class TransportTest {
         List.of(),
         timeout,
         retries,
-        false,
+        /* noIndex= */ false,
         List.of(),
         List.of(),
         IndexRoutes.NONE,
@@ -324,7 +324,7 @@ class TransportTest {
                     Optional.empty(),
                     List.of(),
                     List.of("packages.example.invalid"),
-                    false,
+                    /* noIndex= */ false,
                     List.of(),
                     List.of()));
     PackageIndex index = index(trusting, Map.of("http_proxy", proxy));

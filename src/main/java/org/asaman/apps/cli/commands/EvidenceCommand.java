@@ -4,7 +4,6 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.asaman.apps.cli.terminal.Console;
@@ -131,12 +130,7 @@ public final class EvidenceCommand extends VerifyCommand {
         return Optional.empty();
       }
       DistributionFile file =
-          new DistributionFile(
-              name,
-              PackageIndex.stated(url),
-              List.of(Hash.sha256(sha256)),
-              Optional.empty(),
-              OptionalLong.empty());
+          new DistributionFile(name, PackageIndex.stated(url), List.of(Hash.sha256(sha256)));
       try {
         return Optional.of(store.path(index.downloadKnown(ProjectName.of(project), file, store)));
       } catch (AsamanException _) {
