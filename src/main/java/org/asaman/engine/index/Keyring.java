@@ -14,6 +14,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.process.SearchPath;
+import org.asaman.formats.otherlocks.PackageManager;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
@@ -62,7 +63,8 @@ public final class Keyring {
                 address.replaceFirst("/$", "")));
     for (IndexSource source : routes.sources()) {
       if (!source.name().isEmpty() && source.index().map(Index::url).equals(Optional.of(index))) {
-        services.addAll(List.of("poetry-repository-" + source.name(), "pdm-pypi-" + source.name()));
+        PackageManager.formats()
+            .forEach(format -> format.keyringService(source.name()).ifPresent(services::add));
       }
     }
     return program()

@@ -13,10 +13,10 @@ import org.asaman.engine.index.IndexSource.Role;
 import org.asaman.formats.toml.Table;
 
 /// Reads PDM's sources. Its configuration files fill in what the project leaves out.
-record PdmIndexes(ToolSettings settings) {
+public record PdmIndexes(ToolSettings settings) {
   private static final String DEFAULT = "pypi";
 
-  List<IndexSource> read() {
+  public List<IndexSource> read() {
     LinkedHashMap<String, List<Table>> byName = new LinkedHashMap<>();
     for (Table source : ToolSettings.tool(settings.folder(), "pdm").tables("source")) {
       byName.put(source.text("name"), new ArrayList<>(List.of(source)));

@@ -8,8 +8,8 @@ import org.asaman.engine.index.IndexSource.Role;
 import org.asaman.formats.toml.Table;
 
 /// Reads the sources of a Pipfile. The first one serves every package that names no other.
-record PipenvIndexes(ToolSettings settings, Supplier<Index> publicIndex) {
-  List<IndexSource> read() {
+public record PipenvIndexes(ToolSettings settings, Supplier<Index> publicIndex) {
+  public List<IndexSource> read() {
     List<IndexSource> sources = new ArrayList<>();
     ToolSettings.file(settings.folder().resolve("Pipfile"))
         .ifPresent(file -> {

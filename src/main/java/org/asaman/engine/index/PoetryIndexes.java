@@ -10,11 +10,11 @@ import org.asaman.engine.index.IndexSource.Role;
 import org.asaman.formats.toml.Table;
 
 /// Reads Poetry's sources and their logins.
-record PoetryIndexes(ToolSettings settings) {
+public record PoetryIndexes(ToolSettings settings) {
   private static final List<String> PRIORITIES =
       List.of("default", "primary", "secondary", "supplemental", "explicit");
 
-  List<IndexSource> read() {
+  public List<IndexSource> read() {
     Table poetry = ToolSettings.tool(settings.folder(), "poetry");
     List<Table> groups =
         new ArrayList<>(

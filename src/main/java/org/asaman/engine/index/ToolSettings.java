@@ -8,14 +8,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.project.InlineScript;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.OwnSecrets;
 import org.asaman.formats.snapshot.FileSnapshot;
@@ -34,39 +32,6 @@ public record ToolSettings(
     Path file = input.toAbsolutePath().normalize();
     return new ToolSettings(
         Objects.requireNonNullElse(file.getParent(), file), environment, markers);
-  }
-
-  /// The indexes of the tool that installs from this file, in the order in which it asks them.
-  public static List<IndexSource> indexes(
-      Path input,
-      Map<String, String> environment,
-      Map<String, String> markers,
-      Supplier<Index> publicIndex) {
-    Path file = input.toAbsolutePath().normalize();
-    ToolSettings settings = beside(file, environment, markers);
-    Optional<Table> script = InlineScript.ofLock(file).map(found -> found.metadata().at("tool.uv"));
-    if (script.isPresent()) {
-      return new UvIndexes(settings, false, script).read();
-    }
-    return switch (String.valueOf(file.getFileName())) {
-      case "uv.lock" -> new UvIndexes(settings, false, Optional.empty()).read();
-      case "poetry.lock" -> new PoetryIndexes(settings).read();
-      case "pdm.lock" -> new PdmIndexes(settings).read();
-      case "Pipfile.lock" -> new PipenvIndexes(settings, publicIndex).read();
-      default -> settings.ofAnyTool(publicIndex);
-    };
-  }
-
-  private List<IndexSource> ofAnyTool(Supplier<Index> publicIndex) {
-    if (tool(folder, "poetry").has("source")) {
-      return new PoetryIndexes(this).read();
-    }
-    if (tool(folder, "pdm").has("source")) {
-      return new PdmIndexes(this).read();
-    }
-    return FileSnapshot.exists(folder.resolve("Pipfile"))
-        ? new PipenvIndexes(this, publicIndex).read()
-        : new UvIndexes(this, true, Optional.empty()).read();
   }
 
   public static Optional<Table> file(Path path) {

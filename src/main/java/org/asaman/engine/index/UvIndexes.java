@@ -15,8 +15,18 @@ import org.asaman.formats.toml.Table;
 ///
 /// @param pip whether the settings of `uv pip` count too
 /// @param script its `[tool.uv]`, if the lock is that of a script
-record UvIndexes(ToolSettings settings, boolean pip, Optional<Table> script) {
-  List<IndexSource> read() {
+public record UvIndexes(ToolSettings settings, boolean pip, Optional<Table> script) {
+  /// The indexes that `uv sync` uses for a project or script.
+  public static UvIndexes forSync(ToolSettings settings, Optional<Table> script) {
+    return new UvIndexes(settings, /* pip= */ false, script);
+  }
+
+  /// The indexes that `uv pip` uses.
+  public static UvIndexes forPip(ToolSettings settings) {
+    return new UvIndexes(settings, /* pip= */ true, Optional.empty());
+  }
+
+  public List<IndexSource> read() {
     List<IndexSource> found = new ArrayList<>();
     found.addAll(variable("UV_INDEX", Role.EXTRA));
     found.addAll(variable("UV_DEFAULT_INDEX", Role.MAIN));

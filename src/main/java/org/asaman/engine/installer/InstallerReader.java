@@ -17,12 +17,14 @@ import org.asaman.engine.index.PipSettings;
 import org.asaman.engine.index.ToolSettings;
 import org.asaman.engine.index.UvFiles;
 import org.asaman.engine.installer.InstallerConfig.Place;
+import org.asaman.engine.installer.SettingsAdapter.BuildSettings;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.InstallerSettings.Constraint;
 import org.asaman.formats.config.InstallerSettings.Kind;
 import org.asaman.formats.config.InstallerSettings.Setting;
 import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.otherlocks.PackageManager;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -74,20 +76,21 @@ public final class InstallerReader {
   ///
   /// @param direct the projects that the input takes from no index
   public InstallerConfig read(Config config, List<OptionLine> options, Set<ProjectName> direct) {
-    Installer installer = Installer.of(input);
+    SettingsAdapter adapter = ManagerSettings.adapter(PackageManager.of(input));
+    Set<BuildSettings> kinds = adapter.buildSettings();
     PipSettings pip = new PipSettings(Optional.empty(), tools.environment());
     Stream.of(tools.variable("UV_BUILD_CONSTRAINT"), pip.forInstall("build-constraint"))
         .flatMap(Optional::stream)
         .flatMap(names -> Stream.of(names.strip().split("\\s+")))
         .distinct()
         .forEach(this::readConstraints);
-    if (installer == Installer.UV || installer == Installer.PIP) {
-      readUv(installer == Installer.PIP && !input.endsWith("pyproject.toml"));
+    if (kinds.contains(BuildSettings.UV)) {
+      readUv(kinds.contains(BuildSettings.UV_PIP) && !input.endsWith("pyproject.toml"));
     }
-    if (installer == Installer.PIP || installer == Installer.PIPENV) {
+    if (kinds.contains(BuildSettings.PIP)) {
       readPip(pip, options);
     }
-    unapplied.ofOthers(installer, tools);
+    adapter.findUnapplied(tools, unapplied);
     readSources();
     Optional<ProjectName> own = LocalProjects.name(uv.nearest());
     direct.forEach(name ->
@@ -338,7 +341,7 @@ public final class InstallerReader {
       return wanted.toString();
     }
     boolean folder = input.endsWith("pyproject.toml");
-    Path lock = uv.projects().getFirst().resolve("uv.lock");
+    Path lock = PackageManager.UV.lockIn(uv.projects().getFirst());
     List<RequirementLine> runtime =
         folder && FileSnapshot.isRegularFile(lock)
             ? new InputReader(tools.environment(), tools::markers, Selection.TO_BUILD)

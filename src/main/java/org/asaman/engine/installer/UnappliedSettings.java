@@ -9,14 +9,13 @@ import org.asaman.engine.index.ToolSettings;
 import org.asaman.formats.requirements.GlobalOptions;
 import org.asaman.formats.requirements.LineOption;
 import org.asaman.formats.requirements.OptionLine;
-import org.asaman.formats.snapshot.TrackedEnvironment;
 import org.asaman.formats.toml.Table;
 
 /// Finds the settings of installers that change their builds, and not those of asaman.
 public final class UnappliedSettings {
-  private static final String TOOLS = "list what a build needs in extra-build-requires";
-  private static final String WHEELS = "to take a published wheel, use asaman's --only-binary NAME";
-  private static final String DATE = "use --exclude-newer DATE";
+  static final String TOOLS = "list what a build needs in extra-build-requires";
+  static final String WHEELS = "to take a published wheel, use asaman's --only-binary NAME";
+  static final String DATE = "use --exclude-newer DATE";
 
   /// A key, and what to do instead.
   private record Key(String name, String instead) {}
@@ -78,39 +77,6 @@ public final class UnappliedSettings {
     options.stream()
         .filter(line -> !GlobalOptions.values(List.of(line), LineOption.ONLY_BINARY).isEmpty())
         .forEach(line -> add(line.origin().toString(), "this --only-binary", WHEELS));
-  }
-
-  void ofOthers(Installer installer, ToolSettings tools) {
-    switch (installer) {
-      case POETRY -> {
-        find(ToolSettings.tool(tools.folder(), "poetry"), "build-constraints", TOOLS);
-        TrackedEnvironment.of(tools.environment())
-            .matching("POETRY_(INSTALLER_(BUILD_CONFIG|ONLY_BINARY)|SOLVER_MIN_RELEASE).*")
-            .keySet()
-            .forEach(name -> add("the environment", name, "use the settings of [tool.asaman]"));
-        Stream.concat(
-                Stream.of(tools.folder().resolve("poetry.toml")),
-                tools.userFolder("pypoetry").map(folder -> folder.resolve("config.toml")).stream())
-            .flatMap(path -> ToolSettings.file(path).stream())
-            .forEach(file -> {
-              find(
-                  file.at("installer"),
-                  "build-config-settings",
-                  "use config-settings of the package");
-              find(file.at("installer"), "only-binary", WHEELS);
-              find(file.at("solver"), "min-release-age", DATE);
-            });
-      }
-      case PDM -> {
-        Table resolution = ToolSettings.tool(tools.folder(), "pdm").at("resolution");
-        find(resolution, "exclude-newer", DATE);
-        find(resolution, "only-binary", WHEELS);
-      }
-      case PIPENV ->
-          ToolSettings.file(tools.folder().resolve("Pipfile"))
-              .ifPresent(file -> find(file.at("pipenv"), "cool-down-period", DATE));
-      case UV, PIP -> {}
-    }
   }
 
   public void find(Table table, String key, String instead) {

@@ -13,7 +13,7 @@ import org.asaman.engine.environment.PublicIndex;
 import org.asaman.engine.index.Index;
 import org.asaman.engine.index.IndexSource;
 import org.asaman.engine.index.LockedPins;
-import org.asaman.engine.index.ToolSettings;
+import org.asaman.engine.installer.ManagerSettings;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.system.BuildHost;
 import org.asaman.formats.otherlocks.InputReader;
@@ -41,7 +41,7 @@ final class ProjectIndexes {
     return LockedPins.apply(
         files.stream()
             .flatMap(file ->
-                ToolSettings.indexes(file, host.environment(), markers, publicIndex).stream())
+                ManagerSettings.indexes(file, host.environment(), markers, publicIndex).stream())
             .map(source ->
                 isThisServer(source, request.index().ownPort()) ? source.withoutAddress() : source)
             .distinct()

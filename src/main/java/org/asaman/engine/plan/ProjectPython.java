@@ -17,6 +17,7 @@ import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.python.PythonRequest;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.otherlocks.PackageManager;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.snapshot.FileSnapshot;
@@ -115,7 +116,7 @@ public record ProjectPython(List<Path> inputs, Map<String, String> environment) 
                     () ->
                         listener.warn(
                             file + " names no version and is ignored; choose with --python")));
-    return input.endsWith("uv.lock") ? requests.reversed() : requests;
+    return PackageManager.UV.isProjectLock(input) ? requests.reversed() : requests;
   }
 
   /// From the file's folder up to the top of its repository, or else to the current folder.

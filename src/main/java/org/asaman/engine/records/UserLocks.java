@@ -21,6 +21,7 @@ import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.Config;
+import org.asaman.formats.otherlocks.InputDiscovery;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.Attempt;
@@ -99,7 +100,7 @@ public final class UserLocks {
   }
 
   private static List<Path> filesIn(Path folder) {
-    return Stream.of(ProjectFiles.of(folder), LockFile.lockedIn(folder))
+    return Stream.of(InputDiscovery.of(folder), LockFile.lockedIn(folder))
         .flatMap(List::stream)
         .distinct()
         .filter(file -> !InputReader.isGenerated(file))

@@ -3,6 +3,7 @@ package org.asaman.formats.otherlocks;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -20,7 +21,9 @@ record DeclaredProject(Table root) {
     return Optional.of(lock.resolveSibling("pyproject.toml"))
         .filter(FileSnapshot::isRegularFile)
         .map(file -> new DeclaredProject(Table.readSettings(file, Table.LOCK_LIMIT)))
-        .filter(found -> found.root.has("project") || !found.tool("poetry").keys().isEmpty());
+        .filter(found ->
+            found.root.has("project")
+                || found.tools().anyMatch(ToolDeclarations::describesProject));
   }
 
   /// Its dependencies, with those of all extras and groups.
@@ -33,36 +36,26 @@ record DeclaredProject(Table root) {
         .toList();
   }
 
-  /// Older versions of Poetry read only their own tables.
-  List<DependencyEdge> ofPoetryGroups() {
-    Table groups = tool("poetry").tableOrEmpty("group");
-    return groups.keys().stream()
-        .flatMap(name ->
-            DependencyEdge.ofPoetry(groups.table(name).tableOrEmpty("dependencies")).stream())
-        .toList();
-  }
-
   /// Whether a lock may have other versions than it requires.
   boolean hasOverrides() {
-    return Stream.of("overrides", "excludes").anyMatch(tool("pdm").tableOrEmpty("resolution")::has)
-        || Stream.of("override-dependencies", "exclude-dependencies").anyMatch(tool("uv")::has);
+    return tools().anyMatch(ToolDeclarations::hasOverrides);
   }
 
   /// Whether only a build tells some of its dependencies.
   boolean isDynamic() {
     return project().texts("dynamic").stream().anyMatch(key -> key.endsWith("dependencies"))
-        && !tool("poetry").has("dependencies");
+        && tools().noneMatch(ToolDeclarations::listsDynamicDependencies);
   }
 
   Optional<ProjectName> name() {
-    return LockedLines.nameIfValid(project()).or(() -> LockedLines.nameIfValid(tool("poetry")));
+    return LockedLines.nameIfValid(project())
+        .or(() -> tools().flatMap(tool -> tool.name().stream()).findFirst());
   }
 
   List<DependencyEdge> dependencies() {
     List<DependencyEdge> edges =
         new ArrayList<>(DependencyEdge.parseAll(project(), "dependencies"));
-    edges.addAll(DependencyEdge.ofPoetry(tool("poetry").tableOrEmpty("dependencies")));
-    edges.addAll(DependencyEdge.ofPoetry(tool("poetry").at("group.main.dependencies")));
+    tools().forEach(tool -> edges.addAll(tool.dependencies()));
     return edges;
   }
 
@@ -77,19 +70,15 @@ record DeclaredProject(Table root) {
   }
 
   List<String> groups() {
-    return Stream.of(
-            root.tableOrEmpty("dependency-groups").keys(),
-            tool("pdm").tableOrEmpty("dev-dependencies").keys(),
-            tool("poetry").tableOrEmpty("group").keys(),
-            tool("poetry").has("dev-dependencies") ? List.of("dev") : List.<String>of())
-        .flatMap(List::stream)
+    return Stream.concat(
+            root.tableOrEmpty("dependency-groups").keys().stream(),
+            tools().flatMap(tool -> tool.groups().stream()))
         .toList();
   }
 
   /// The dependencies of these groups and of the groups that they include.
   List<DependencyEdge> ofGroups(Set<String> names) {
     Table standard = root.tableOrEmpty("dependency-groups");
-    Table poetry = tool("poetry").tableOrEmpty("group");
     List<DependencyEdge> edges = new ArrayList<>();
     Set<String> seen = new HashSet<>();
     Deque<String> open = new ArrayDeque<>(names);
@@ -98,7 +87,9 @@ record DeclaredProject(Table root) {
       if (!seen.add(name)) {
         continue;
       }
-      edges.addAll(listed(tool("pdm").tableOrEmpty("dev-dependencies"), name));
+      tools()
+          .filter(ToolDeclarations::precedesStandardGroups)
+          .forEach(tool -> edges.addAll(tool.group(name, open::add)));
       for (String key : spellings(standard, name)) {
         var _ =
             standard.textsAndTables(
@@ -106,18 +97,15 @@ record DeclaredProject(Table root) {
                 text -> edges.add(DependencyEdge.parse(standard, text)),
                 include -> open.add(include.text("include-group")));
       }
-      for (String key : spellings(poetry, name)) {
-        edges.addAll(DependencyEdge.ofPoetry(poetry.table(key).tableOrEmpty("dependencies")));
-        open.addAll(poetry.table(key).texts("include-groups"));
-      }
+      tools()
+          .filter(tool -> !tool.precedesStandardGroups())
+          .forEach(tool -> edges.addAll(tool.group(name, open::add)));
     }
-    if (seen.contains("dev")) {
-      edges.addAll(DependencyEdge.ofPoetry(tool("poetry").tableOrEmpty("dev-dependencies")));
-    }
+    tools().forEach(tool -> edges.addAll(tool.legacyGroups(seen)));
     return edges;
   }
 
-  private static List<DependencyEdge> listed(Table lists, String name) {
+  static List<DependencyEdge> listed(Table lists, String name) {
     return spellings(lists, name).stream()
         .flatMap(key -> DependencyEdge.parseAll(lists, key).stream())
         .toList();
@@ -132,7 +120,10 @@ record DeclaredProject(Table root) {
     return root.tableOrEmpty("project");
   }
 
-  private Table tool(String name) {
-    return root.tableOrEmpty("tool").tableOrEmpty(name);
+  /// Returns the tables of all package managers, whichever of them wrote the lock.
+  private Stream<ToolDeclarations> tools() {
+    return PackageManager.formats()
+        .map(format -> format.declarations(root))
+        .sorted(Comparator.comparing(ToolDeclarations::precedesStandardGroups).reversed());
   }
 }

@@ -1,6 +1,5 @@
 package org.asaman.formats.otherlocks;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -51,65 +50,8 @@ record DependencyEdge(
     return place.texts(key).stream().map(text -> parse(place, text)).toList();
   }
 
-  /// Reads a table of Poetry. Each name has a constraint, a table, or an array of tables.
-  static List<DependencyEdge> ofPoetry(Table table) {
-    List<DependencyEdge> edges = new ArrayList<>();
-    for (String key : table.keys()) {
-      ProjectName name =
-          ProjectName.tryParse(key)
-              .orElseThrow(() -> table.refuse(key, "'" + key + "' is not a project name", ""));
-      if (name.value().equals("python")) {
-        continue;
-      }
-      if (table.isText(key)) {
-        edges.add(
-            new DependencyEdge(
-                table,
-                name,
-                List.of(),
-                PoetryConstraint.parse(table.text(key))::allows,
-                _ -> true,
-                false));
-      } else {
-        for (Table one : table.isTable(key) ? List.of(table.table(key)) : table.tables(key)) {
-          edges.add(
-              new DependencyEdge(
-                  one,
-                  name,
-                  one.texts("extras"),
-                  PoetryConstraint.parse(one.textIfAny("version").orElse("*"))::allows,
-                  markers -> meetsConditions(one, markers),
-                  one.isTrue("optional")));
-        }
-      }
-    }
-    return edges;
-  }
-
-  private static boolean meetsConditions(Table one, Map<String, String> markers) {
-    return holds(one, one.parsedIfAny("markers", Marker::parse), markers)
-        && PoetryConstraint.ofPython(one.textIfAny("python").orElse("*")).allowsPython(markers)
-        && holds(
-            one,
-            one.textIfAny("platform").equals(Optional.of("*"))
-                ? Optional.empty()
-                : one.parsedIfAny("platform", DependencyEdge::platform),
-            markers);
-  }
-
-  /// Such as `linux || darwin`, or `!=win32`.
-  private static Marker platform(String text) {
-    return Marker.parse(
-        text.replace(" ", "")
-            .replace("==", "")
-            .replaceAll("(!=)?(\\w+)", "sys_platform $1'$2'")
-            .replace(" '", " == '")
-            .replaceAll("\\|+", " or ")
-            .replace(",", " and "));
-  }
-
   /// These locks list the dependencies of each extra, and the lists decide.
-  private static boolean holds(Table place, Optional<Marker> marker, Map<String, String> markers) {
+  static boolean holds(Table place, Optional<Marker> marker, Map<String, String> markers) {
     return marker.isEmpty()
         || LockedLines.holds(place, LockedLines.assuming("extra", marker.get()), markers, Map.of());
   }

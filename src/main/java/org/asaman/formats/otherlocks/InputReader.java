@@ -96,7 +96,8 @@ public record InputReader(
   /// The same, where the relative paths of a requirements file begin at `here`.
   public Parsed parse(Path file, Path here) {
     List<Problem> problems = new ArrayList<>();
-    Optional<LockContents> lock = ParsedLock.Format.of(file).map(format -> format.read(file));
+    Optional<LockContents> lock =
+        PackageManager.detectFormat(file).map(format -> format.readLock(file));
     return new Parsed(
         file,
         lock,
@@ -154,43 +155,34 @@ public record InputReader(
   /// A piped lock under its usual name, which tells whose settings apply. Other paths stay.
   public static Path withUsualName(Path file) {
     return PipedInput.text(file)
-        .flatMap(_ -> ParsedLock.Format.of(file))
-        .map(format ->
-            file.resolveSibling(
-                switch (format) {
-                  case UV -> "uv.lock";
-                  case POETRY -> "poetry.lock";
-                  case PDM -> "pdm.lock";
-                  case PIPENV -> "Pipfile.lock";
-                  case PYLOCK -> "pylock.toml";
-                }))
+        .flatMap(_ -> PackageManager.detectFormat(file))
+        .map(format -> file.resolveSibling(format.lockName()))
         .orElse(file);
   }
 
   public static boolean isLock(Path file) {
-    return ParsedLock.Format.of(file).isPresent();
+    return PackageManager.detectFormat(file).isPresent();
   }
 
   /// The versions of Python that a lock file was made for; empty for a requirements file, which
   /// does not say.
   public static Optional<SpecifierSet> requiresPython(Path file) {
-    return ParsedLock.Format.of(file).flatMap(format -> format.read(file).requiresPython());
+    return PackageManager.detectFormat(file)
+        .flatMap(format -> format.readLock(file).requiresPython());
   }
 
-  /// The Python that Pipenv takes for this file, unless the user names another.
+  /// The Python that the package manager takes for this file, unless the user names another.
   public static Optional<String> preferredPython(Path file) {
-    return ParsedLock.Format.of(file)
-        .filter(ParsedLock.Format.PIPENV::equals)
-        .flatMap(_ -> PipfileLock.read(file).python());
+    return PackageManager.detectFormat(file).flatMap(format -> format.preferredPython(file));
   }
 
   /// Every entry of a lock or requirements file, for all platforms, groups and extras, with the
   /// user's own projects. It needs no interpreter. In a requirements file, a constraint on a listed
   /// package counts as another line.
   public static List<RequirementLine> allEntries(Path file) {
-    Optional<ParsedLock.Format> format = ParsedLock.Format.of(file);
+    Optional<FormatAdapter> format = PackageManager.detectFormat(file);
     if (format.isPresent()) {
-      return format.get().read(file).all();
+      return format.get().readLock(file).all();
     }
     List<Problem> problems = new ArrayList<>();
     Path project = ProjectFiles.folderOf(file);

@@ -1,5 +1,6 @@
 package org.asaman.formats.otherlocks;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,4 +20,7 @@ interface LockContents {
   List<String> optionalGroups();
 
   Optional<SpecifierSet> requiresPython();
+
+  /// Compares the lock with the file that it was made from, and records the differences in `drift`.
+  void findDrift(Path lockFile, LockDrift drift);
 }

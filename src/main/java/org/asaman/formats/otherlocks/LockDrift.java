@@ -15,7 +15,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.project.InlineScript;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
@@ -28,6 +27,7 @@ import org.asaman.formats.toml.Table;
 public final class LockDrift {
   private final List<RequirementLine> locked;
   private final Map<String, String> markers;
+  private final Supplier<List<Path>> workspace;
   private final Set<String> unmet = new LinkedHashSet<>();
   private final Set<String> unneeded = new LinkedHashSet<>();
 
@@ -48,99 +48,26 @@ public final class LockDrift {
       InputReader.Parsed input, Map<String, String> markers, Supplier<List<Path>> workspace) {
     this.locked = input.all();
     this.markers = markers;
+    this.workspace = workspace;
     try {
-      compare(input, workspace);
+      input
+          .lock()
+          .ifPresentOrElse(
+              lock -> lock.findDrift(input.file(), this), () -> compareCompiled(input.file()));
     } catch (AsamanException | IllegalArgumentException _) {
       // The tool accepts some requirements that the standard does not.
       finds = Finds.NOTHING;
     }
   }
 
-  private void compare(InputReader.Parsed input, Supplier<List<Path>> workspace) {
-    Path file = input.file();
-    switch (input.lock().orElse(null)) {
-      case UvLock lock when file.endsWith("uv.lock") -> {
-        compare(lock);
-        changed.addAll(new UvLockSettings(lock, markers).changed(workspace.get()));
-      }
-      case UvLock lock -> compareScript(file, lock);
-      case PoetryLock lock ->
-          project(file)
-              .ifPresent(project -> {
-                require(project.dependencies(), project);
-                project.extras().forEach(extra -> require(project.extra(extra), project));
-                require(project.ofPoetryGroups(), project);
-                findUnneeded(
-                    project,
-                    lock.entries(),
-                    entry -> DependencyEdge.ofPoetry(entry.tableOrEmpty("dependencies")));
-              });
-      case PdmLock lock ->
-          project(file)
-              .ifPresent(project -> {
-                require(project.dependencies(), project);
-                // PDM locks only the groups and extras that it is asked for.
-                for (String group : lock.groups(Optional.of(project))) {
-                  require(project.extra(ProjectName.normalise(group)), project);
-                  require(project.ofGroups(Set.of(group)), project);
-                }
-                findUnneeded(
-                    project,
-                    lock.entries(),
-                    entry -> DependencyEdge.parseAll(entry, "dependencies"));
-              });
-      case PipfileLock lock ->
-          pipfile(file)
-              .ifPresent(pipfile -> {
-                pipfile.dependencies().forEach(this::require);
-                // Without sources, Pipenv hashes the index of the machine that locked.
-                if (!pipfile.root().has("source")) {
-                  finds = Finds.ADDITIONS;
-                } else if (!pipfile.hashes().contains(lock.pipfileHash())) {
-                  changed.add("its packages or sources");
-                }
-              });
-      case Pylock lock -> {
-        finds = Finds.ADDITIONS;
-        if (lock.root().textIfAny("created-by").equals(Optional.of("pipenv"))) {
-          pipfile(file).ifPresent(pipfile -> pipfile.dependencies().forEach(this::require));
-        } else if (file.endsWith("pylock.toml") && !CompiledRequirements.read(file).isPartial()) {
-          project(file).ifPresent(project -> require(project.dependencies(), project));
-        } else {
-          finds = Finds.NOTHING;
-        }
-      }
-      case null, default -> compareCompiled(file);
-    }
-  }
-
   /// Returns the project beside a lock, unless the lock cannot be compared with it.
-  private Optional<DeclaredProject> project(Path lock) {
+  Optional<DeclaredProject> project(Path lock) {
     Optional<DeclaredProject> project =
         DeclaredProject.beside(lock).filter(found -> !found.hasOverrides());
     if (project.isEmpty() || project.get().isDynamic()) {
       finds = Finds.NOTHING;
     }
     return project;
-  }
-
-  /// Returns the `Pipfile` beside a lock. Without one, there is nothing to compare.
-  private Optional<Pipfile> pipfile(Path lock) {
-    manifest = "Pipfile";
-    Optional<Pipfile> pipfile = Pipfile.beside(lock);
-    if (pipfile.isEmpty()) {
-      finds = Finds.NOTHING;
-    }
-    return pipfile;
-  }
-
-  private void compareScript(Path file, UvLock lock) {
-    InlineScript script = InlineScript.ofLock(file).orElseThrow(IllegalArgumentException::new);
-    manifest = String.valueOf(script.file().getFileName());
-    compare(
-        UvNeed.locked("", lock.scriptRequirements(), markers),
-        UvNeed.declared(
-            "", script.metadata().parsedAll("dependencies", Requirement::parse), markers));
   }
 
   /// Compares a requirements file with the file that pip-tools or uv compiled it from. One that
@@ -218,81 +145,19 @@ public final class LockDrift {
     return List.copyOf(unneeded);
   }
 
-  /// uv writes down what each member of a workspace required.
-  private void compare(UvLock lock) {
-    for (Table member : lock.projects()) {
-      DeclaredProject.beside(lock.folder(member).resolve("uv.lock"))
-          .filter(project -> project.root().has("project") && !project.isDynamic())
-          .ifPresentOrElse(
-              project -> {
-                if (!member.has("metadata")) {
-                  compareDependencies(member, project, lock);
-                  finds = member.has("dependencies") ? Finds.NOTHING : finds;
-                  return;
-                }
-                Set<UvNeed> then = UvNeed.locked(member, markers);
-                Set<UvNeed> now = UvNeed.declared(project.root(), markers);
-                // A group with its own requires-python gets markers that only the lock has.
-                if (project.root().at("tool.uv").has("dependency-groups")) {
-                  then.removeIf(UvNeed::isOfGroup);
-                  now.removeIf(UvNeed::isOfGroup);
-                }
-                compare(then, now);
-              },
-              () -> finds = Finds.NOTHING);
-    }
-  }
-
-  private void compare(Set<UvNeed> then, Set<UvNeed> now) {
-    now.stream()
-        .filter(need -> then.stream().noneMatch(old -> old.meets(need)))
-        .forEach(need -> unmet.add(need.name()));
-    then.stream()
-        .filter(need -> now.stream().noneMatch(need::meets))
-        .forEach(need -> unneeded.add(need.name()));
-  }
-
-  /// With `--preview`, uv leaves that out. Then only the locked dependencies can be compared.
-  private void compareDependencies(Table member, DeclaredProject project, UvLock lock) {
-    List<Table> listed = new ArrayList<>(member.tables("dependencies"));
-    for (Table lists :
-        List.of(member.tableOrEmpty("optional-dependencies"), UvLock.groupDependencies(member))) {
-      lists.keys().forEach(name -> listed.addAll(lists.tables(name)));
-    }
-
-    Set<String> declared = new HashSet<>();
-    for (UvNeed need : UvNeed.declared(project.root(), markers)) {
-      ProjectName name = need.project();
-      declared.add(name.value());
-      if (listed.stream().anyMatch(entry -> entry.text("name").equals(name.value()))) {
-        if (!lock.hasOverrides()) {
-          requireVersion(name, need.specifier()::contains);
-        }
-      } else if (!project.name().equals(Optional.of(name))
-          && !lock.root().tableOrEmpty("manifest").has("excludes")) {
-        unmet.add(name.value());
-      }
-    }
-    listed.stream()
-        .filter(entry -> !entry.has("marker"))
-        .map(entry -> entry.text("name"))
-        .filter(name -> !declared.contains(name))
-        .forEach(unneeded::add);
-  }
-
-  private void require(List<DependencyEdge> edges, DeclaredProject project) {
+  void require(List<DependencyEdge> edges, DeclaredProject project) {
     edges.stream()
         .filter(edge -> !project.name().equals(Optional.of(edge.name())))
         .forEach(this::require);
   }
 
-  private void require(DependencyEdge edge) {
+  void require(DependencyEdge edge) {
     if (edge.applies().test(markers)) {
       requireVersion(edge.name(), edge.allows());
     }
   }
 
-  private void requireVersion(ProjectName name, Predicate<Version> allows) {
+  void requireVersion(ProjectName name, Predicate<Version> allows) {
     if (locked.stream()
         .map(RequirementLine::target)
         .noneMatch(target ->
@@ -303,7 +168,7 @@ public final class LockDrift {
     }
   }
 
-  private void findUnneeded(
+  void findUnneeded(
       DeclaredProject project,
       List<Table> entries,
       Function<Table, List<DependencyEdge>> dependencies) {
@@ -318,5 +183,34 @@ public final class LockDrift {
           .filter(name -> !needed.contains(name))
           .forEach(name -> unneeded.add(name.value()));
     }
+  }
+
+  Map<String, String> markers() {
+    return markers;
+  }
+
+  List<Path> workspace() {
+    return workspace.get();
+  }
+
+  /// Records that the comparison cannot find every kind of change.
+  void limitTo(Finds limit) {
+    finds = limit;
+  }
+
+  void setManifest(String fileName) {
+    manifest = fileName;
+  }
+
+  void addChanged(String setting) {
+    changed.add(setting);
+  }
+
+  void addUnmet(String name) {
+    unmet.add(name);
+  }
+
+  void addUnneeded(String name) {
+    unneeded.add(name);
   }
 }

@@ -48,7 +48,7 @@ record OldPoetrySelection(Map<ProjectName, List<Table>> packages, Selection sele
 
   private static List<DependencyEdge> edges(Table entry, String extra) {
     List<ProjectName> wanted = listed(entry.tableOrEmpty("extras"), extra);
-    return DependencyEdge.ofPoetry(entry.tableOrEmpty("dependencies")).stream()
+    return PoetryDeclarations.parse(entry.tableOrEmpty("dependencies")).stream()
         .filter(edge -> !edge.optional() || wanted.contains(edge.name()))
         .toList();
   }

@@ -8,12 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.project.InlineScript;
 import org.asaman.formats.project.LocalProjects;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
@@ -27,52 +25,10 @@ import org.asaman.formats.toml.Table;
 
 /// The lock file of another program, parsed once for any number of selections.
 record ParsedLock(Path file, LockContents contents, Supplier<Map<String, String>> markers) {
-  enum Format {
-    UV("^version *= *\\d+$"),
-    POETRY("^content-hash *= *[\"']"),
-    PDM("^lock_version *= *[\"']"),
-    PIPENV("\"pipfile-spec\" *:"),
-    PYLOCK("^lock-version *= *[\"']");
-
-    /// Identifies a lock that has no name. The order counts: Poetry also writes `lock-version`.
-    private final Pattern sign;
-
-    Format(String sign) {
-      this.sign = Pattern.compile(sign, Pattern.MULTILINE);
-    }
-
-    static Optional<Format> of(Path file) {
-      return switch (String.valueOf(file.getFileName())) {
-        case "uv.lock" -> Optional.of(UV);
-        case String name when name.endsWith(".py.lock") || InlineScript.ofLock(file).isPresent() ->
-            Optional.of(UV);
-        case "pdm.lock" -> Optional.of(PDM);
-        case "Pipfile.lock" -> Optional.of(PIPENV);
-        case "poetry.lock" -> Optional.of(POETRY);
-        case String name when name.matches("pylock(\\.[^.]+)?\\.toml") -> Optional.of(PYLOCK);
-        default ->
-            PipedInput.text(file)
-                .flatMap(text ->
-                    Stream.of(values())
-                        .filter(format -> format.sign.matcher(text).find())
-                        .findFirst());
-      };
-    }
-
-    LockContents read(Path file) {
-      return switch (this) {
-        case UV -> UvLock.of(toml(file));
-        case POETRY -> PoetryLock.of(file, toml(file));
-        case PDM -> PdmLock.of(file, toml(file));
-        case PIPENV -> PipfileLock.read(file);
-        case PYLOCK -> Pylock.of(file, toml(file));
-      };
-    }
-
-    private static Table toml(Path file) {
-      String text = PipedInput.text(file).orElseGet(() -> Table.text(file, Table.LOCK_LIMIT, ""));
-      return Table.parseLock(file.toString(), text, "");
-    }
+  /// Parses a TOML lock from a file or a pipe.
+  static Table readToml(Path file) {
+    String text = PipedInput.text(file).orElseGet(() -> Table.text(file, Table.LOCK_LIMIT, ""));
+    return Table.parseLock(file.toString(), text, "");
   }
 
   /// An odd entry stays a line of a verification. For a build, it is added to `problems`.

@@ -97,7 +97,7 @@ record PdmLock(Path file, Table metadata, List<Table> entries) implements LockCo
   }
 
   /// Early locks do not list their groups, and hold all of them.
-  List<String> groups(Optional<DeclaredProject> project) {
+  private List<String> groups(Optional<DeclaredProject> project) {
     Stream<String> listed =
         metadata.has("groups")
             ? metadata.texts("groups").stream()
@@ -142,5 +142,21 @@ record PdmLock(Path file, Table metadata, List<Table> entries) implements LockCo
       return LockedLines.own(entry, marker);
     }
     return new DirectEntry(entry, name, marker).line(installed);
+  }
+
+  @Override
+  public void findDrift(Path lockFile, LockDrift drift) {
+    drift
+        .project(lockFile)
+        .ifPresent(project -> {
+          drift.require(project.dependencies(), project);
+          // PDM locks only the groups and extras that it is asked for.
+          for (String group : groups(Optional.of(project))) {
+            drift.require(project.extra(ProjectName.normalise(group)), project);
+            drift.require(project.ofGroups(Set.of(group)), project);
+          }
+          drift.findUnneeded(
+              project, entries, entry -> DependencyEdge.parseAll(entry, "dependencies"));
+        });
   }
 }

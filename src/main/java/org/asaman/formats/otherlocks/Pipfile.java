@@ -27,7 +27,18 @@ record Pipfile(Table root) {
           .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
           .build();
 
-  static Optional<Pipfile> beside(Path lock) {
+  /// Returns the `Pipfile` beside a lock, and makes it the manifest of `drift`. Without one, there
+  /// is nothing to compare.
+  static Optional<Pipfile> toCompare(Path lock, LockDrift drift) {
+    drift.setManifest("Pipfile");
+    Optional<Pipfile> pipfile = beside(lock);
+    if (pipfile.isEmpty()) {
+      drift.limitTo(LockDrift.Finds.NOTHING);
+    }
+    return pipfile;
+  }
+
+  private static Optional<Pipfile> beside(Path lock) {
     return Optional.of(FileSnapshot.track(lock.resolveSibling("Pipfile")))
         .filter(Files::isRegularFile)
         .map(file -> new Pipfile(Table.readSettings(file, Table.LOCK_LIMIT)));

@@ -201,7 +201,7 @@ final class PipfileLock implements LockContents {
     return Optional.empty();
   }
 
-  String pipfileHash() {
+  private String pipfileHash() {
     return meta.path("hash").path("sha256").asString("");
   }
 
@@ -284,5 +284,19 @@ final class PipfileLock implements LockContents {
             .orElse(JSON.missingNode());
     return LockedIndex.of(
         source.path("url").stringValueOpt(), name.or(() -> source.path("name").stringValueOpt()));
+  }
+
+  @Override
+  public void findDrift(Path lockFile, LockDrift drift) {
+    Pipfile.toCompare(lockFile, drift)
+        .ifPresent(pipfile -> {
+          pipfile.dependencies().forEach(drift::require);
+          // Without sources, Pipenv hashes the index of the machine that locked.
+          if (!pipfile.root().has("source")) {
+            drift.limitTo(LockDrift.Finds.ADDITIONS);
+          } else if (!pipfile.hashes().contains(pipfileHash())) {
+            drift.addChanged("its packages or sources");
+          }
+        });
   }
 }

@@ -183,4 +183,19 @@ record PoetryLock(
                 || others.stream().noneMatch(file.text("file")::contains))
         .toList();
   }
+
+  @Override
+  public void findDrift(Path lockFile, LockDrift drift) {
+    drift
+        .project(lockFile)
+        .ifPresent(declared -> {
+          drift.require(declared.dependencies(), declared);
+          declared.extras().forEach(extra -> drift.require(declared.extra(extra), declared));
+          drift.require(new PoetryDeclarations(declared.root()).ofAllGroups(), declared);
+          drift.findUnneeded(
+              declared,
+              entries,
+              entry -> PoetryDeclarations.parse(entry.tableOrEmpty("dependencies")));
+        });
+  }
 }

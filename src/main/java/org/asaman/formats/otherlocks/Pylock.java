@@ -146,4 +146,23 @@ record Pylock(Path folder, Table root) implements LockContents {
         .filter(group -> !root.texts("default-groups").contains(group))
         .toList();
   }
+
+  @Override
+  public void findDrift(Path lockFile, LockDrift drift) {
+    drift.limitTo(LockDrift.Finds.ADDITIONS);
+    root.textIfAny("created-by")
+        .flatMap(PackageManager::ofPylockAuthor)
+        .orElse(PackageManager.PIP)
+        .format()
+        .comparePylock(lockFile, drift);
+  }
+
+  /// Compares the lock with `pyproject.toml`, unless it may cover only a part of the project.
+  static void compareWithProject(Path file, LockDrift drift) {
+    if (file.endsWith("pylock.toml") && !CompiledRequirements.read(file).isPartial()) {
+      drift.project(file).ifPresent(project -> drift.require(project.dependencies(), project));
+    } else {
+      drift.limitTo(LockDrift.Finds.NOTHING);
+    }
+  }
 }

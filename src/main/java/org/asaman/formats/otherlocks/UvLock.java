@@ -255,4 +255,9 @@ record UvLock(
         .filter(group -> defaults.contains("all") || defaults.contains(group))
         .toList();
   }
+
+  @Override
+  public void findDrift(Path lockFile, LockDrift drift) {
+    new UvLockDrift(this, drift).find(lockFile);
+  }
 }

@@ -68,7 +68,7 @@ record UvLockSettings(UvLock lock, Map<String, String> markers) {
   private boolean hasSamePythons() {
     List<DeclaredProject> members =
         lock.memberFolders().values().stream()
-            .flatMap(folder -> DeclaredProject.beside(folder.resolve("uv.lock")).stream())
+            .flatMap(folder -> DeclaredProject.beside(PackageManager.UV.lockIn(folder)).stream())
             .toList();
     Optional<SpecifierSet> declared =
         members.stream()
@@ -91,7 +91,7 @@ record UvLockSettings(UvLock lock, Map<String, String> markers) {
 
   private boolean hasMember(Path folder) {
     return lock.memberFolders().containsValue(RealPath.of(folder))
-        || DeclaredProject.beside(folder.resolve("uv.lock"))
+        || DeclaredProject.beside(PackageManager.UV.lockIn(folder))
             .filter(member ->
                 member.root().has("project") && !member.root().at("tool.uv").has("managed"))
             .isEmpty();

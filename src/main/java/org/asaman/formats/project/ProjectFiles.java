@@ -21,34 +21,6 @@ public final class ProjectFiles {
 
   private ProjectFiles() {}
 
-  /// The most exact file of a project, or else all those in its `requirements` folder.
-  public static List<Path> of(Path project) {
-    return preferred(project)
-        .or(() -> otherLock(project))
-        .map(List::of)
-        .orElseGet(() -> inRequirementsFolder(project));
-  }
-
-  /// Like [#of], with the files for other groups. pylock and requirements files have one for each.
-  public static List<Path> ofAllGroups(Path project) {
-    List<Path> found = of(project);
-    String name = found.isEmpty() ? "" : String.valueOf(found.getFirst().getFileName());
-    if (name.endsWith(".toml")) {
-      return matching(project, "pylock{,.*}.toml").stream()
-          .filter(file -> !file.toString().endsWith(".toml.build.toml"))
-          .toList();
-    }
-    return name.endsWith(".txt")
-        ? Stream.of(
-                matching(project, "{requirements*,*requirements}.txt"),
-                inRequirementsFolder(project),
-                otherLock(project).stream().toList())
-            .flatMap(List::stream)
-            .distinct()
-            .toList()
-        : found;
-  }
-
   /// The file that lists the packages of a named one: the lock of a script, or else itself.
   ///
   /// @throws AsamanException if a script has no lock, or the file is one of conda's or pixi's
@@ -76,16 +48,6 @@ public final class ProjectFiles {
               : "name a lock or requirements file");
     }
     return lock;
-  }
-
-  /// The file that `asaman build` takes even if the folder is itself a project.
-  public static Optional<Path> preferred(Path project) {
-    return first(project, "uv.lock", "pylock.toml", "poetry.lock", "requirements.txt")
-        .or(() -> matching(project, "{pylock.*.toml,requirements*.txt}").stream().findFirst());
-  }
-
-  public static Optional<Path> otherLock(Path project) {
-    return first(project, "pdm.lock", "Pipfile.lock");
   }
 
   /// Without constraints, and without what `asaman-generate` wrote.

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.git.Git;
 import org.asaman.engine.git.Revision;
@@ -20,6 +21,7 @@ import org.asaman.engine.store.Owners;
 import org.asaman.formats.config.AcceptedFile;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.otherlocks.PackageManager;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;
@@ -33,15 +35,12 @@ import org.asaman.formats.toml.Table;
 /// @param reference a git revision or an older file
 public record Baseline(String reference, Map<String, String> environment) {
   private static final List<String> SETTINGS =
-      List.of(
-          "asaman.toml",
-          AcceptedFile.NAME,
-          "pyproject.toml",
-          "uv.toml",
-          "poetry.toml",
-          "pdm.toml",
-          "Pipfile",
-          ".python-version");
+      Stream.of(
+              List.of("asaman.toml", AcceptedFile.NAME, "pyproject.toml"),
+              PackageManager.formats().flatMap(format -> format.settingsFiles().stream()).toList(),
+              List.of(".python-version"))
+          .flatMap(List::stream)
+          .toList();
   private static final long MOST_SETTINGS_BYTES = 4L << 20;
 
   /// An input file as it was.

@@ -19,8 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.Index;
-import org.asaman.engine.index.ToolSettings;
-import org.asaman.engine.installer.Installer;
+import org.asaman.engine.installer.ManagerSettings;
 import org.asaman.engine.plan.InputFiles;
 import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.python.Interpreter;
@@ -243,7 +242,7 @@ public final class BaselineReader {
 
   /// Under `no-binary`, nobody verified the wheels of a dependency.
   private static Stream<Dependency> withWheels(RequirementsInput input) {
-    Predicate<ProjectName> noBinary = Installer.noBinary(input.file());
+    Predicate<ProjectName> noBinary = ManagerSettings.noBinary(input.file());
     return dependencies(input).filter(one -> !noBinary.test(one.release().name()));
   }
 
@@ -267,7 +266,7 @@ public final class BaselineReader {
     // A comparison need not recognize the public index, so a place that is no index stands for it.
     return Stream.concat(
         options,
-        ToolSettings.indexes(
+        ManagerSettings.indexes(
                 file, baseline.environment(), python.markers(), () -> Index.of(file.toString()))
             .stream()
             .flatMap(source ->

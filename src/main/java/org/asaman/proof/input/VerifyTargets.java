@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Listener;
-import org.asaman.engine.installer.Installer;
+import org.asaman.engine.installer.ManagerSettings;
 import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.rebuild.RecipeBuilds;
 import org.asaman.engine.records.RecordedWheel;
@@ -29,6 +29,7 @@ import org.asaman.engine.store.NamedFiles;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.PythonName;
+import org.asaman.formats.otherlocks.InputDiscovery;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
@@ -228,7 +229,7 @@ public final class VerifyTargets {
     if (VirtualEnvironment.isEnvironment(folder) || (!here && UserLocks.isOutput(folder))) {
       return List.of();
     }
-    List<Path> found = ProjectFiles.of(folder);
+    List<Path> found = InputDiscovery.of(folder);
     if (!hasWheels(folder)) {
       return found;
     }
@@ -245,7 +246,7 @@ public final class VerifyTargets {
 
   /// Adds the lock or requirements files of a project.
   public void addProject(Path folder) {
-    List<Path> found = ProjectFiles.of(folder);
+    List<Path> found = InputDiscovery.of(folder);
     if (found.isEmpty()) {
       ProjectFiles.matching(folder, "{pixi.lock,environment.yml}").forEach(ProjectFiles::toRead);
     }
@@ -351,7 +352,8 @@ public final class VerifyTargets {
     for (RequirementsInput input : inputs) {
       List<ProjectName> names =
           input.file().lines().stream().flatMap(line -> line.target().name().stream()).toList();
-      List<ProjectName> built = names.stream().filter(Installer.noBinary(input.file())).toList();
+      List<ProjectName> built =
+          names.stream().filter(ManagerSettings.noBinary(input.file())).toList();
       boolean sure =
           !built.isEmpty()
               && (InputReader.isLock(input.path())
@@ -413,8 +415,8 @@ public final class VerifyTargets {
         folders.stream()
             .flatMap(folder ->
                 Stream.of(
-                    ProjectFiles.of(folder),
-                    ProjectFiles.otherLock(folder).stream().toList(),
+                    InputDiscovery.of(folder),
+                    InputDiscovery.otherLock(folder).stream().toList(),
                     ProjectFiles.inRequirementsFolder(folder)))
             .flatMap(List::stream)
             .map(Path::normalize)

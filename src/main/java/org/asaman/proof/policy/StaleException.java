@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.config.ResultWord;
 import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.otherlocks.PackageManager;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
@@ -63,12 +64,7 @@ public record StaleException(VerifyConfig.Allowed exception, Why why) {
       return Optional.of(new StaleException(unused, Why.OTHER_VERSION));
     }
     // A requirements file may be one of several that share the settings.
-    return inputs.stream()
-            .anyMatch(file ->
-                file.endsWith("uv.lock")
-                    || file.endsWith("poetry.lock")
-                    || file.endsWith("pdm.lock")
-                    || file.endsWith("Pipfile.lock"))
+    return inputs.stream().anyMatch(file -> PackageManager.ofLockName(file).isPresent())
         ? Optional.of(new StaleException(unused, Why.REMOVED))
         : Optional.empty();
   }

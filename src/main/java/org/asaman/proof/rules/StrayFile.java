@@ -2,6 +2,9 @@ package org.asaman.proof.rules;
 
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.asaman.formats.otherlocks.FormatAdapter;
+import org.asaman.formats.otherlocks.PackageManager;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.project.Project;
 import org.asaman.proof.tree.Content;
@@ -23,7 +26,11 @@ final class StrayFile implements FileRule {
       Pattern.compile(
           "(?iu)(-info|\\.eggs?|\\.egg-link)(/|$)|^\\.(pdm-build|cargo|(git|hg)(ignore|attributes|modules|_archival\\.txt)?)(/|$)");
 
-  private static final Set<String> LOCKS = Set.of("uv.lock", "poetry.lock", "pdm.lock");
+  private static final Set<String> LOCKS =
+      PackageManager.formats()
+          .filter(FormatAdapter::isLockIgnoredByBuilds)
+          .map(FormatAdapter::lockName)
+          .collect(Collectors.toUnmodifiableSet());
   private static final Pattern PLAIN_TOOLS =
       Pattern.compile(
           "hatchling|hatch-vcs|hatch-fancy-pypi-readme|flit-core|poetry-core|pdm-backend|uv-build|setuptools(-scm)?|wheel");

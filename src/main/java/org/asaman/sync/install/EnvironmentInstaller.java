@@ -17,12 +17,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.index.ToolSettings;
 import org.asaman.engine.index.UvFiles;
-import org.asaman.engine.installer.Installer;
 import org.asaman.engine.plan.Indexes;
 import org.asaman.engine.plan.OutputInputs;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.system.BuildHost;
+import org.asaman.formats.otherlocks.PackageManager;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;
@@ -120,7 +120,7 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
     boolean searchesOutput = searchesOutputFolder(request);
     boolean usesUvIndexes =
         !searchesOutput
-            && request.installer() == Installer.UV
+            && request.installer() == PackageManager.UV
             && request.build().index().index().isEmpty()
             && request.build().index().findLinks().isEmpty();
     Map<String, String> variables =
@@ -135,18 +135,22 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
     variables.remove("UV_COMPILE_BYTECODE");
 
     variables.put("VIRTUAL_ENV", environment.folder().toAbsolutePath().toString());
+    Optional<EnvironmentAdapter.RootInstaller> rootInstaller =
+        environment.adapter().rootInstaller();
     String hint =
-        (request.installer() == Installer.POETRY && environment.tool().isEmpty())
-            ? "install Poetry, which may know your project better, or add --no-install-project"
+        (rootInstaller.isPresent() && environment.tool().isEmpty())
+            ? "install "
+                + rootInstaller.get().name()
+                + ", which may know your project better, or add --no-install-project"
             : "correct that, and run asaman sync again";
     List<LocalFolder> remaining = new ArrayList<>(folders);
-    Optional<Path> poetry = poetryFor(folders);
-    if (poetry.isPresent()
+    Optional<Path> manager = managerFor(folders);
+    if (manager.isPresent()
         && remaining.removeIf(folder -> folder.path().equals(RealPath.of(request.root())))) {
       requireSuccess(
           run(
-              poetry.get(),
-              List.of("install", "--only-root", "--no-interaction"),
+              manager.get(),
+              rootInstaller.orElseThrow().arguments(),
               variables,
               request.root(),
               ""),
@@ -191,14 +195,14 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
     return file;
   }
 
-  /// Returns the Poetry executable if these folders include the root of a Poetry project. Such a
-  /// project may have no build backend, so only Poetry can install it.
-  Optional<Path> poetryFor(List<LocalFolder> folders) {
+  /// Returns the package manager's executable if these folders include the root project, and the
+  /// manager installs that project itself.
+  Optional<Path> managerFor(List<LocalFolder> folders) {
     SyncRequest request = environment.request();
-    return request.installer() == Installer.POETRY
+    return environment.adapter().rootInstaller().isPresent()
             && folders.stream()
                 .anyMatch(folder -> folder.path().equals(RealPath.of(request.root())))
-        ? environment.tool().map(PackageManager::program)
+        ? environment.tool().map(PackageManagerRunner::program)
         : Optional.empty();
   }
 

@@ -210,11 +210,11 @@ public final class InstallStep {
   }
 
   private void apply(List<Release> obsolete, List<WheelFile> wheels, List<LocalFolder> folders) {
-    // Poetry runs the environment's Python, which executes any installed `.pth` file. So install
-    // the wheels after Poetry has run, unless Poetry itself lives in this environment.
-    boolean withPoetry =
+    // The package manager runs the environment's Python, which executes any installed `.pth` file.
+    // So install the wheels afterwards, unless the manager itself lives in this environment.
+    boolean withManager =
         installer
-            .poetryFor(folders)
+            .managerFor(folders)
             .filter(program -> !RealPath.of(program).startsWith(RealPath.of(venv.folder())))
             .isPresent();
     List<Release> incoming = wheels.stream().map(WheelFile::release).toList();
@@ -222,8 +222,8 @@ public final class InstallStep {
 
     List<Release> removed =
         environment.releases().stream()
-            .filter(
-                release -> obsolete.contains(release) || (withPoetry && wanted.has(release.name())))
+            .filter(release ->
+                obsolete.contains(release) || (withManager && wanted.has(release.name())))
             .toList();
     List<Release> rebuilt = LocalPackages.installed(environment, folders);
     List<String> files = new ArrayList<>();
@@ -237,7 +237,7 @@ public final class InstallStep {
     manifest.begin(
         incoming.stream().filter(release -> !foreign.contains(release.name())).toList(), files);
     installer.uninstall(removed);
-    if (!withPoetry && !wheels.isEmpty()) {
+    if (!withManager && !wheels.isEmpty()) {
       installer.install(wheels, hasher);
       added.addAll(incoming);
       wanted.writeDirectUrls(wheels, new Lazy<>(this::readEnvironment));

@@ -94,7 +94,10 @@ public record InstallTarget(
                   + " is not locked for this system, so it may lack packages; see 'environments' in [tool.uv]");
     }
     LocalPackages local = LocalPackages.of(request, part, lines, uv.installsEditable());
-    local.requirePoetryIfNeeded(environment);
+    environment
+        .adapter()
+        .rootInstaller()
+        .ifPresent(installer -> local.requireIfNeeded(installer, environment));
     return new InstallTarget(environment, python, part, lines, local);
   }
 
@@ -167,7 +170,7 @@ public record InstallTarget(
       return environment;
     }
     SyncRequest request = environment.request();
-    Optional<PackageManager> tool = environment.tool();
+    Optional<PackageManagerRunner> tool = environment.tool();
     ProjectEnvironment venv = environment;
     if (tool.isPresent()) {
       EnvironmentInstaller.requireSuccess(

@@ -7,8 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.installer.Installer;
+import org.asaman.engine.index.ToolSettings;
 import org.asaman.formats.otherlocks.InstallPart;
+import org.asaman.formats.otherlocks.PackageManager;
 import org.asaman.formats.project.LocalProjects;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.LocalFolder;
@@ -16,6 +17,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Target;
+import org.asaman.formats.toml.Table;
 import org.asaman.proof.check.installed.EnvironmentDrift;
 import org.asaman.proof.check.installed.OwnProject;
 import org.asaman.proof.check.installed.VirtualEnvironment;
@@ -34,11 +36,12 @@ record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
         project.folder().ifPresent(folders::add);
       }
     }
-    if (!part.noProject() && request.installer().installsUnlisted(request.root())) {
+    if (!part.noProject()
+        && EnvironmentAdapter.of(request.installer()).installsUnlistedRoot(request.root())) {
       folders.add(new LocalFolder(request.root(), true));
     }
     return new LocalPackages(
-        (part.noProject() || request.input().endsWith("uv.lock"))
+        (part.noProject() || PackageManager.UV.isProjectLock(request.input()))
             ? Optional.empty()
             : Optional.of(RealPath.of(request.root())),
         folders.stream()
@@ -48,20 +51,32 @@ record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
             .toList());
   }
 
-  /// Throws if the root project needs Poetry to be installed, and Poetry is not on `PATH`.
-  void requirePoetryIfNeeded(ProjectEnvironment environment) {
+  /// Whether the project has a name, and `[tool.<tool>]` does not declare it to be an application.
+  ///
+  /// @param key the tool's boolean setting that says whether the project is a package
+  static boolean isPackage(Path project, String tool, String key) {
+    if (LocalProjects.name(project).isEmpty()) {
+      return false;
+    }
+    Table settings = ToolSettings.tool(project, tool);
+    return settings.has(key)
+        ? settings.isTrue(key)
+        : !settings.textIfAny("package-type").equals(Optional.of("application"));
+  }
+
+  /// Throws if only the package manager can install the root project, and it is not on `PATH`.
+  void requireIfNeeded(EnvironmentAdapter.RootInstaller installer, ProjectEnvironment environment) {
     Path project = RealPath.of(environment.request().root());
     List<LocalFolder> roots =
         folders.stream().filter(folder -> folder.path().equals(project)).toList();
     refuseIf(
-        environment.request().installer() == Installer.POETRY
-            && environment.tool().isEmpty()
+        environment.tool().isEmpty()
             && !roots.isEmpty()
-            && Installer.needsPoetry(project)
+            && installer.isRequired().test(project)
             && (!environment.exists()
                 || installed(VirtualEnvironment.of(environment.folder()), roots).isEmpty()),
-        "only Poetry can install your project, and it is not on PATH",
-        "install Poetry, or add --no-install-project");
+        "only " + installer.name() + " can install your project, and it is not on PATH",
+        "install " + installer.name() + ", or add --no-install-project");
   }
 
   private List<Path> paths() {

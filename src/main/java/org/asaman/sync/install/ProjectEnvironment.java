@@ -5,19 +5,15 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.installer.Installer;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.python.PythonRequest;
 import org.asaman.engine.system.BuildHost;
+import org.asaman.formats.otherlocks.PackageManager;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.RealPath;
-import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.snapshot.FileSnapshot;
-import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.sync.read.SyncRequest;
 
 /// The virtual environment that the project's package manager would use. It may not exist yet.
@@ -25,49 +21,30 @@ import org.asaman.sync.read.SyncRequest;
 /// @param place the environment's folder; empty until the package manager has created it
 /// @param tool the package manager, if asaman ran it to find the environment
 public record ProjectEnvironment(
-    SyncRequest request, Optional<Path> place, Optional<PackageManager> tool) {
+    SyncRequest request, Optional<Path> place, Optional<PackageManagerRunner> tool) {
   public static ProjectEnvironment find(SyncRequest request, BuildHost host) {
-    Optional<PackageManager> tool =
-        request.install().flatMap(_ -> PackageManager.of(request, host));
+    Optional<PackageManagerRunner> tool =
+        request.install().flatMap(_ -> PackageManagerRunner.of(request, host));
     Path project = request.root();
     Path dotVenv = project.resolve(".venv");
-    // PDM ignores a `.venv` with the wrong Python. Use it anyway, so that the mismatch is reported.
+    EnvironmentAdapter adapter = EnvironmentAdapter.of(request.installer());
     Optional<Path> place =
         tool.isEmpty()
-            ? Optional.of(guessLocation(request, host.environment()))
+            ? Optional.of(adapter.guessLocation(project, host.environment()))
             : tool.get()
                 .environment()
                 .or(() ->
                     Optional.of(dotVenv)
-                        .filter(folder ->
-                            request.installer() == Installer.PDM && FileSnapshot.exists(folder)));
+                        .filter(
+                            folder -> adapter.fallsBackToDotVenv() && FileSnapshot.exists(folder)));
     return new ProjectEnvironment(
         request,
         place.map(folder -> RealPath.of(folder).equals(RealPath.of(dotVenv)) ? dotVenv : folder),
         tool);
   }
 
-  private static Path guessLocation(SyncRequest request, Map<String, String> variables) {
-    Path project = request.root();
-    Path dotVenv = project.resolve(".venv");
-    if (request.installer() == Installer.UV) {
-      return PortablePath.parse(variables.getOrDefault("UV_PROJECT_ENVIRONMENT", ""))
-          .map(project::resolve)
-          .orElse(dotVenv);
-    }
-    Optional<Path> fallback =
-        switch (request.installer()) {
-          case PDM ->
-              PackageManager.environmentOf(
-                  ProjectFiles.start(project.resolve(".pdm-python"), 4096));
-          case PIP -> Optional.of(project.resolve("venv"));
-          case UV, POETRY, PIPENV -> Optional.empty();
-        };
-    return PortablePath.parse(variables.getOrDefault("VIRTUAL_ENV", ""))
-        .or(() ->
-            fallback.filter(folder ->
-                !FileSnapshot.exists(dotVenv) && VirtualEnvironment.isEnvironment(folder)))
-        .orElse(dotVenv);
+  EnvironmentAdapter adapter() {
+    return EnvironmentAdapter.of(request.installer());
   }
 
   /// Returns the environment's folder, or `.venv` if the package manager has not chosen one yet.
@@ -78,7 +55,8 @@ public record ProjectEnvironment(
   /// Whether the environment's real path is inside the project. Always false for a uv script.
   boolean isProjectLocal() {
     return RealPath.of(folder()).startsWith(RealPath.of(request.root()))
-        && (request.installer() != Installer.UV || request.input().endsWith("uv.lock"));
+        && (request.installer() != PackageManager.UV
+            || PackageManager.UV.isProjectLock(request.input()));
   }
 
   /// Whether other projects may use the environment. An environment that Poetry or Pipenv created
@@ -86,7 +64,7 @@ public record ProjectEnvironment(
   boolean isShared() {
     boolean dedicated =
         tool.filter(manager ->
-                (manager.kind() == Installer.POETRY || manager.kind() == Installer.PIPENV)
+                manager.adapter().createsDedicatedEnvironments()
                     && !manager.host().environment().containsKey("VIRTUAL_ENV"))
                 .isPresent()
             && !folder().endsWith(".venv");

@@ -14,13 +14,13 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.engine.environment.WheelChoice;
-import org.asaman.engine.installer.Installer;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockedInterpreter;
 import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.platform.Platform;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.formats.config.OnlyBinary;
+import org.asaman.formats.otherlocks.PackageManager;
 import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.project.DirectUrl;
@@ -42,7 +42,7 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
       BuildLock lock,
       List<WheelFile> wheels,
       Interpreter python,
-      Installer tool) {
+      PackageManager tool) {
     Map<Release, List<WheelFile>> byRelease =
         wheels.stream().collect(Collectors.groupingBy(WheelFile::release));
     // A build may add a local label to the version of its source.
@@ -117,18 +117,18 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
         : "make it with a newer Python, on a system with glibc 2.28 or later";
   }
 
-  private static String otherPlatformHint(BuildLock lock, Interpreter python, Installer tool) {
+  private static String otherPlatformHint(BuildLock lock, Interpreter python, PackageManager tool) {
     return Platform.find(python.platform())
         .filter(_ -> lock.hermetic().isPresent())
         .map(platform ->
             "use %s here, or run asaman sync --platform %s --platform %s on x86-64 Linux"
-                .formatted(tool.installCommand(), lock.target().platform(), platform))
+                .formatted(tool.format().installCommand(), lock.target().platform(), platform))
         .orElseGet(() -> elsewhere(tool));
   }
 
   /// Returns the hint for a platform that the project has no wheels for.
-  public static String elsewhere(Installer tool) {
-    return "use " + tool.installCommand() + " here, and " + Platform.ELSEWHERE;
+  public static String elsewhere(PackageManager tool) {
+    return "use " + tool.format().installCommand() + " here, and " + Platform.ELSEWHERE;
   }
 
   boolean has(ProjectName name) {

@@ -12,7 +12,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.engine.installer.Installer;
 import org.asaman.engine.lockfile.LockKind;
 import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.plan.InputFiles;
@@ -21,6 +20,7 @@ import org.asaman.engine.python.PythonRequest;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.config.SyncTable;
+import org.asaman.formats.otherlocks.PackageManager;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
@@ -192,7 +192,7 @@ public record CommandLineOptions(
                 environment
                     .get()
                     .flatMap(PythonRequest::ofEnvironment)
-                    .filter(_ -> request.installer() != Installer.UV)
+                    .filter(_ -> request.installer() != PackageManager.UV)
                     .stream(),
                 pythons().requested())
             .filter(python -> isSupported(python.minor()))

@@ -7,11 +7,11 @@ import java.util.stream.Stream;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.ToolSettings;
 import org.asaman.engine.index.UvFiles;
-import org.asaman.engine.installer.Installer;
 import org.asaman.engine.lockfile.PackageChoice;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.otherlocks.LockDrift;
 import org.asaman.formats.otherlocks.Omissions;
+import org.asaman.formats.otherlocks.PackageManager;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
@@ -75,9 +75,9 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, Listener li
       }
       return;
     }
-    Installer tool = request.installer();
+    PackageManager tool = request.installer();
     String hint =
-        tool == Installer.PIP
+        tool == PackageManager.PIP
             ? "write it again with the tool that made it"
             : "run "
                 + tool.program()

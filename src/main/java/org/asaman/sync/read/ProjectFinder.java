@@ -9,7 +9,9 @@ import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.SyncTable;
+import org.asaman.formats.otherlocks.InputDiscovery;
 import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.otherlocks.PackageManager;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.project.LocalProjects;
@@ -34,11 +36,11 @@ public final class ProjectFinder {
           && folders.indexOf(folder) < folders.indexOf(nearest)
           && !Owners.settingsIn(nearest).sync().isEmpty()
           && LockFile.lockedIn(folder).isEmpty()
-          && ProjectFiles.of(folder).stream().noneMatch(InputReader::isLock)) {
+          && InputDiscovery.of(folder).stream().noneMatch(InputReader::isLock)) {
         continue;
       }
       if (folders.indexOf(folder) > folders.indexOf(nearest)
-          && !new LocalProjects(folder, folder.resolve("uv.lock"))
+          && !new LocalProjects(folder, PackageManager.UV.lockIn(folder))
               .isInWorkspace(RealPath.of(nearest))) {
         continue;
       }
@@ -67,12 +69,12 @@ public final class ProjectFinder {
 
   /// A lock such as `Pipfile.lock` wins over a `requirements.txt` that has no hashes.
   private static List<Path> usualFiles(Path folder) {
-    List<Path> files = ProjectFiles.of(folder);
+    List<Path> files = InputDiscovery.of(folder);
     boolean unpinned =
         files.stream()
             .noneMatch(file ->
                 InputReader.isLock(file) || ProjectFiles.start(file, 1 << 20).contains("--hash"));
-    return unpinned ? ProjectFiles.otherLock(folder).map(List::of).orElse(files) : files;
+    return unpinned ? InputDiscovery.otherLock(folder).map(List::of).orElse(files) : files;
   }
 
   /// Returns the folder's lock and requirements files that `asaman sync` manages.

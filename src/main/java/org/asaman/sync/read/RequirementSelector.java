@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.asaman.engine.installer.Installer;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.lockfile.LockedInterpreter;
@@ -17,6 +16,7 @@ import org.asaman.engine.platform.Platform;
 import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.formats.config.PythonName;
+import org.asaman.formats.otherlocks.PackageManager;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
@@ -117,7 +117,7 @@ record RequirementSelector(
                 line.target()
                     + " has no hash, and lies among the generated files of "
                     + request.output(),
-                request.installer() == Installer.UV
+                request.installer() == PackageManager.UV
                     ? "name its path in [tool.uv.sources], so that uv locks its hash, or move it to another folder"
                     : "pin its hash, or move it to another folder");
       }

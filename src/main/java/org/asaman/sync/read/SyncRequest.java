@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.installer.Installer;
 import org.asaman.engine.lockfile.LockAuthor;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockKind;
@@ -17,6 +16,7 @@ import org.asaman.engine.request.Settings;
 import org.asaman.engine.system.Repair;
 import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.otherlocks.InstallPart;
+import org.asaman.formats.otherlocks.PackageManager;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.InlineScript;
@@ -165,8 +165,8 @@ public record SyncRequest(
     return build.settings().output().normalize();
   }
 
-  public Installer installer() {
-    return Installer.ownerOf(input());
+  public PackageManager installer() {
+    return PackageManager.ownerOf(input());
   }
 
   /// Creates the error for a file that is out of date, and that this run may not write.

@@ -11,11 +11,11 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.asaman.engine.index.ToolSettings;
 import org.asaman.engine.index.UvFiles;
-import org.asaman.engine.installer.Installer;
 import org.asaman.engine.installer.UnappliedSettings;
 import org.asaman.engine.plan.InputFiles;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.otherlocks.InstallPart;
+import org.asaman.formats.otherlocks.PackageManager;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PortablePath;
@@ -44,7 +44,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<Table> 
   public static UvSettings of(Path input, Map<String, String> variables) {
     UvFiles uv = new UvFiles(ToolSettings.beside(input, variables, Map.of()));
     return new UvSettings(
-        input, variables, input.endsWith("uv.lock") ? uv.files(uv.own()) : List.of());
+        input, variables, PackageManager.UV.isProjectLock(input) ? uv.files(uv.own()) : List.of());
   }
 
   /// Adds the variables that count like `--no-dev` and `--no-install-project`.
@@ -170,7 +170,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<Table> 
   }
 
   private boolean isUvProject() {
-    return input.endsWith("uv.lock");
+    return PackageManager.UV.isProjectLock(input);
   }
 
   private boolean isOn(String variable, String key) {
@@ -191,6 +191,6 @@ public record UvSettings(Path input, Map<String, String> variables, List<Table> 
   private Optional<String> text(String variable) {
     return Optional.ofNullable(variables.get(variable))
         .map(String::strip)
-        .filter(value -> !value.isEmpty() && Installer.of(input) == Installer.UV);
+        .filter(value -> !value.isEmpty() && PackageManager.of(input) == PackageManager.UV);
   }
 }

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.asaman.engine.installer.ManagerSettings;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.store.HostFiles;
 import org.asaman.formats.problem.SetupException;
@@ -51,7 +52,7 @@ class ToolSettingsTest {
             List.of(),
             false,
             List.of(),
-            ToolSettings.indexes(folder.resolve(lock), environment, Map.of(), open::index));
+            ManagerSettings.indexes(folder.resolve(lock), environment, Map.of(), open::index));
     return new PackageIndex(
         options,
         () ->

@@ -156,7 +156,7 @@ final class LockEntriesTest {
   }
 
   @Test
-  void poetryFormatOneGivesEachVersionItsOwnFiles() throws IOException {
+  void managerFormatOneGivesEachVersionItsOwnFiles() throws IOException {
     Path lock =
         write(
             "poetry.lock",

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.formats.otherlocks.InputDiscovery;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.project.ProjectFiles;
 import org.asaman.sync.read.ProjectFinder;
 import org.asaman.sync.read.ProjectLayout;
 import picocli.CommandLine.Option;
@@ -61,7 +61,7 @@ final class OneRequirement {
 
   /// The file of the current folder.
   private static Optional<Path> usual() {
-    return SourceOptions.preferredInput().or(() -> ProjectFiles.otherLock(Path.of("")));
+    return SourceOptions.preferredInput().or(() -> InputDiscovery.otherLock(Path.of("")));
   }
 
   /// The project of this file or folder, or else of the current folder.

@@ -14,6 +14,7 @@ import org.asaman.engine.request.BuildDeps;
 import org.asaman.engine.store.NamedFiles;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.config.Config;
+import org.asaman.formats.otherlocks.InputDiscovery;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.PipedInput;
@@ -133,7 +134,7 @@ public final class SourceOptions {
   }
 
   static Optional<Path> preferredInput() {
-    return ProjectFinder.onlyInput().or(() -> ProjectFiles.preferred(Path.of("")));
+    return ProjectFinder.onlyInput().or(() -> InputDiscovery.preferred(Path.of("")));
   }
 
   private static boolean isProject(Path folder) {
@@ -155,7 +156,7 @@ public final class SourceOptions {
       Optional<Path> file = preferredInput();
       add(
           (project ? here.or(() -> file) : file.or(() -> here))
-              .or(() -> ProjectFiles.otherLock(folder))
+              .or(() -> InputDiscovery.otherLock(folder))
               .orElseThrow(() -> nothingToBuild(folder)));
     }
     if (lockOption().isEmpty()) {

@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.asaman.engine.installer.Installer;
 import org.asaman.engine.output.BuildResult;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.otherlocks.PackageManager;
+import org.asaman.formats.otherlocks.ShellContext;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.ProjectName;
@@ -36,7 +36,10 @@ public record InstallText(
           .flatMap(one -> one.placed().stream())
           .limit(1)
           .map(wheel ->
-              "To install it: " + pip() + " install --force-reinstall --no-deps " + quote(wheel))
+              "To install it: "
+                  + (hasPip() ? "pip" : "uv pip")
+                  + " install --force-reinstall --no-deps "
+                  + quote(wheel))
           .toList();
     }
     if (request.packages().synced()) {
@@ -59,12 +62,12 @@ public record InstallText(
             .map(ProjectName::value)
             .distinct()
             .toList();
-    if (!direct.isEmpty() && installer() != Installer.PIP) {
+    if (!direct.isEmpty() && installer() != PackageManager.PIP) {
       lines.add(
           "Your installer would replace "
               + Wording.some(direct, 5)
               + ", which your lock takes from no index"
-              + (installer() == Installer.UV
+              + (installer() == PackageManager.UV
                   ? "; use uv run --no-sync, or set UV_NO_SYNC=1."
                   : "; install these wheels last."));
     }
@@ -96,33 +99,12 @@ public record InstallText(
                 .collect(Collectors.joining())
             + " --force-reinstall"
             + (InputReader.isLock(request.requirements().getFirst()) ? " --no-deps" : "");
-    // With uv's settings, no-binary would refuse these wheels.
-    return switch (installer()) {
-      case UV ->
-          Stream.concat(
-                  Stream.of("uv venv --python " + python().name().minor() + " " + place())
-                      .filter(_ -> !Files.exists(uvEnvironment())),
-                  Stream.of("uv pip" + options + " --no-config --python " + place()))
-              .toList();
-      case POETRY -> List.of(tool("poetry", "-P") + " run pip" + options);
-      case PDM ->
-          List.of(
-              tool("pdm run", "-p") + " python -m ensurepip",
-              tool("pdm run", "-p") + " python -m pip" + options);
-      case PIPENV -> List.of(pipenv() + " run pip" + options);
-      case PIP -> List.of(pip() + options + (pip().equals("pip") ? "" : " --no-config"));
-    };
+    return installer().format().pipCommands(shell(), options);
   }
 
   /// The project's environment, as a word of the shell.
   private String place() {
-    return switch (installer()) {
-      case UV -> quote(uvEnvironment());
-      case POETRY -> "\"$(" + tool("poetry", "-P") + " env info --path)\"";
-      case PDM -> quote(project().resolve(".venv"));
-      case PIPENV -> "\"$(" + pipenv() + " --venv)\"";
-      case PIP -> "\"$VIRTUAL_ENV\"";
-    };
+    return installer().format().environmentExpression(shell());
   }
 
   /// An earlier run may have left another wheel of a release, such as one without its libraries.
@@ -146,34 +128,8 @@ public record InstallText(
         .toList();
   }
 
-  /// In an active environment without pip, `pip` would install somewhere else.
-  private String pip() {
-    String active = environment.getOrDefault("VIRTUAL_ENV", "");
-    return active.isEmpty()
-            || Files.exists(Path.of(active, OperatingSystem.current().script("pip")))
-        ? "pip"
-        : "uv pip";
-  }
-
-  private String tool(String command, String projectOption) {
-    return project().toString().isEmpty()
-        ? command
-        : command + " " + projectOption + " " + quote(project());
-  }
-
-  private String pipenv() {
-    return (project().toString().isEmpty()
-            ? ""
-            : "PIPENV_PIPFILE=" + quote(project().resolve("Pipfile")) + " ")
-        + "pipenv";
-  }
-
-  private Path uvEnvironment() {
-    return project().resolve(environment.getOrDefault("UV_PROJECT_ENVIRONMENT", ".venv"));
-  }
-
-  private Installer installer() {
-    return Installer.of(request.requirements().getFirst());
+  private PackageManager installer() {
+    return PackageManager.of(request.requirements().getFirst());
   }
 
   private Path project() {
@@ -187,5 +143,16 @@ public record InstallText(
 
   private Interpreter python() {
     return result.pythons().getFirst().interpreter();
+  }
+
+  /// In an active environment without pip, `pip` would install somewhere else.
+  private boolean hasPip() {
+    String active = environment.getOrDefault("VIRTUAL_ENV", "");
+    return active.isEmpty()
+        || Files.exists(Path.of(active, OperatingSystem.current().script("pip")));
+  }
+
+  private ShellContext shell() {
+    return new ShellContext(project(), environment, () -> python().name().minor(), hasPip());
   }
 }

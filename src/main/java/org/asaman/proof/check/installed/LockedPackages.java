@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.config.SyncTable;
+import org.asaman.formats.otherlocks.InputDiscovery;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.project.LocalProjects;
@@ -38,7 +39,7 @@ public record LockedPackages(
   public static Optional<LockedPackages> in(Path project) {
     List<Path> files =
         Stream.concat(
-                ProjectFiles.ofAllGroups(project).stream(),
+                InputDiscovery.ofAllGroups(project).stream(),
                 Owners.settingsIn(project).sync().stream()
                     .map(SyncTable::input)
                     .filter(Files::isRegularFile))

@@ -1,4 +1,4 @@
-package org.asaman.engine.installer;
+package org.asaman.formats.otherlocks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,14 +9,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class InstallerTest {
+final class PackageManagerTest {
   @ParameterizedTest
   @CsvSource({"pdm, PDM", "pipenv, PIPENV", "uv, PIP", "pip, PIP"})
-  void aPylockFileBelongsToTheToolThatWroteIt(String author, Installer owner, @TempDir Path folder)
-      throws IOException {
+  void aPylockFileBelongsToTheToolThatWroteIt(
+      String author, PackageManager owner, @TempDir Path folder) throws IOException {
     Path lock =
         Files.writeString(folder.resolve("pylock.toml"), "created-by = \"" + author + "\"\n");
 
-    assertThat(Installer.ownerOf(lock)).isEqualTo(owner);
+    assertThat(PackageManager.ownerOf(lock)).isEqualTo(owner);
   }
 }

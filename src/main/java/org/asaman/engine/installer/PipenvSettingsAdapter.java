@@ -1,0 +1,37 @@
+package org.asaman.engine.installer;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.asaman.engine.index.Index;
+import org.asaman.engine.index.IndexSource;
+import org.asaman.engine.index.PipenvIndexes;
+import org.asaman.engine.index.ToolSettings;
+import org.asaman.formats.snapshot.FileSnapshot;
+
+/// The index and build settings of Pipenv.
+final class PipenvSettingsAdapter implements SettingsAdapter {
+
+  @Override
+  public List<IndexSource> indexes(ToolSettings settings, Supplier<Index> publicIndex) {
+    return new PipenvIndexes(settings, publicIndex).read();
+  }
+
+  @Override
+  public boolean declaresIndexes(Path project) {
+    return FileSnapshot.exists(project.resolve("Pipfile"));
+  }
+
+  @Override
+  public Set<BuildSettings> buildSettings() {
+    return Set.of(BuildSettings.PIP);
+  }
+
+  @Override
+  public void findUnapplied(ToolSettings tools, UnappliedSettings unapplied) {
+    ToolSettings.file(tools.folder().resolve("Pipfile"))
+        .ifPresent(
+            file -> unapplied.find(file.at("pipenv"), "cool-down-period", UnappliedSettings.DATE));
+  }
+}

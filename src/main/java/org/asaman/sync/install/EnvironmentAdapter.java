@@ -1,0 +1,107 @@
+package org.asaman.sync.install;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.asaman.engine.index.ToolSettings;
+import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.system.BuildHost;
+import org.asaman.formats.otherlocks.PackageManager;
+import org.asaman.formats.requirements.PortablePath;
+import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.proof.check.installed.VirtualEnvironment;
+import org.asaman.sync.read.SyncRequest;
+
+/// Describes how a package manager finds, creates and fills a project's virtual environment.
+interface EnvironmentAdapter {
+  /// How a manager installs the root project itself, because the project may have no build backend.
+  ///
+  /// @param name the manager's name in messages
+  /// @param isRequired tests whether no other tool can install the project in a folder
+  record RootInstaller(String name, List<String> arguments, Predicate<Path> isRequired) {}
+
+  static EnvironmentAdapter of(PackageManager manager) {
+    return switch (manager) {
+      case UV -> new UvEnvironmentAdapter();
+      case POETRY -> new PoetryEnvironmentAdapter();
+      case PDM -> new PdmEnvironmentAdapter();
+      case PIPENV -> new PipenvEnvironmentAdapter();
+      case PIP -> new PipEnvironmentAdapter();
+    };
+  }
+
+  static Stream<EnvironmentAdapter> all() {
+    return Stream.of(PackageManager.values()).map(EnvironmentAdapter::of);
+  }
+
+  /// Returns the executable to ask for the environment, or empty to use [#guessLocation].
+  ///
+  /// @param onPath the manager's executable, if it is on `PATH`
+  default Optional<Path> executable(Optional<Path> onPath, SyncRequest request, BuildHost host) {
+    return onPath;
+  }
+
+  /// Asks the manager for the environment's folder, without creating the environment.
+  Optional<Path> queryLocation(PackageManagerRunner runner);
+
+  /// Whether to use an existing `.venv` if [#queryLocation] finds nothing.
+  default boolean fallsBackToDotVenv() {
+    return false;
+  }
+
+  /// Returns the environment's likely folder without running the manager.
+  default Path guessLocation(Path project, Map<String, String> variables) {
+    Path dotVenv = project.resolve(".venv");
+    Optional<Path> alternative = alternativeLocation(project);
+    return PortablePath.parse(variables.getOrDefault("VIRTUAL_ENV", ""))
+        .or(() ->
+            alternative.filter(folder ->
+                !FileSnapshot.exists(dotVenv) && VirtualEnvironment.isEnvironment(folder)))
+        .orElse(dotVenv);
+  }
+
+  /// Returns the folder that [#guessLocation] tries if no environment is active and `.venv` is
+  /// missing.
+  default Optional<Path> alternativeLocation(Path project) {
+    return Optional.empty();
+  }
+
+  /// Lists the files that affect the environment's location, besides the project's settings files.
+  default List<Path> locationFiles(ToolSettings settings, Path venv) {
+    return List.of();
+  }
+
+  /// Returns any further text that affects the environment's location, for the cache key.
+  default String locationKey(Path project) {
+    return "";
+  }
+
+  /// Runs the manager to create the environment with this interpreter.
+  ChildProcess.Ended create(PackageManagerRunner runner, String python);
+
+  /// Whether the environments that the manager creates outside a project serve only that project.
+  default boolean createsDedicatedEnvironments() {
+    return false;
+  }
+
+  /// Whether the manager installs the root project although its lock does not list it.
+  default boolean installsUnlistedRoot(Path project) {
+    return false;
+  }
+
+  /// Returns empty if the bundled uv installs the root project.
+  default Optional<RootInstaller> rootInstaller() {
+    return Optional.empty();
+  }
+
+  /// Whether a normalized package name belongs to the manager. A sync never removes such a package.
+  boolean isOwnPackage(String name);
+
+  /// Returns the entry point groups that mark the manager's plugins, which a sync never removes.
+  default List<String> pluginGroups() {
+    return List.of();
+  }
+}

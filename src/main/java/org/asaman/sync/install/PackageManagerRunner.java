@@ -1,0 +1,128 @@
+package org.asaman.sync.install;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.index.ToolSettings;
+import org.asaman.engine.output.RunMemory;
+import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.process.SearchPath;
+import org.asaman.engine.system.BuildHost;
+import org.asaman.formats.otherlocks.PackageManager;
+import org.asaman.formats.project.LocalProjects;
+import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.RealPath;
+import org.asaman.formats.requirements.PortablePath;
+import org.asaman.formats.snapshot.TrackedEnvironment;
+import org.asaman.proof.check.installed.VirtualEnvironment;
+import org.asaman.sync.read.SyncRequest;
+
+/// Runs the project's package manager, such as Poetry, to find or create its environment.
+public record PackageManagerRunner(
+    PackageManager kind, Path program, Path project, BuildHost host) {
+  /// Matches the variables that affect the environment's location. pip's variables never do.
+  private static final String VARIABLES =
+      "PATH|HOME|VIRTUAL_ENV|WORKON_HOME|CONDA_(PREFIX|DEFAULT_ENV)|XDG_\\w+_HOME|("
+          + Stream.of(PackageManager.values())
+              .filter(manager -> manager != PackageManager.PIP)
+              .map(PackageManager::name)
+              .collect(Collectors.joining("|"))
+          + "|PYENV|ASDF|MISE)_.*";
+
+  /// Returns empty if the package manager is not installed, or if asaman can find the environment
+  /// without running it.
+  static Optional<PackageManagerRunner> of(SyncRequest request, BuildHost host) {
+    PackageManager kind = request.installer();
+    Optional<Path> executable = SearchPath.of(host.environment()).find(kind.program());
+    return EnvironmentAdapter.of(kind)
+        .executable(executable, request, host)
+        .map(program -> new PackageManagerRunner(kind, program, request.root(), host));
+  }
+
+  /// Returns the inputs that decide where the environment is, as a cache key for its location.
+  private static List<?> state(Path project, Map<String, String> environment) {
+    Path dotVenv = project.resolve(".venv");
+    return List.of(
+        TrackedEnvironment.of(environment).matching(VARIABLES),
+        SearchPath.of(environment).find("python").map(RealPath::of),
+        RealPath.of(dotVenv),
+        ProjectFiles.start(dotVenv, 4096));
+  }
+
+  /// Lists the files that affect which environment the package manager selects.
+  Stream<Path> files(Path venv) {
+    ToolSettings settings = new ToolSettings(project, host.environment(), Map.of());
+    List<Path> files = new ArrayList<>(List.of(program, venv.resolve(VirtualEnvironment.CONFIG)));
+    EnvironmentAdapter.all()
+        .forEach(adapter -> files.addAll(adapter.locationFiles(settings, venv)));
+    PackageManager.formats()
+        .flatMap(format -> format.settingsFiles().stream())
+        .forEach(name -> files.add(project.resolve(name)));
+    Stream.of(".env", ".python-version", ".tool-versions", "mise.toml", ".venv/pyvenv.cfg")
+        .forEach(name -> files.add(project.resolve(name)));
+    settings
+        .variable("PYENV_ROOT")
+        .or(() -> settings.variable("HOME").map(home -> home + "/.pyenv"))
+        .ifPresent(root -> files.add(Path.of(root, "version")));
+    return files.stream();
+  }
+
+  /// Returns the environment that `poetry run` or its equivalent would use; empty if none exists.
+  ///
+  /// The result is cached, because the package manager starts the environment's Python to find it.
+  /// That is slow, and it runs the installed `.pth` files.
+  Optional<Path> environment() {
+    RunMemory memory =
+        new RunMemory(
+            host,
+            List.of(
+                program,
+                RealPath.of(project),
+                LocalProjects.name(project),
+                state(project, host.environment()),
+                adapter().locationKey(project)),
+            _ -> {});
+    return memory
+        .find(PackageManagerRunner::parsePath)
+        .or(() -> {
+          Optional<Path> venv = adapter().queryLocation(this);
+          venv.ifPresent(folder -> {
+            files(folder).forEach(memory::watch);
+            memory.keep(folder.toString());
+          });
+          return venv;
+        });
+  }
+
+  EnvironmentAdapter adapter() {
+    return EnvironmentAdapter.of(kind);
+  }
+
+  ChildProcess.Ended create(Path python) {
+    return adapter().create(this, python.toString());
+  }
+
+  Optional<String> output(Map<String, String> extra, String... arguments) {
+    return Optional.of(run(extra, arguments))
+        .filter(result -> result.exitCode() == 0)
+        .map(ChildProcess.Ended::output);
+  }
+
+  ChildProcess.Ended run(Map<String, String> extra, String... arguments) {
+    Map<String, String> variables = new HashMap<>(host.environment());
+    variables.putAll(extra);
+    variables.remove("FORCE_COLOR");
+    variables.put("NO_COLOR", "1");
+    return EnvironmentInstaller.run(program, List.of(arguments), variables, project, "");
+  }
+
+  /// Parses the last line of a program's output as a path.
+  static Optional<Path> parsePath(String text) {
+    return text.strip().lines().reduce((_, last) -> last).flatMap(PortablePath::parse);
+  }
+}

@@ -1,0 +1,66 @@
+package org.asaman.sync.install;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.asaman.engine.index.ToolSettings;
+import org.asaman.engine.process.ChildProcess;
+import org.asaman.formats.project.ProjectFiles;
+
+/// The virtual environment of a PDM project.
+final class PdmEnvironmentAdapter implements EnvironmentAdapter {
+
+  @Override
+  public Optional<Path> queryLocation(PackageManagerRunner runner) {
+    // Name a nonexistent venv backend, so that PDM cannot create an environment during this query.
+    return runner
+        .output(Map.of("PDM_VENV_BACKEND", "none"), "info", "--python")
+        .flatMap(PdmEnvironmentAdapter::environmentOf);
+  }
+
+  @Override
+  public ChildProcess.Ended create(PackageManagerRunner runner, String python) {
+    return runner.run(Map.of(), "venv", "create", "--force", python);
+  }
+
+  @Override
+  public boolean isOwnPackage(String name) {
+    return name.equals("pdm");
+  }
+
+  @Override
+  public List<String> pluginGroups() {
+    return List.of("pdm");
+  }
+
+  @Override
+  public boolean fallsBackToDotVenv() {
+    // PDM ignores a `.venv` with the wrong Python. Use it anyway, so that the mismatch is reported.
+    return true;
+  }
+
+  @Override
+  public Optional<Path> alternativeLocation(Path project) {
+    return environmentOf(ProjectFiles.start(project.resolve(".pdm-python"), 4096));
+  }
+
+  @Override
+  public List<Path> locationFiles(ToolSettings settings, Path venv) {
+    List<Path> files = new ArrayList<>();
+    files.add(settings.folder().resolve(".pdm-python"));
+    settings.userFolder("pdm").ifPresent(folder -> files.add(folder.resolve("config.toml")));
+    settings.variable("PDM_CONFIG_FILE").map(Path::of).ifPresent(files::add);
+    return files;
+  }
+
+  @Override
+  public boolean installsUnlistedRoot(Path project) {
+    return LocalPackages.isPackage(project, "pdm", "distribution");
+  }
+
+  private static Optional<Path> environmentOf(String program) {
+    return PackageManagerRunner.parsePath(program).map(Path::getParent).map(Path::getParent);
+  }
+}

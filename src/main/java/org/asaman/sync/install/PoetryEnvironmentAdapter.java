@@ -1,0 +1,80 @@
+package org.asaman.sync.install;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.engine.index.ToolSettings;
+import org.asaman.engine.process.ChildProcess;
+import org.asaman.formats.toml.Table;
+
+/// The virtual environment of a Poetry project.
+final class PoetryEnvironmentAdapter implements EnvironmentAdapter {
+
+  @Override
+  public Optional<Path> queryLocation(PackageManagerRunner runner) {
+    return runner
+        .output(Map.of(), "env", "info", "--path")
+        .flatMap(PackageManagerRunner::parsePath);
+  }
+
+  @Override
+  public ChildProcess.Ended create(PackageManagerRunner runner, String python) {
+    return runner.run(Map.of(), "env", "use", python, "--no-interaction");
+  }
+
+  @Override
+  public boolean isOwnPackage(String name) {
+    return name.equals("poetry") || name.startsWith("poetry-plugin-");
+  }
+
+  @Override
+  public List<String> pluginGroups() {
+    return List.of("poetry.plugin", "poetry.application.plugin");
+  }
+
+  @Override
+  public List<Path> locationFiles(ToolSettings settings, Path venv) {
+    List<Path> files = new ArrayList<>();
+    files.add(venv.resolveSibling("envs.toml")); // Poetry records its active environment here.
+    Stream.of(settings.variable("POETRY_CONFIG_DIR").map(Path::of), settings.userFolder("pypoetry"))
+        .flatMap(Optional::stream)
+        .forEach(folder -> files.add(folder.resolve("config.toml")));
+    return files;
+  }
+
+  @Override
+  public boolean createsDedicatedEnvironments() {
+    return true;
+  }
+
+  @Override
+  public boolean installsUnlistedRoot(Path project) {
+    return LocalPackages.isPackage(project, "poetry", "package-mode");
+  }
+
+  @Override
+  public Optional<RootInstaller> rootInstaller() {
+    return Optional.of(
+        new RootInstaller(
+            "Poetry",
+            List.of("install", "--only-root", "--no-interaction"),
+            PoetryEnvironmentAdapter::needsPoetry));
+  }
+
+  /// Whether no other installer can build this project: it has only Poetry's own tables, or a
+  /// constraint with alternatives.
+  private static boolean needsPoetry(Path project) {
+    Table file =
+        ToolSettings.file(project.resolve("pyproject.toml"))
+            .orElseGet(() -> Table.parse("", "", ""));
+    return (!file.has("build-system") && !file.has("project"))
+        || file.at("tool.poetry.dependencies").leaves().entrySet().stream()
+            .anyMatch(entry ->
+                !entry.getKey().getLast().equals("python")
+                    && entry.getValue() instanceof String constraint
+                    && constraint.contains("|"));
+  }
+}

@@ -1,0 +1,73 @@
+package org.asaman.sync.install;
+
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.system.BuildHost;
+import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.requirements.PortablePath;
+import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.read.UvSettings;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+
+/// The virtual environment of a uv project.
+final class UvEnvironmentAdapter implements EnvironmentAdapter {
+
+  @Override
+  public Optional<Path> queryLocation(PackageManagerRunner runner) {
+    return runner
+        .output(
+            Map.of(),
+            "sync",
+            "--frozen",
+            "--dry-run",
+            "--offline",
+            "--only-dev",
+            "--output-format",
+            "json")
+        .flatMap(UvEnvironmentAdapter::parseUvReport);
+  }
+
+  @Override
+  public ChildProcess.Ended create(PackageManagerRunner runner, String python) {
+    return runner.run(Map.of(), "venv", "--allow-existing", "--python", python);
+  }
+
+  @Override
+  public boolean isOwnPackage(String name) {
+    return name.equals("uv");
+  }
+
+  @Override
+  public Optional<Path> executable(Optional<Path> onPath, SyncRequest request, BuildHost host) {
+    // Only preview features, or a file named `.venv`, move the environment from its usual location.
+    return UvSettings.of(request.input(), host.environment()).hasPreview()
+            || FileSnapshot.isRegularFile(request.root().resolve(".venv"))
+        ? Optional.of(onPath.orElse(host.uv()))
+        : Optional.empty();
+  }
+
+  @Override
+  public Path guessLocation(Path project, Map<String, String> variables) {
+    return PortablePath.parse(variables.getOrDefault("UV_PROJECT_ENVIRONMENT", ""))
+        .map(project::resolve)
+        .orElse(project.resolve(".venv"));
+  }
+
+  @Override
+  public String locationKey(Path project) {
+    return ProjectFiles.start(project.resolve("pyproject.toml"), 1 << 20);
+  }
+
+  private static Optional<Path> parseUvReport(String json) {
+    try {
+      return PackageManagerRunner.parsePath(
+          JsonMapper.shared().readTree(json).at("/sync/environment/path").asString(""));
+    } catch (JacksonException _) {
+      return Optional.empty();
+    }
+  }
+}
