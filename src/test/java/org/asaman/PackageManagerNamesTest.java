@@ -18,7 +18,7 @@ class PackageManagerNamesTest {
   private static final Pattern MANAGER =
       Pattern.compile("(?i)poetry|pdm|pipenv|pipfile|\"uv\\.lock\"");
   private static final Pattern OWN_FILE =
-      Pattern.compile("Poetry|Pdm|Pipenv|Pipfile|Uv\\w+Adapter");
+      Pattern.compile("Poetry|Pdm|Pipenv|Pipfile|(Uv|Pip)\\w+Adapter");
 
   /// The other classes whose code may name a manager, by reason.
   private static final Map<String, List<String>> EXCEPTIONS =
