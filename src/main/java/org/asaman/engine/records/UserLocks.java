@@ -110,7 +110,8 @@ public final class UserLocks {
   /// Reads all groups and extras. If one of them cannot be built, the user's selection counts.
   private RequirementsInput read(
       Path file, Map<String, String> markers, Map<String, String> environment) {
-    InputFiles all = new InputFiles(environment, Selection.TO_BUILD.withAll(true, true));
+    InputFiles all =
+        new InputFiles(environment, Selection.TO_BUILD.withAllGroups().withAllExtras());
     InputFiles selected = new InputFiles(environment, request.packages().selection());
     return Attempt.get(() -> all.select(file, true, markers))
         .orElseGet(() -> selected.select(file, true, markers));

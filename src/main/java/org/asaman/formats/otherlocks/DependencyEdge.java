@@ -37,7 +37,7 @@ record DependencyEdge(
           needed.extras(),
           needed.specifier()::contains,
           markers -> holds(place, needed.marker(), markers),
-          false);
+          /* optional= */ false);
     } catch (IllegalArgumentException e) {
       throw place.refuse(
           "dependencies",

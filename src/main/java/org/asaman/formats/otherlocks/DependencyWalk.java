@@ -36,16 +36,22 @@ final class DependencyWalk {
       BiFunction<Table, String, List<DependencyEdge>> edges,
       Map<String, String> markers) {
     Reached from(List<DependencyEdge> roots) {
-      DependencyWalk walk = new DependencyWalk(this, false);
+      DependencyWalk walk = new DependencyWalk(this, Versions.HIGHEST);
       Reached reached = walk.run(roots);
-      return walk.conflict ? new DependencyWalk(this, true).run(roots) : reached;
+      return walk.conflict ? new DependencyWalk(this, Versions.ALL).run(roots) : reached;
     }
+  }
+
+  /// Which versions to follow if a package is locked in several.
+  private enum Versions {
+    HIGHEST,
+    ALL
   }
 
   private record Visit(Table entry, String extra) {}
 
   private final Graph graph;
-  private final boolean allVersions;
+  private final Versions versions;
   private final Reached reached = new Reached();
   private final Deque<DependencyEdge> open = new ArrayDeque<>();
   private final Deque<DependencyEdge> undecided = new ArrayDeque<>();
@@ -54,9 +60,9 @@ final class DependencyWalk {
   private final Set<String> ownExtras = new HashSet<>();
   private boolean conflict;
 
-  private DependencyWalk(Graph graph, boolean allVersions) {
+  private DependencyWalk(Graph graph, Versions versions) {
     this.graph = graph;
-    this.allVersions = allVersions;
+    this.versions = versions;
   }
 
   private Reached run(List<DependencyEdge> roots) {
@@ -96,7 +102,7 @@ final class DependencyWalk {
               edge.name() + " is needed, and the lock has no such package",
               "lock the project again");
     }
-    boolean every = allVersions || graph.markers().equals(Marker.ANY_PLATFORM);
+    boolean every = versions == Versions.ALL || graph.markers().equals(Marker.ANY_PLATFORM);
     for (Table entry : every || locked.size() < 2 ? locked : choose(edge, locked, decide)) {
       reached.entries().add(entry);
       for (String extra : extras) {

@@ -22,15 +22,15 @@ import org.asaman.formats.toml.Table;
 /// An entry of a lock that comes from no index. The locks of all tools name its place with the same
 /// few keys, in the entry or in a table of it.
 record DirectEntry(Table entry, ProjectName name, Optional<Marker> marker) {
-  RequirementLine line(boolean installed) {
-    if (!installed && isFolder()) {
+  RequirementLine line(LinePurpose purpose) {
+    if (purpose == LinePurpose.BUILD && isFolder()) {
       return LockedLines.own(entry, marker);
     }
     Optional<Version> version = LockedLines.versionIfValid(entry);
     Optional<String> repository =
         first("git").or(() -> first("url").filter(_ -> texts("type").anyMatch("git"::equals)));
     Optional<Target> source =
-        installed
+        purpose == LinePurpose.INSTALL
             ? Optional.empty()
             : repository.isEmpty()
                 ? archive()

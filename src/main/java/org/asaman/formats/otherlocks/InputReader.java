@@ -52,7 +52,8 @@ public record InputReader(
     public List<RequirementLine> buildable() {
       try {
         return lock.map(contents ->
-                contents.select(Selection.TO_BUILD.withAll(true, true), () -> Marker.ANY_PLATFORM))
+                contents.select(
+                    Selection.TO_BUILD.withAllGroups().withAllExtras(), () -> Marker.ANY_PLATFORM))
             .orElseGet(this::all);
       } catch (AsamanException _) {
         return all(); // a group that nobody chose must not stop a run

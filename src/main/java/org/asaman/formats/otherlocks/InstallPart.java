@@ -25,7 +25,10 @@ import org.asaman.formats.requirements.Target;
 /// @param members of a workspace; none means all
 public record InstallPart(
     Optional<Selection> chosen, Set<String> noGroups, boolean noProject, Set<ProjectName> members) {
-  public static final InstallPart ALL = of(false, false, Set.of());
+  public static final InstallPart ALL =
+      new InstallPart(Optional.empty(), Set.of(), /* noProject= */ false, Set.of());
+  public static final InstallPart WITHOUT_DEV =
+      of(/* noDev= */ true, /* noProject= */ false, Set.of());
 
   /// The part that `--no-dev`, `--no-install-project` and `--package` choose.
   public static InstallPart of(boolean noDev, boolean noProject, Set<ProjectName> members) {
@@ -104,7 +107,7 @@ public record InstallPart(
         around(lock.memberFolders(), RealPath.of(input.file().resolveSibling("")));
     Set<String> groups = Set.copyOf(defaultGroups(input));
     return of(false, false, root.map(Set::of).orElse(Set.of()))
-        .lines(input, new Selection(false, groups, Set.of()), markers);
+        .lines(input, Selection.toBuild(groups, Set.of()), markers);
   }
 
   /// The groups that `uv sync` installs without options.
@@ -126,23 +129,19 @@ public record InstallPart(
     LockContents lock = narrow(input.lock().get());
     if (lock instanceof UvLock part && part.isPart()) {
       selection =
-          new Selection(
-              false,
-              selection.groupsOf(part.optionalGroups()),
-              selection.extrasOf(part.optionalExtras()));
+          Selection.toBuild(
+              selection.groupsOf(part.optionalGroups()), selection.extrasOf(part.optionalExtras()));
     }
     if (noGroups.isEmpty()) {
       return selection;
     }
     Collection<String> groups = selection.allGroups() ? lock.optionalGroups() : selection.groups();
-    return new Selection(
-        false,
-        groups.stream()
-            .filter(group -> !noGroups.contains(ProjectName.normalise(group)))
-            .collect(Collectors.toSet()),
-        selection.extras(),
-        false,
-        selection.allExtras());
+    return Selection.toBuild(
+            groups.stream()
+                .filter(group -> !noGroups.contains(ProjectName.normalise(group)))
+                .collect(Collectors.toSet()),
+            selection.extras())
+        .withAll(/* ofGroups= */ false, selection.allExtras());
   }
 
   /// As in uv, a named group comes in addition to the default groups.
@@ -150,7 +149,7 @@ public record InstallPart(
       Selection named, InputReader.Parsed input, Selection all) {
     return named.groups().isEmpty()
         ? named
-        : named.plus(new Selection(false, all.groupsOf(defaultGroups(input)), Set.of()));
+        : named.plus(Selection.toBuild(all.groupsOf(defaultGroups(input)), Set.of()));
   }
 
   /// Throws if it has extras or groups that the project declares to conflict.

@@ -136,9 +136,9 @@ final class LockedLines {
 
   /// A release from an index whose `files` each have a `hash`, as Poetry and PDM list them.
   static RequirementLine release(
-      Table entry, List<Table> files, Optional<Marker> marker, boolean installed) {
+      Table entry, List<Table> files, Optional<Marker> marker, LinePurpose purpose) {
     ProjectName name = entry.parsed("name", ProjectName::of);
-    return withFiles(entry, name, files, LockedLines::hash, marker, installed);
+    return withFiles(entry, name, files, LockedLines::hash, marker, purpose);
   }
 
   private static List<Hash> hash(Table file) {
@@ -176,7 +176,7 @@ final class LockedLines {
       List<Table> files,
       Function<Table, List<Hash>> hashes,
       Optional<Marker> marker,
-      boolean installed) {
+      LinePurpose purpose) {
     List<LockedFile> names = new ArrayList<>();
     for (Table file : files) {
       for (String fileName : fileNames(file)) {
@@ -191,7 +191,7 @@ final class LockedLines {
         pinned(
             table,
             name,
-            (installed || sdists.isEmpty() ? names : sdists)
+            (purpose == LinePurpose.INSTALL || sdists.isEmpty() ? names : sdists)
                 .stream().map(LockedFile::hash).distinct().toList(),
             marker);
     return new RequirementLine(

@@ -77,10 +77,12 @@ record ParsedLock(Path file, LockContents contents, Supplier<Map<String, String>
             .toList();
     List<Problem> unreadable = new ArrayList<>();
     List<String> byGroup =
-        groups.isEmpty() ? List.of() : added(selection.withAll(true, false), seen, unreadable);
+        groups.isEmpty() ? List.of() : added(selection.withAllGroups(), seen, unreadable);
     List<String> skipped = byGroup.isEmpty() && unreadable.isEmpty() ? List.of() : groups;
     List<String> byExtra =
-        selection.allExtras() ? List.of() : added(selection.withAll(true, true), seen, unreadable);
+        selection.allExtras()
+            ? List.of()
+            : added(selection.withAllGroups().withAllExtras(), seen, unreadable);
     return new Omissions(
         skipped,
         contents instanceof UvLock && !skipped.isEmpty()

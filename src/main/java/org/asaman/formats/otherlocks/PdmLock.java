@@ -46,7 +46,7 @@ record PdmLock(Path file, Table metadata, List<Table> entries) implements LockCo
     selection.groups().forEach(group -> chosen.add(ProjectName.normalise(group)));
     if (project.isPresent() && !metadata.texts("strategy").contains("inherit_metadata")) {
       return walk(project.get(), chosen, markers.get())
-          .lines(entries, entry -> line(entry, Optional.empty(), selection.installed()));
+          .lines(entries, entry -> line(entry, Optional.empty(), selection.purpose()));
     }
     return LockedLines.each(
         entries,
@@ -59,7 +59,7 @@ record PdmLock(Path file, Table metadata, List<Table> entries) implements LockCo
                       .map(marker -> LockedLines.holds(entry, marker, markers.get(), Map.of()))
                       .orElse(true);
           return needed
-              ? Optional.of(line(entry, Optional.empty(), selection.installed()))
+              ? Optional.of(line(entry, Optional.empty(), selection.purpose()))
               : Optional.empty();
         });
   }
@@ -84,7 +84,9 @@ record PdmLock(Path file, Table metadata, List<Table> entries) implements LockCo
   public List<RequirementLine> all() {
     return LockedLines.each(
         entries,
-        entry -> Optional.of(line(entry, entry.parsedIfAny("marker", Marker::parse), true)));
+        entry ->
+            Optional.of(
+                line(entry, entry.parsedIfAny("marker", Marker::parse), LinePurpose.INSTALL)));
   }
 
   @Override
@@ -123,7 +125,7 @@ record PdmLock(Path file, Table metadata, List<Table> entries) implements LockCo
     return ranges.size() == 1 ? Optional.of(ranges.getFirst()) : Optional.empty();
   }
 
-  private RequirementLine line(Table entry, Optional<Marker> marker, boolean installed) {
+  private RequirementLine line(Table entry, Optional<Marker> marker, LinePurpose purpose) {
     ProjectName name = entry.parsed("name", ProjectName::of);
     Optional<String> source = SOURCES.stream().filter(entry::has).findFirst();
     if (source.isEmpty()) {
@@ -133,7 +135,7 @@ record PdmLock(Path file, Table metadata, List<Table> entries) implements LockCo
               : metadata.tableOrEmpty("files").tables(name + " " + entry.text("version"));
       return files.isEmpty()
           ? LockedLines.pinned(entry, name, List.of(), marker)
-          : LockedLines.release(entry, files, marker, installed);
+          : LockedLines.release(entry, files, marker, purpose);
     }
     String kind = source.get();
     if (Set.of("url", "path").contains(kind)
@@ -141,7 +143,7 @@ record PdmLock(Path file, Table metadata, List<Table> entries) implements LockCo
             entry.text(kind).replace("file:///${PROJECT_ROOT}", "."), entry.isTrue("editable"))) {
       return LockedLines.own(entry, marker);
     }
-    return new DirectEntry(entry, name, marker).line(installed);
+    return new DirectEntry(entry, name, marker).line(purpose);
   }
 
   @Override

@@ -181,13 +181,13 @@ final class PipfileLock implements LockContents {
     return each(entry ->
         (entry.group().equals(DEFAULT) || named.hasGroup(entry.group()))
                 && entry.marker().map(marker -> marker.evaluate(markers.get())).orElse(true)
-            ? Optional.of(line(entry, Optional.empty(), selection.installed()))
+            ? Optional.of(line(entry, Optional.empty(), selection.purpose()))
             : Optional.empty());
   }
 
   @Override
   public List<RequirementLine> all() {
-    return each(entry -> Optional.of(line(entry, entry.marker(), true)));
+    return each(entry -> Optional.of(line(entry, entry.marker(), LinePurpose.INSTALL)));
   }
 
   @Override
@@ -223,7 +223,7 @@ final class PipfileLock implements LockContents {
     return lines;
   }
 
-  private RequirementLine line(Entry entry, Optional<Marker> marker, boolean installed) {
+  private RequirementLine line(Entry entry, Optional<Marker> marker, LinePurpose purpose) {
     ProjectName name = ProjectName.of(entry.name());
     Optional<String> source = SOURCES.stream().filter(entry.fields()::has).findFirst();
     if (source.isEmpty()) {
@@ -241,7 +241,7 @@ final class PipfileLock implements LockContents {
         .flatMap(entry::text)
         .filter(path ->
             LockedLines.isOwnFolder(path, editable)
-                || (!installed
+                || (purpose == LinePurpose.BUILD
                     && !path.contains("://")
                     && DirectEntry.archive(path, file, name, marker).isEmpty()))
         .isPresent()) {
@@ -252,7 +252,7 @@ final class PipfileLock implements LockContents {
               source.flatMap(entry::text).flatMap(place -> LocalFolder.of(place, editable, file))));
     }
     Optional<Target> buildable =
-        installed
+        purpose == LinePurpose.INSTALL
             ? Optional.empty()
             : entry
                 .text(source.get())

@@ -91,7 +91,7 @@ record PoetryDeclarations(Table pyproject) implements ToolDeclarations {
                 List.of(),
                 PoetryConstraint.parse(table.text(key))::allows,
                 _ -> true,
-                false));
+                /* optional= */ false));
       } else {
         for (Table one : table.isTable(key) ? List.of(table.table(key)) : table.tables(key)) {
           edges.add(

@@ -75,7 +75,8 @@ record PoetryLock(
               && selection.equals(Selection.TO_BUILD)
               && !entry.isTrue("optional")) {
             Optional<Marker> kept = conditions.getFirst(); // asaman-generate copies it
-            return LockedLines.under(entry, kept, markers, () -> line(entry, kept, false));
+            return LockedLines.under(
+                entry, kept, markers, () -> line(entry, kept, LinePurpose.BUILD));
           }
           boolean needed =
               conditions.stream()
@@ -86,7 +87,7 @@ record PoetryLock(
                                   .satisfy(marker.get())
                               : LockedLines.holds(entry, marker.get(), markers.get(), extras)));
           return needed
-              ? Optional.of(line(entry, Optional.empty(), selection.installed()))
+              ? Optional.of(line(entry, Optional.empty(), selection.purpose()))
               : Optional.empty();
         });
   }
@@ -108,14 +109,15 @@ record PoetryLock(
                 reached.entries().contains(entry)
                         && (!entry.isTrue("optional")
                             || wanted.contains(entry.parsed("name", ProjectName::of)))
-                    ? Optional.of(line(entry, Optional.empty(), selection.installed()))
+                    ? Optional.of(line(entry, Optional.empty(), selection.purpose()))
                     : Optional.empty());
     return Stream.concat(lines.stream(), reached.odd().stream()).toList();
   }
 
   @Override
   public List<RequirementLine> all() {
-    return LockedLines.each(entries, entry -> Optional.of(line(entry, marker(entry, MAIN), true)));
+    return LockedLines.each(
+        entries, entry -> Optional.of(line(entry, marker(entry, MAIN), LinePurpose.INSTALL)));
   }
 
   @Override
@@ -147,7 +149,7 @@ record PoetryLock(
         : table.parsedIfAny("markers", Marker::parse);
   }
 
-  private RequirementLine line(Table entry, Optional<Marker> marker, boolean installed) {
+  private RequirementLine line(Table entry, Optional<Marker> marker, LinePurpose purpose) {
     ProjectName name = entry.parsed("name", ProjectName::of);
     Table source = entry.tableOrEmpty("source");
     String type = source.textIfAny("type").orElse("");
@@ -156,11 +158,11 @@ record PoetryLock(
       return LockedLines.own(entry, marker);
     }
     if (NOT_FROM_AN_INDEX.contains(type)) {
-      return new DirectEntry(entry, name, marker).line(installed);
+      return new DirectEntry(entry, name, marker).line(purpose);
     }
     return LockedLines.from(
         LockedIndex.of(source.textIfAny("url"), source.textIfAny("reference")),
-        LockedLines.release(entry, files(entry, name), marker, installed));
+        LockedLines.release(entry, files(entry, name), marker, purpose));
   }
 
   /// Formats 1.x have one list for all locked versions of a package.

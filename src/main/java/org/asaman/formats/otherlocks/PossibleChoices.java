@@ -82,7 +82,8 @@ record PossibleChoices(
   private boolean isPossible(Set<Choice> way) {
     List<Choice> chosen = way.stream().filter(Choice::chosen).toList();
     return chosen.stream()
-            .noneMatch(one -> way.contains(new Choice(one.variable(), one.name(), false)))
+            .noneMatch(
+                one -> way.contains(new Choice(one.variable(), one.name(), /* chosen= */ false)))
         && conflicts.stream()
             .allMatch(
                 names -> chosen.stream().filter(one -> names.contains(one.name())).count() < 2);

@@ -47,14 +47,14 @@ record Pylock(Path folder, Table root) implements LockContents {
           if (marker.isEmpty()
               || (!selection.installed() && !CHOICE.matcher(marker.get().toString()).find())) {
             return LockedLines.under(
-                entry, marker, markers, () -> line(entry, marker, selection.installed()));
+                entry, marker, markers, () -> line(entry, marker, selection.purpose()));
           }
           boolean needed =
               selection.isOpen()
                   ? new PossibleChoices(entry, markers.get(), sets, List.of()).satisfy(marker.get())
                   : LockedLines.holds(entry, marker.get(), markers.get(), sets);
           return needed
-              ? Optional.of(line(entry, Optional.empty(), selection.installed()))
+              ? Optional.of(line(entry, Optional.empty(), selection.purpose()))
               : Optional.empty();
         });
   }
@@ -63,7 +63,9 @@ record Pylock(Path folder, Table root) implements LockContents {
   public List<RequirementLine> all() {
     return LockedLines.each(
         root.tables("packages"),
-        entry -> Optional.of(line(entry, entry.parsedIfAny("marker", Marker::parse), true)));
+        entry ->
+            Optional.of(
+                line(entry, entry.parsedIfAny("marker", Marker::parse), LinePurpose.INSTALL)));
   }
 
   @Override
@@ -71,7 +73,7 @@ record Pylock(Path folder, Table root) implements LockContents {
     return root.parsedIfAny("requires-python", SpecifierSet::parse);
   }
 
-  private RequirementLine line(Table entry, Optional<Marker> marker, boolean installed) {
+  private RequirementLine line(Table entry, Optional<Marker> marker, LinePurpose purpose) {
     ProjectName name = entry.parsed("name", ProjectName::of);
     List<Table> sdist = entry.tableIfAny("sdist").stream().toList();
     List<Table> files = Stream.concat(sdist.stream(), entry.tables("wheels").stream()).toList();
@@ -86,9 +88,9 @@ record Pylock(Path folder, Table root) implements LockContents {
       return LockedLines.own(entry, marker);
     }
     if (files.isEmpty()) {
-      return !installed && entry.has("archive")
+      return purpose == LinePurpose.BUILD && entry.has("archive")
           ? archive(entry.table("archive"), name, marker)
-          : new DirectEntry(entry, name, marker).line(installed);
+          : new DirectEntry(entry, name, marker).line(purpose);
     }
     return LockedLines.from(
         LockedIndex.of(entry.textIfAny("index"), Optional.empty()),
@@ -96,9 +98,12 @@ record Pylock(Path folder, Table root) implements LockContents {
             entry,
             name,
             files,
-            file -> installed || sdist.contains(file) ? strongHashes(file, name) : hashes(file),
+            file ->
+                purpose == LinePurpose.INSTALL || sdist.contains(file)
+                    ? strongHashes(file, name)
+                    : hashes(file),
             marker,
-            installed));
+            purpose));
   }
 
   private static List<Hash> strongHashes(Table file, ProjectName name) {

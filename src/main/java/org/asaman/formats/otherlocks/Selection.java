@@ -23,10 +23,37 @@ public record Selection(
     Set<String> extras,
     boolean allGroups,
     boolean allExtras) {
-  public static final Selection TO_BUILD = new Selection(false, Set.of(), Set.of());
+  public static final Selection TO_BUILD = toBuild(Set.of(), Set.of());
 
-  public Selection(boolean installed, Set<String> groups, Set<String> extras) {
-    this(installed, groups, extras, false, false);
+  /// Selects the packages to build, with these groups and extras.
+  public static Selection toBuild(Set<String> groups, Set<String> extras) {
+    return of(LinePurpose.BUILD, groups, extras);
+  }
+
+  /// Selects the packages that an installer installs, with these groups and extras.
+  static Selection toInstall(Set<String> groups, Set<String> extras) {
+    return of(LinePurpose.INSTALL, groups, extras);
+  }
+
+  private static Selection of(LinePurpose purpose, Set<String> groups, Set<String> extras) {
+    return new Selection(
+        purpose == LinePurpose.INSTALL,
+        groups,
+        extras,
+        /* allGroups= */ false,
+        /* allExtras= */ false);
+  }
+
+  LinePurpose purpose() {
+    return installed ? LinePurpose.INSTALL : LinePurpose.BUILD;
+  }
+
+  public Selection withAllGroups() {
+    return new Selection(installed, groups, extras, /* allGroups= */ true, allExtras);
+  }
+
+  public Selection withAllExtras() {
+    return new Selection(installed, groups, extras, allGroups, /* allExtras= */ true);
   }
 
   /// Adds all groups, all extras or both.
@@ -35,7 +62,7 @@ public record Selection(
   }
 
   Selection forInstalled() {
-    return new Selection(true, groups, extras, allGroups, allExtras);
+    return toInstall(groups, extras).withAll(allGroups, allExtras);
   }
 
   /// The options that choose it.
@@ -60,8 +87,8 @@ public record Selection(
         throw new IllegalArgumentException("'" + option + "' chooses no packages");
       }
     }
-    return new Selection(
-        false, groups, extras, options.contains("--all-groups"), options.contains("--all-extras"));
+    return toBuild(groups, extras)
+        .withAll(options.contains("--all-groups"), options.contains("--all-extras"));
   }
 
   public boolean hasNames() {

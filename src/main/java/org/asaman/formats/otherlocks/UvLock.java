@@ -35,7 +35,7 @@ record UvLock(
     implements LockContents {
   private static final Set<String> FOLDERS = Set.of("editable", "virtual", "directory");
 
-  record LineKey(Table entry, boolean installed) {}
+  record LineKey(Table entry, LinePurpose purpose) {}
 
   static UvLock of(Table root) {
     long version = root.numberIfAny("version").orElse(0);
@@ -47,18 +47,18 @@ record UvLock(
         root.tables("package"),
         Set.copyOf(root.tableOrEmpty("manifest").parsedAll("members", ProjectName::of)),
         root.at("manifest.dependency-groups"),
-        false,
+        /* isPart= */ false,
         new ConcurrentHashMap<>());
   }
 
   UvLock only(Set<ProjectName> chosen) {
     Table groups =
         projects().stream()
-            .filter(one -> LockedLines.isOwnFolder(place(one), false))
+            .filter(one -> LockedLines.isOwnFolder(place(one), /* editable= */ false))
             .findFirst()
             .map(UvLock::groupDependencies)
             .orElse(rootGroups);
-    return new UvLock(root, entries, chosen, groups, true, lines);
+    return new UvLock(root, entries, chosen, groups, /* isPart= */ true, lines);
   }
 
   @Override
@@ -73,12 +73,12 @@ record UvLock(
     selection.require(root.file(), optionalGroups(), optionalExtras());
     return new UvWalk(this, markers.get(), selection)
         .run()
-        .lines(entries, entry -> line(entry, selection.installed()));
+        .lines(entries, entry -> line(entry, selection.purpose()));
   }
 
   @Override
   public List<RequirementLine> all() {
-    return LockedLines.each(entries, entry -> Optional.of(line(entry, true)));
+    return LockedLines.each(entries, entry -> Optional.of(line(entry, LinePurpose.INSTALL)));
   }
 
   @Override
@@ -194,8 +194,9 @@ record UvLock(
     Table source = entry.table("source");
     return members.isEmpty()
         ? FOLDERS.stream()
-            .anyMatch(
-                kind -> source.isText(kind) && LockedLines.isOwnFolder(source.text(kind), false))
+            .anyMatch(kind ->
+                source.isText(kind)
+                    && LockedLines.isOwnFolder(source.text(kind), /* editable= */ false))
         : LockedLines.nameIfValid(entry).filter(members::contains).isPresent();
   }
 
@@ -205,11 +206,11 @@ record UvLock(
     return !kinds.isEmpty() && FOLDERS.containsAll(kinds);
   }
 
-  private RequirementLine line(Table entry, boolean installed) {
-    return lines.computeIfAbsent(new LineKey(entry, installed), _ -> readLine(entry, installed));
+  private RequirementLine line(Table entry, LinePurpose purpose) {
+    return lines.computeIfAbsent(new LineKey(entry, purpose), _ -> readLine(entry, purpose));
   }
 
-  private static RequirementLine readLine(Table entry, boolean installed) {
+  private static RequirementLine readLine(Table entry, LinePurpose purpose) {
     ProjectName name = entry.parsed("name", ProjectName::of);
     Table source = entry.table("source");
     // A folder has no wheel to verify, and no hash to build from.
@@ -217,11 +218,11 @@ record UvLock(
       return LockedLines.own(entry, Optional.empty());
     }
     if (!source.has("registry")) {
-      return new DirectEntry(entry, name, Optional.empty()).line(installed);
+      return new DirectEntry(entry, name, Optional.empty()).line(purpose);
     }
     List<Table> files = new ArrayList<>(entry.tableIfAny("sdist").stream().toList());
     files.addAll(entry.tables("wheels"));
-    if (!installed) {
+    if (purpose == LinePurpose.BUILD) {
       // uv writes no hashes for a flat index. Such a line needs --no-hash.
       boolean bare = entry.has("sdist") && !entry.table("sdist").has("hash");
       files.removeIf(file -> bare || !file.has("hash"));
@@ -229,7 +230,7 @@ record UvLock(
     return LockedLines.from(
         LockedIndex.of(source.textIfAny("registry"), Optional.empty()),
         LockedLines.withFiles(
-            entry, name, files, file -> hashes(file, name), Optional.empty(), installed));
+            entry, name, files, file -> hashes(file, name), Optional.empty(), purpose));
   }
 
   private static List<Hash> hashes(Table file, ProjectName name) {

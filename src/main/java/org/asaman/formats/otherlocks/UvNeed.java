@@ -71,7 +71,7 @@ record UvNeed(String list, String name, Optional<Set<String>> versions) {
   static Set<UvNeed> declared(
       String list, List<Requirement> requirements, Map<String, String> markers) {
     return requirements.stream()
-        .flatMap(needed -> of(list, needed, true, markers).stream())
+        .flatMap(needed -> of(list, needed, /* withVersions= */ true, markers).stream())
         .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 

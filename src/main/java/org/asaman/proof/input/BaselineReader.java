@@ -124,7 +124,7 @@ public final class BaselineReader {
     List<RequirementLine> others =
         behindMarkers.isEmpty()
             ? List.of()
-            : OtherPlatforms.lines(input, selection.withAll(true, true));
+            : OtherPlatforms.lines(input, selection.withAllGroups().withAllExtras());
     return Stream.concat(
         dependencies(input), others.stream().flatMap(line -> Dependency.of(line).stream()));
   }

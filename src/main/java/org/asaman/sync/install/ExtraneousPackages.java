@@ -80,7 +80,7 @@ final class ExtraneousPackages {
           List<RequirementLine> lines =
               part.isNarrow()
                   ? part.lines(
-                      input, request.build().packages().selection().withAll(true, false), markers)
+                      input, request.build().packages().selection().withAllGroups(), markers)
                   : input.all();
           return Stream.concat(
                   lines.stream().filter(line -> line.project().filter(built::contains).isEmpty()),

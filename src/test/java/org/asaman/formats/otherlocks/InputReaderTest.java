@@ -98,13 +98,13 @@ final class InputReaderTest {
   void groupsAndExtrasAreTakenIfTheyAreSelected(String name) throws IOException {
     Path lock = real(name);
     List<String> usual = applying(lock, Requirements.LINUX);
-    Selection dev = new Selection(false, Set.of("dev"), Set.of());
-    Selection extra = new Selection(false, Set.of(), Set.of("extra"));
+    Selection dev = Selection.toBuild(Set.of("dev"), Set.of());
+    Selection extra = Selection.toBuild(Set.of(), Set.of("extra"));
 
     assertThat(usual).doesNotContain("iniconfig", "six");
-    assertThat(applying(lock, Requirements.LINUX, Selection.TO_BUILD.withAll(true, false)))
+    assertThat(applying(lock, Requirements.LINUX, Selection.TO_BUILD.withAllGroups()))
         .isEqualTo(applying(lock, Requirements.LINUX, dev));
-    assertThat(applying(lock, Requirements.LINUX, Selection.TO_BUILD.withAll(false, true)))
+    assertThat(applying(lock, Requirements.LINUX, Selection.TO_BUILD.withAllExtras()))
         .isEqualTo(applying(lock, Requirements.LINUX, extra));
     assertThat(applying(lock, Requirements.LINUX, dev)).containsAll(usual).contains("iniconfig");
     assertThat(applying(lock, Requirements.LINUX, dev)).hasSize(usual.size() + 1);
@@ -113,8 +113,7 @@ final class InputReaderTest {
     AsamanException unknown =
         catchThrowableOfType(
             AsamanException.class,
-            () ->
-                applying(lock, Requirements.LINUX, new Selection(false, Set.of("docs"), Set.of())));
+            () -> applying(lock, Requirements.LINUX, Selection.toBuild(Set.of("docs"), Set.of())));
     assertThat(Wording.oneLine(unknown.problem())).contains("has no group 'docs'; it has dev");
   }
 
@@ -161,15 +160,13 @@ final class InputReaderTest {
                     .map(one -> idna.formatted(one, "0".repeat(64)))
                     .collect(Collectors.joining()));
     Selection selection =
-        new Selection(
-            true,
-            group.isEmpty() ? Set.of() : Set.of(group),
-            extra.isEmpty() ? Set.of() : Set.of(extra));
+        Selection.toInstall(
+            group.isEmpty() ? Set.of() : Set.of(group), extra.isEmpty() ? Set.of() : Set.of(extra));
     assertThat(lines(lock, Requirements.LINUX, selection))
         .extracting(line -> line.target().toString())
         .filteredOn(target -> target.startsWith("idna"))
         .containsExactly("idna==" + version);
-    assertThat(lines(lock, Requirements.LINUX, selection.withAll(true, true)))
+    assertThat(lines(lock, Requirements.LINUX, selection.withAllGroups().withAllExtras()))
         .extracting(line -> line.target().toString())
         .containsExactlyInAnyOrder("idna==3.6", "idna==3.7", "idna==3.10", "requests==2");
   }
@@ -200,7 +197,7 @@ final class InputReaderTest {
             wheels = [{ url = "https://files.example/q-1-py3-none-any.whl", hash = "sha256:%s" }]
             """
                 .formatted(parts[0], parts[1], "0".repeat(64)));
-    assertThat(applying(lock, Requirements.LINUX, new Selection(true, Set.of(), Set.of())))
+    assertThat(applying(lock, Requirements.LINUX, Selection.toInstall(Set.of(), Set.of())))
         .containsExactly("q");
   }
 
@@ -240,7 +237,7 @@ final class InputReaderTest {
                 + entry("four", "sys_platform == 'linux'"));
 
     assertThat(applying(lock, Requirements.LINUX)).containsExactly("four", "one");
-    assertThat(applying(lock, Requirements.LINUX, new Selection(false, Set.of("b"), Set.of("x"))))
+    assertThat(applying(lock, Requirements.LINUX, Selection.toBuild(Set.of("b"), Set.of("x"))))
         .containsExactly("four", "one", "three", "two");
   }
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Entries that are no plain release. `./check lockfiles` compares selections with the real tools.
 final class LockEntriesTest {
-  private static final Selection INSTALLED = new Selection(true, Set.of(), Set.of());
+  private static final Selection INSTALLED = Selection.toInstall(Set.of(), Set.of());
   private static final Map<String, String> LOCKS =
       Map.of(
           "uv.lock",

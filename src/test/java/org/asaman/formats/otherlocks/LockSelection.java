@@ -53,7 +53,7 @@ public final class LockSelection {
 
   private static List<String> select(Query query) {
     Selection selection =
-        new Selection(true, query.groups(), query.extras(), query.all(), query.all());
+        Selection.toInstall(query.groups(), query.extras()).withAll(query.all(), query.all());
     try {
       return new InputReader(Map.of(), query::markers, selection)
               .readWithOmissions(Path.of(query.lock()), new ArrayList<>())

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.ExitCode;
@@ -172,8 +171,8 @@ public final class GenerateCommand extends ProgramCommand {
   private Selection selection(Path input, Selection stored) {
     Selection named = selection.over(stored, requirements);
     return noDev
-        ? InstallPart.of(true, false, Set.of())
-            .selection(new InputFiles(console.environment(), named).parsed(input), named)
+        ? InstallPart.WITHOUT_DEV.selection(
+            new InputFiles(console.environment(), named).parsed(input), named)
         : named;
   }
 

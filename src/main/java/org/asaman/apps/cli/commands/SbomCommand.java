@@ -3,7 +3,6 @@ package org.asaman.apps.cli.commands;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
@@ -102,7 +101,7 @@ public final class SbomCommand extends ProgramCommand {
                 new ProjectSbom(
                         service,
                         BuildService.once(progress),
-                        InstallPart.of(noDev, false, Set.of()),
+                        noDev ? InstallPart.WITHOUT_DEV : InstallPart.ALL,
                         pythons,
                         platforms)
                     .describe(request(project.get())));

@@ -42,8 +42,8 @@ final class SelectionOptions {
     Selection named = of(files, false);
     Selection ofGroups = groups.isEmpty() && !scope.allGroups ? recorded : named;
     Selection ofExtras = extras.isEmpty() && !scope.allExtras ? recorded : named;
-    return new Selection(
-        false, ofGroups.groups(), ofExtras.extras(), ofGroups.allGroups(), ofExtras.allExtras());
+    return Selection.toBuild(ofGroups.groups(), ofExtras.extras())
+        .withAll(ofGroups.allGroups(), ofExtras.allExtras());
   }
 
   static List<String> names(List<String> values) {
