@@ -40,6 +40,11 @@ public interface BuildMethod {
     return Stream.of(requirement);
   }
 
+  /// Like [#requirements], for a program that runs during the build.
+  default Stream<String> toolRequirements(Platform side, String requirement) {
+    return requirements(side, requirement, /* isTool= */ true);
+  }
+
   /// Puts the packages of a root into one folder, which becomes its `/usr`.
   ///
   /// @param python its minor version

@@ -242,8 +242,8 @@ public final class Resolver {
 
   private Optional<Resolution> remembered(String question) {
     return store
-        .cachedText(key(question, true))
-        .or(() -> store.cachedText(key(question, false)))
+        .cachedText(key(question, /* dated= */ true))
+        .or(() -> store.cachedText(key(question, /* dated= */ false)))
         .flatMap(Resolution.Resolved::parse);
   }
 

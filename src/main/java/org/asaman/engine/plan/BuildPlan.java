@@ -31,6 +31,14 @@ public record BuildPlan(
     List<PackagePlan> packages,
     List<PublishedPlan> published,
     List<ProjectPlan> projects) {
+  static BuildPlan withoutPackages(
+      BuildRequest request,
+      TargetSystem system,
+      IndexOptions index,
+      List<RequirementsInput> inputs) {
+    return new BuildPlan(request, system, index, inputs, List.of(), List.of(), List.of());
+  }
+
   public BuildPlan {
     inputs = List.copyOf(inputs);
     packages = List.copyOf(packages);

@@ -86,7 +86,7 @@ public record LockPlan(
                 .get()
                 .map(lock -> lock.nearest(plan.python().target()))
                 .filter(lock -> !lock.packages().isEmpty());
-    ProjectPlan project = new ProjectPlan(folder, installer, old, Optional.empty(), false);
+    ProjectPlan project = ProjectPlan.toLock(folder, installer, old);
     return new LockPlan(
         plan.withPackages(List.of(), List.of(), List.of(project)),
         before.file(),

@@ -113,7 +113,7 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
             request.projects().stream()
                 .map(folder ->
                     new ProjectPlanner(plan, files, listener)
-                        .plan(folder, installer(plan, folder), request.lockedBy(), false))
+                        .toBuild(folder, installer(plan, folder), request.lockedBy()))
                 .toList());
     return with(whole, ToolchainPlanner.of(whole), false);
   }
@@ -198,33 +198,31 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
         folders.stream()
             .map(folder ->
                 new ProjectPlanner(plan, files, listener)
-                    .plan(
-                        folder,
-                        packages.getFirst().installer(),
-                        Optional.of("asaman verify"),
-                        true))
+                    .toVerify(folder, packages.getFirst().installer()))
             .toList());
   }
 
   /// For `verify` of published wheels: a plan for each Python, without packages. The search for a
   /// recipe chooses their tools.
-  public List<BuildPlan> toVerify(BuildRequest request, boolean allPythons) {
-    return toVerify(request, allPythons, system -> select(request, system));
+  public List<BuildPlan> toVerify(BuildRequest request, VerifyPythons.Scope pythonScope) {
+    return toVerify(request, pythonScope, system -> select(request, system));
   }
 
   /// The same for an input that is already selected, and names the indexes.
   public List<BuildPlan> toVerify(
-      BuildRequest request, RequirementsInput input, boolean allPythons) {
+      BuildRequest request, RequirementsInput input, VerifyPythons.Scope pythonScope) {
     return toVerify(
         request.only(List.of(), List.of()),
-        allPythons,
+        pythonScope,
         system -> plan(request, system, List.of(input)));
   }
 
   private List<BuildPlan> toVerify(
-      BuildRequest request, boolean allPythons, Function<TargetSystem, BuildPlan> plan) {
+      BuildRequest request,
+      VerifyPythons.Scope pythonScope,
+      Function<TargetSystem, BuildPlan> plan) {
     List<TargetSystem> targets =
-        systems.toVerify(request, allPythons).stream()
+        systems.toVerify(request, pythonScope).stream()
             .map(python -> TargetSystem.of(python, host, request.sandbox()))
             .toList();
     return targets.stream().map(plan.apply(targets.getFirst())::withSystem).toList();
@@ -314,7 +312,7 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
 
   /// The Pythons that may rebuild a wheel, the default first.
   public List<Interpreter> pythonsToVerify(BuildRequest request) {
-    return systems.toVerify(request.only(List.of(), List.of()), true);
+    return systems.toVerify(request.only(List.of(), List.of()), VerifyPythons.Scope.ALL);
   }
 
   /// The indexes of these inputs, without the Python that builds them.
@@ -371,7 +369,7 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
             here.python().markers(),
             parsed.stream().flatMap(file -> file.requirements().stream()).toList(),
             List.of());
-    return new BuildPlan(request, here, index, List.of(), List.of(), List.of(), List.of());
+    return BuildPlan.withoutPackages(request, here, index, List.of());
   }
 
   private BuildPlan with(BuildPlan plan, Optional<Wanted> toolchain, boolean refresh) {
@@ -404,7 +402,7 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
             markers,
             inputs.stream().map(RequirementsInput::file).toList(),
             inputs.stream().flatMap(input -> input.lines().stream()).toList());
-    return new BuildPlan(request, system, index, inputs, List.of(), List.of(), List.of());
+    return BuildPlan.withoutPackages(request, system, index, inputs);
   }
 
   private IndexOptions index(

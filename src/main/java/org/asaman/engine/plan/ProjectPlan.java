@@ -23,7 +23,12 @@ public record ProjectPlan(
     Optional<AsOf> date,
     boolean strict) {
   public static ProjectPlan unlocked(Path folder, InstallerConfig installer) {
-    return new ProjectPlan(folder, installer, Optional.empty(), Optional.empty(), false);
+    return toLock(folder, installer, Optional.empty());
+  }
+
+  /// Plans a project that gets a new lock, which may keep the pins of `oldLock`.
+  static ProjectPlan toLock(Path folder, InstallerConfig installer, Optional<BuildLock> oldLock) {
+    return new ProjectPlan(folder, installer, oldLock, Optional.empty(), /* strict= */ false);
   }
 
   public PinFile pinFile() {

@@ -16,7 +16,16 @@ import org.asaman.formats.problem.AsamanException;
 /// Decides what the lock of a project folder means for a run.
 record ProjectPlanner(BuildPlan run, InputFiles files, Listener listener) {
   /// @param lockedBy the option or command that needs the lock
-  ProjectPlan plan(
+  ProjectPlan toBuild(Path folder, InstallerConfig installer, Optional<String> lockedBy) {
+    return plan(folder, installer, lockedBy, /* strict= */ false);
+  }
+
+  /// Plans a rebuild, which requires the project's lock and checks its pins strictly.
+  ProjectPlan toVerify(Path folder, InstallerConfig installer) {
+    return plan(folder, installer, Optional.of("asaman verify"), /* strict= */ true);
+  }
+
+  private ProjectPlan plan(
       Path folder, InstallerConfig installer, Optional<String> lockedBy, boolean strict) {
     Settings settings = run.request().settings();
     Interpreter python = run.python();

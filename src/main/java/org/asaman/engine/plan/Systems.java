@@ -210,10 +210,12 @@ public final class Systems {
   }
 
   /// The interpreters that a verification may run, first the one that the wheels are for.
-  public List<Interpreter> toVerify(BuildRequest request, boolean all) {
+  public List<Interpreter> toVerify(BuildRequest request, VerifyPythons.Scope scope) {
     VerifyPythons pythons =
         new VerifyPythons(request, host.environment(), host.files(), root(request));
-    return all ? pythons.find(listener) : List.of(pythons.target(listener));
+    return scope == VerifyPythons.Scope.ALL
+        ? pythons.find(listener)
+        : List.of(pythons.target(listener));
   }
 
   OtherPythons onHost() {

@@ -23,9 +23,21 @@ public record VerifyPythons(
     Map<String, String> environment,
     HostFiles files,
     Optional<RootSystem> root) {
+  /// Which interpreters to find.
+  public enum Scope {
+    /// Only the interpreter that the wheels are for.
+    TARGET,
+    /// Also the other interpreters that may have built the wheels.
+    ALL;
+
+    public static Scope allIf(boolean mayRebuild) {
+      return mayRebuild ? ALL : TARGET;
+    }
+  }
+
   /// First the one that the wheels are for, then others that may have built them.
   List<Interpreter> find(Listener listener) {
-    return find(true, listener);
+    return find(Scope.ALL, listener);
   }
 
   /// The one that the wheels are for. Looks for others only if the project rules out the default
@@ -33,7 +45,7 @@ public record VerifyPythons(
   Interpreter target(Listener listener) {
     try {
       List<Event> events = new ArrayList<>();
-      Interpreter usual = find(false, events::add).getFirst();
+      Interpreter usual = find(Scope.TARGET, events::add).getFirst();
       events.forEach(listener::on);
       return usual;
     } catch (AsamanException _) {
@@ -41,13 +53,13 @@ public record VerifyPythons(
     }
   }
 
-  private List<Interpreter> find(boolean search, Listener listener) {
+  private List<Interpreter> find(Scope scope, Listener listener) {
     ProjectPython project = new ProjectPython(request.requirements(), environment);
     Map<String, String> trusted = project.trustedEnvironment();
     List<Interpreter> all =
         new ArrayList<>(
             request.pythonsOrDefault().equals(List.of(BuildRequest.DEFAULT_PYTHON))
-                ? discovered(project, trusted, search, listener)
+                ? discovered(project, trusted, scope, listener)
                 : request.pythons().stream().map(name -> probe(name, trusted)).distinct().toList());
     Interpreter chosen = fitting(request.requirements(), all);
     if (!chosen.equals(all.getFirst())) {
@@ -64,8 +76,9 @@ public record VerifyPythons(
   }
 
   private List<Interpreter> discovered(
-      ProjectPython project, Map<String, String> trusted, boolean search, Listener listener) {
-    List<Interpreter> others = search ? new OtherPythons(trusted, files, root).all() : List.of();
+      ProjectPython project, Map<String, String> trusted, Scope scope, Listener listener) {
+    List<Interpreter> others =
+        scope == Scope.ALL ? new OtherPythons(trusted, files, root).all() : List.of();
     Interpreter usual =
         usual(
             root.isPresent() ? BuildRequest.DEFAULT_PYTHON : project.defaultProgram(),

@@ -224,7 +224,7 @@ record Streams(Connection connection, ServerFacts facts, Store store) {
     public void write(byte[] bytes, int from, int count) {
       for (int at = from; at < from + count; ) {
         if (piece.size() == PIECE) {
-          send(false);
+          send(/* last= */ false);
         }
         int some = Math.min(from + count - at, PIECE - piece.size());
         piece.write(bytes, at, some);
@@ -249,7 +249,7 @@ record Streams(Connection connection, ServerFacts facts, Store store) {
     /// Sends the rest, and waits for the answer.
     @Override
     public void close() {
-      send(true);
+      send(/* last= */ true);
       call.halfClose();
       committed =
           await(() -> {

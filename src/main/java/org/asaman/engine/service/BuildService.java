@@ -39,6 +39,7 @@ import org.asaman.engine.plan.ProjectPlan;
 import org.asaman.engine.plan.PublishedPlan;
 import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.plan.Systems;
+import org.asaman.engine.plan.VerifyPythons;
 import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.project.ProjectSdist;
 import org.asaman.engine.python.Interpreter;
@@ -372,22 +373,23 @@ public final class BuildService implements AutoCloseable {
 
   /// Prepares to rebuild published wheels with the requested interpreters, or else with all that
   /// this machine has. A build server is used only if the caller names one.
-  ///
-  /// @param allPythons false to find only the interpreter that the wheels are for
   public HostedBuilds hosted(
-      BuildRequest request, Selection selection, boolean allPythons, Listener listener)
+      BuildRequest request, Selection selection, VerifyPythons.Scope pythonScope, Listener listener)
       throws InterruptedException {
     begin(request, listener);
     Planner planner = new Planner(host, selection, once(listener));
-    return hosted(planner, planner.toVerify(request, allPythons));
+    return hosted(planner, planner.toVerify(request, pythonScope));
   }
 
   /// Prepares to rebuild published wheels with the indexes of an input that is already read.
   public HostedBuilds hosted(
-      BuildRequest request, RequirementsInput input, boolean allPythons, Listener listener)
+      BuildRequest request,
+      RequirementsInput input,
+      VerifyPythons.Scope pythonScope,
+      Listener listener)
       throws InterruptedException {
     Planner planner = planner(request, once(listener));
-    return hosted(planner, planner.toVerify(request, input, allPythons));
+    return hosted(planner, planner.toVerify(request, input, pythonScope));
   }
 
   private HostedBuilds hosted(Planner planner, List<BuildPlan> plans) throws InterruptedException {
@@ -516,7 +518,8 @@ public final class BuildService implements AutoCloseable {
   public UserLocks userLocks(BuildRequest request, Listener listener) {
     return new UserLocks(
         request,
-        new Systems(host, listener).toVerify(request.with(List.of(), request.settings()), true),
+        new Systems(host, listener)
+            .toVerify(request.with(List.of(), request.settings()), VerifyPythons.Scope.ALL),
         host.environment());
   }
 

@@ -284,7 +284,8 @@ final class Wiring {
   }
 
   private WheelOutput toCache(Map<Release, Path> existing) {
-    WheelOutput output = output(store.temporaryFolder("wheels"), new EarlierWheels(), true);
+    WheelOutput output =
+        output(store.temporaryFolder("wheels"), new EarlierWheels(), /* locked= */ true);
     existing.forEach(
         (release, wheel) -> output.wheels().add(release, HostFiles.put(RealPath.of(wheel), store)));
     return output;

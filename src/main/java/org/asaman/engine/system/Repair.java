@@ -11,7 +11,7 @@ public record Repair(Optional<String> platform, boolean strip) {
   public static final String AUTO = "auto";
 
   /// The wheel stays as it was built.
-  public static final Repair NONE = new Repair(Optional.empty(), false);
+  public static final Repair NONE = new Repair(Optional.empty(), /* strip= */ false);
 
   /// The same, with libraries put into the wheel even if nobody asked for that.
   public Repair grafting() {

@@ -252,7 +252,7 @@ public final class CondaForge {
             ToolchainSpec.Component.GCC,
             ToolchainSpec.Component.BINUTILS,
             ToolchainSpec.Component.RUST)
-        .flatMap(compiler -> spec.method().requirements(side, spec.requirement(compiler), true));
+        .flatMap(compiler -> spec.method().toolRequirements(side, spec.requirement(compiler)));
   }
 
   private static UnaryOperator<List<String>> checkedBy(Consumer<List<String>> reader) {
@@ -275,7 +275,7 @@ public final class CondaForge {
     if (spec.isHermetic()) {
       items.add("__glibc " + spec.versions().get(ToolchainSpec.Component.SYSROOT));
     }
-    return items.stream().flatMap(one -> spec.method().requirements(side, one, true));
+    return items.stream().flatMap(one -> spec.method().toolRequirements(side, one));
   }
 
   /// The libraries and pkg-config files of each package for the target. It downloads those that it

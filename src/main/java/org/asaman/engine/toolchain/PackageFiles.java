@@ -96,7 +96,7 @@ final class PackageFiles {
         store.removeFolder(location.folder());
         throw Store.changed(file);
       }
-      locations.put(content, new Location(location.folder(), location.path(), true));
+      locations.put(content, new Location(location.folder(), location.path(), /* hashed= */ true));
     }
     return file;
   }

@@ -68,7 +68,7 @@ record PackageTrees(Store store, Rattler client, PackageFiles files, boolean for
   /// Takes the files of an intact folder, and removes a damaged one.
   private boolean reuse(Digest tree) {
     Optional<Path> folder = intactFolder(tree).filter(_ -> new Folders(store).hasListings(tree));
-    folder.ifPresent(path -> files.add(tree, path, true));
+    folder.ifPresent(path -> files.add(tree, path, /* hashed= */ true));
     return folder.isPresent();
   }
 

@@ -52,7 +52,7 @@ record Relocation(Map<String, Placeholder> placeholders) {
           words[words.length - 1],
           words.length == 3
               ? new Placeholder(words[0], words[1].equals("binary"))
-              : new Placeholder(USUAL, false));
+              : new Placeholder(USUAL, /* binary= */ false));
     }
     try {
       for (JsonNode file :

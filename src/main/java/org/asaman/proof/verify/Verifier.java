@@ -16,6 +16,7 @@ import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.output.WheelFolder;
+import org.asaman.engine.plan.VerifyPythons;
 import org.asaman.engine.process.Parallel;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.rebuild.RecipeBuilds;
@@ -92,7 +93,7 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
         service.requireSandbox(request);
       }
       try (BuildService.HostedBuilds builds =
-          builds(!options.quick() || !targets.environments.isEmpty())) {
+          builds(VerifyPythons.Scope.allIf(!options.quick() || !targets.environments.isEmpty()))) {
         targets.resolve(builds, listener);
         if (options.allPlatforms()) {
           targets.addOtherPlatforms(builds.inputs(), selection());
@@ -128,9 +129,11 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
   private List<VerificationResult> verifySynced(SyncedWheels wheels) throws InterruptedException {
     OnlyBinaryChecks onlyBinary = new OnlyBinaryChecks(wheels.published(), options);
     // The project's own wheels are already rebuilt, so they need no search for other Pythons.
-    boolean allPythons = options.policy().requiresRepository() || onlyBinary.rebuildsAny();
+    VerifyPythons.Scope pythonScope =
+        VerifyPythons.Scope.allIf(
+            options.policy().requiresRepository() || onlyBinary.rebuildsAny());
     try (BuildService.HostedBuilds builds =
-        service.hosted(wheels.request(), wheels.input(), allPythons, listener)) {
+        service.hosted(wheels.request(), wheels.input(), pythonScope, listener)) {
       WheelSelector selector = selector(builds);
       List<ReleasePlan> plans = new ArrayList<>();
       IdentityHashMap<RecordedBuild, SyncedWheels.Own> own = new IdentityHashMap<>();
@@ -162,7 +165,7 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
   /// `--quick` does.
   public List<DecidedWheel> screen(SyncedWheels wheels) throws InterruptedException {
     try (BuildService.HostedBuilds builds =
-        service.hosted(wheels.request(), wheels.input(), false, listener)) {
+        service.hosted(wheels.request(), wheels.input(), VerifyPythons.Scope.TARGET, listener)) {
       WheelSelector selector = selector(builds);
       List<ReleasePlan> plans =
           Parallel.fetch(wheels.published(), wheel -> new TakenWheel(wheel).plan(selector, false));
@@ -191,7 +194,8 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
 
   private List<VerificationResult> verifyRecorded(List<RecordedWheel> wheels, UserLocks locks)
       throws InterruptedException {
-    try (BuildService.HostedBuilds builds = builds(options.policy().requiresRepository())) {
+    try (BuildService.HostedBuilds builds =
+        builds(VerifyPythons.Scope.allIf(options.policy().requiresRepository()))) {
       return checks(builds)
           .run(
               wheels.stream().map(wheel -> ReleasePlan.of(locks.build(wheel))).toList(),
@@ -282,11 +286,12 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
   /// Reads the input files and finds the interpreters. Index pages are remembered until it is
   /// closed.
   public BuildService.HostedBuilds builds() throws InterruptedException {
-    return builds(true);
+    return builds(VerifyPythons.Scope.ALL);
   }
 
-  private BuildService.HostedBuilds builds(boolean allPythons) throws InterruptedException {
-    return service.hosted(options.request(), selection(), allPythons, listener);
+  private BuildService.HostedBuilds builds(VerifyPythons.Scope pythonScope)
+      throws InterruptedException {
+    return service.hosted(options.request(), selection(), pythonScope, listener);
   }
 
   private Selection selection() {

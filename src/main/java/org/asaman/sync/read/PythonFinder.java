@@ -9,6 +9,7 @@ import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.lockfile.LockedInterpreter;
 import org.asaman.engine.plan.Planner;
 import org.asaman.engine.plan.ProjectPython;
+import org.asaman.engine.plan.VerifyPythons;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.process.SearchPath;
 import org.asaman.engine.process.Site;
@@ -98,7 +99,7 @@ public record PythonFinder(SyncRequest request, Planner planner) {
   }
 
   Interpreter defaultPython() {
-    return planner.systems().toVerify(request.build(), false).getFirst();
+    return planner.systems().toVerify(request.build(), VerifyPythons.Scope.TARGET).getFirst();
   }
 
   SpecifierSet requiresPython() {

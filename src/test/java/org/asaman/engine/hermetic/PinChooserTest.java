@@ -317,7 +317,7 @@ final class PinChooserTest {
           .containsExactly("libxml 1.1");
       cutoff = Optional.of(Instant.ofEpochSecond(1_650_000_000));
       assertThat(channel.upgrade(root, bound, library).heldBack())
-          .containsExactly(new Solution.HeldBack("libxml", "1.1", "", "", true));
+          .containsExactly(new Solution.HeldBack("libxml", "1.1", "", "", /* isTooNew= */ true));
     }
   }
 

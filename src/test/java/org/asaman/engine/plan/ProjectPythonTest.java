@@ -21,7 +21,7 @@ final class ProjectPythonTest {
 
   private Optional<Interpreter> choose(String input, Map<String, String> environment) {
     return new ProjectPython(List.of(folder.resolve(input)), environment)
-        .choose(List.of(python), true, _ -> {});
+        .choose(List.of(python), /* onHost= */ true, _ -> {});
   }
 
   private Path environment(String name) throws IOException {

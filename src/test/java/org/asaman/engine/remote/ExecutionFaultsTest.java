@@ -542,7 +542,7 @@ final class ExecutionFaultsTest {
               java.util.Optional.empty(),
               java.util.Optional.empty(),
               new java.util.TreeMap<>());
-      String line = world.refusal(() -> world.connect(access, true).close());
+      String line = world.refusal(() -> world.connectToExecute(access).close());
       assertThat(line)
           .contains("is not good here")
           .contains(
@@ -642,7 +642,7 @@ final class ExecutionFaultsTest {
                 }
               });
       Access access = FakeServer.access("grpc://127.0.0.1:" + socket.getLocalPort());
-      assertThat(world.refusal(() -> world.connect(access, true).close()))
+      assertThat(world.refusal(() -> world.connectToExecute(access).close()))
           .containsAnyOf("does not answer", "failed when asked for its capabilities");
     }
   }
@@ -650,7 +650,7 @@ final class ExecutionFaultsTest {
   @Test
   void messagesThatAreNoneAreSaidInOneLine() {
     fake.garbled.add("GetCapabilities");
-    assertThat(world.refusal(() -> world.connect(world.access(), true).close()))
+    assertThat(world.refusal(() -> world.connectToExecute(world.access()).close()))
         .contains("failed when asked for its capabilities");
     assertThat(fake.calls).hasSize(3);
   }

@@ -44,14 +44,15 @@ final class SharedResultsTest {
   void aResultThatOneSharesAnotherOneHas() throws Exception {
     Action action = world.action();
     ActionResult built = built();
-    new ActionCache(world.store, Optional.of(world.results(world.server(), false)))
+    new ActionCache(world.store, Optional.of(world.optionalResults(world.server())))
         .put(action, built);
     assertThat(fake.cas.blobs).containsKeys(action.digest(), action.command(), built.log());
     try (Store other = Store.open(folder.resolve("other"))) {
       Server server = new Server(world.connection(World.QUICK), world.server().facts, other);
       ActionCache cache =
           new ActionCache(
-              other, Optional.of(new RemoteResults(server, false, world.warnings::add)));
+              other,
+              Optional.of(new RemoteResults(server, /* needed= */ false, world.warnings::add)));
       ActionResult got = cache.get(action).orElseThrow();
       assertThat(got.outputs()).isEqualTo(built.outputs());
       assertThat(other.read(got.outputs().getFirst().digest())).isEqualTo(World.WHEEL);
@@ -66,7 +67,7 @@ final class SharedResultsTest {
   void aSharedResultWhoseContentIsGoneIsNone() throws Exception {
     Action action = world.action();
     fake.results.put(action.digest(), World.file("out/a", Digest.ofUtf8("gone")));
-    assertThat(world.results(world.server(), false).get(action)).isEmpty();
+    assertThat(world.optionalResults(world.server()).get(action)).isEmpty();
     assertThat(world.warnings).isEmpty();
   }
 
@@ -74,12 +75,12 @@ final class SharedResultsTest {
   void aSharedFailureIsNone() throws Exception {
     Action action = world.action();
     fake.results.put(action.digest(), world.wheel().toBuilder().setExitCode(1).build());
-    assertThat(world.results(world.server(), false).get(action)).isEmpty();
+    assertThat(world.optionalResults(world.server()).get(action)).isEmpty();
   }
 
   @Test
   void aServerThatFailsInARunIsToldOnceAndTheRunGoesOn() throws Exception {
-    RemoteResults results = world.results(world.server(), false);
+    RemoteResults results = world.optionalResults(world.server());
     fake.stop();
     for (int i = 0; i < 3; i++) {
       assertThat(results.get(world.action().withSalt("" + i))).isEmpty();
@@ -96,14 +97,14 @@ final class SharedResultsTest {
     Action action = world.action();
     fake.results.put(action.digest(), world.wheel());
     fake.cas.altered = content -> new byte[content.length];
-    assertThat(world.results(world.server(), false).get(action)).isEmpty();
+    assertThat(world.optionalResults(world.server()).get(action)).isEmpty();
     assertThat(world.warnings).singleElement().asString().contains("it sends other bytes");
     assertThat(world.store.has(Digest.of(World.WHEEL))).isFalse();
   }
 
   @Test
   void aServerThatIsNeededIsNotDoneWithout() throws Exception {
-    RemoteResults results = world.results(world.server(), true);
+    RemoteResults results = world.requiredResults(world.server());
     fake.fail("GetActionResult", Status.UNAVAILABLE);
     assertThat(world.refusal(() -> results.get(world.action()))).contains("does not answer");
     assertThat(fake.count("GetActionResult")).isEqualTo(5);
@@ -111,7 +112,7 @@ final class SharedResultsTest {
 
   @Test
   void anUpdateThatIsRefusedIsToldOnce() throws Exception {
-    RemoteResults results = world.results(world.server(), false);
+    RemoteResults results = world.optionalResults(world.server());
     fake.fail("UpdateActionResult", Status.PERMISSION_DENIED.withDescription("read only"));
     for (int i = 0; i < 3; i++) {
       results.put(world.action().withSalt("" + i), built());
@@ -133,7 +134,7 @@ final class SharedResultsTest {
             FakeServer.usual().getCacheCapabilities().toBuilder()
                 .setActionCacheUpdateCapabilities(
                     ActionCacheUpdateCapabilities.getDefaultInstance()));
-    world.results(world.server(), false).put(world.action(), built());
+    world.optionalResults(world.server()).put(world.action(), built());
     assertThat(fake.calls).containsExactly("GetCapabilities");
   }
 
@@ -141,7 +142,7 @@ final class SharedResultsTest {
   void aFailureIsNotShared() throws Exception {
     ActionResult failed =
         new ActionResult(List.of(), 1, world.store.put("log".getBytes(UTF_8)), "bwrap", 1);
-    world.results(world.server(), false).put(world.action(), failed);
+    world.optionalResults(world.server()).put(world.action(), failed);
     assertThat(fake.calls).containsExactly("GetCapabilities");
   }
 
@@ -166,7 +167,7 @@ final class SharedResultsTest {
   @Test
   void aServerThatOnlySharesNeedsNotExecute() throws Exception {
     fake.capabilities = FakeServer.usual().toBuilder().clearExecutionCapabilities().build();
-    try (Cluster cluster = world.connect(world.access(), false)) {
+    try (Cluster cluster = world.connectToCache(world.access())) {
       assertThat(cluster.executes()).isFalse();
       assertThat(cluster.results().get(world.action())).isEmpty();
     }
@@ -175,7 +176,7 @@ final class SharedResultsTest {
   private void refused(ServerCapabilities capabilities, String why) {
     fake.capabilities = capabilities;
     fake.calls.clear();
-    assertThat(world.refusal(() -> world.connect(world.access(), true).close())).contains(why);
+    assertThat(world.refusal(() -> world.connectToExecute(world.access()).close())).contains(why);
     assertThat(fake.calls).containsExactly("GetCapabilities");
   }
 

@@ -125,7 +125,7 @@ final class TlsTest {
     try (World tried = new World(world, new FakeServer(credentials))) {
       String line =
           tried.refusal(
-              () -> tried.connect(access(tried.fake, scheme, authority, client), true).close());
+              () -> tried.connectToExecute(access(tried.fake, scheme, authority, client)).close());
       assertThat(tried.fake.count("GetCapabilities")).isZero();
       return line;
     }
@@ -133,9 +133,10 @@ final class TlsTest {
 
   @Test
   void aServerOfATrustedAuthorityIsUsed() throws Exception {
-    try (World tried = new World(world, new FakeServer(server("server", false)));
+    try (World tried = new World(world, new FakeServer(server("server", /* mutual= */ false)));
         Cluster cluster =
-            tried.connect(access(tried.fake, "grpcs", Optional.of("ca"), Optional.empty()), true)) {
+            tried.connectToExecute(
+                access(tried.fake, "grpcs", Optional.of("ca"), Optional.empty()))) {
       assertThat(cluster.name()).startsWith("grpcs://");
       assertThat(tried.fake.count("GetCapabilities")).isEqualTo(1);
     }
@@ -143,10 +144,10 @@ final class TlsTest {
 
   @Test
   void aServerThatAsksForACertificateGetsIt() throws Exception {
-    try (World tried = new World(world, new FakeServer(server("server", true)));
+    try (World tried = new World(world, new FakeServer(server("server", /* mutual= */ true)));
         Cluster cluster =
-            tried.connect(
-                access(tried.fake, "grpcs", Optional.of("ca"), Optional.of("client")), true)) {
+            tried.connectToExecute(
+                access(tried.fake, "grpcs", Optional.of("ca"), Optional.of("client")))) {
       assertThat(cluster.executes()).isTrue();
       assertThat(tried.fake.count("GetCapabilities")).isEqualTo(1);
     }
@@ -154,28 +155,44 @@ final class TlsTest {
 
   @Test
   void anUnknownAuthorityIsSaidInOneLine() throws Exception {
-    assertThat(refusal(server("server", false), "grpcs", Optional.of("other"), Optional.empty()))
+    assertThat(
+            refusal(
+                server("server", /* mutual= */ false),
+                "grpcs",
+                Optional.of("other"),
+                Optional.empty()))
         .contains(": no trusted connection (")
         .contains("; name the authority of its certificate with --remote-ca");
-    assertThat(refusal(server("server", false), "grpcs", Optional.empty(), Optional.empty()))
+    assertThat(
+            refusal(
+                server("server", /* mutual= */ false), "grpcs", Optional.empty(), Optional.empty()))
         .contains(": no trusted connection (");
   }
 
   @Test
   void aCertificateForAnotherNameIsRefused() throws Exception {
-    assertThat(refusal(server("elsewhere", false), "grpcs", Optional.of("ca"), Optional.empty()))
+    assertThat(
+            refusal(
+                server("elsewhere", /* mutual= */ false),
+                "grpcs",
+                Optional.of("ca"),
+                Optional.empty()))
         .contains(": no trusted connection (");
   }
 
   @Test
   void withoutTheCertificateThatIsAskedForThereIsNoConnection() throws Exception {
-    assertThat(refusal(server("server", true), "grpcs", Optional.of("ca"), Optional.empty()))
+    assertThat(
+            refusal(
+                server("server", /* mutual= */ true), "grpcs", Optional.of("ca"), Optional.empty()))
         .containsAnyOf(": no trusted connection", ": does not answer");
   }
 
   @Test
   void encryptedAndNotEncryptedDoNotMeet() throws Exception {
-    assertThat(refusal(server("server", false), "grpc", Optional.empty(), Optional.empty()))
+    assertThat(
+            refusal(
+                server("server", /* mutual= */ false), "grpc", Optional.empty(), Optional.empty()))
         .contains(": does not answer (")
         .endsWith("; is it running, and is grpc or grpcs right?");
     assertThat(
@@ -188,7 +205,12 @@ final class TlsTest {
   void certificatesThatAreNoneAreSaidInOneLine() throws Exception {
     Path none = Files.writeString(folder.resolve("none.pem"), "no certificate");
     assertThat(none).exists();
-    assertThat(refusal(server("server", false), "grpcs", Optional.of("none"), Optional.empty()))
+    assertThat(
+            refusal(
+                server("server", /* mutual= */ false),
+                "grpcs",
+                Optional.of("none"),
+                Optional.empty()))
         .contains(": its certificates cannot be used (")
         .endsWith("; name PEM files with --remote-ca, --remote-cert and --remote-key");
   }

@@ -184,7 +184,7 @@ final class TransferFaultsTest {
     fake.cas.breakReadAfter = 12;
     fake.cas.silent = true;
     Server server = new Server(impatient(), world.server().facts, world.store);
-    assertThat(world.results(server, false).get(action)).isEmpty();
+    assertThat(world.optionalResults(server).get(action)).isEmpty();
     assertThat(world.warnings)
         .singleElement()
         .asString()

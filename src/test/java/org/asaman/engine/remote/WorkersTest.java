@@ -32,7 +32,7 @@ final class WorkersTest {
   @BeforeEach
   void open(@TempDir Path folder) throws Exception {
     world = new World(folder);
-    cluster = world.connect(world.access(), true);
+    cluster = world.connectToExecute(world.access());
     python = Files.writeString(folder.resolve("python"), "the interpreter");
     expected =
         new Expected("/usr/bin/python3", LibraryPath.NONE, List.of(python), Optional.empty());
@@ -62,7 +62,12 @@ final class WorkersTest {
 
   @Test
   void toolsOfWorkersAreToldLikeThoseOfThisMachine() {
-    answers("/tmp/asaman-workers", "the interpreter", false, "rustc 1.80.0", "cc 12.2\\nmore");
+    answers(
+        "/tmp/asaman-workers",
+        "the interpreter",
+        /* network= */ false,
+        "rustc 1.80.0",
+        "cc 12.2\\nmore");
     assertThat(cluster.toolchains(expected).fingerprint())
         .isEqualTo("rustc: rustc 1.80.0\ncc: cc 12.2\ncc: more");
     assertThat(cluster.toolchains(expected)).isEqualTo(cluster.toolchains(expected));
@@ -72,7 +77,7 @@ final class WorkersTest {
 
   @Test
   void anotherInterpreterIsRefusedAndAskedForOnce() {
-    answers("/tmp/asaman-workers", "another", false);
+    answers("/tmp/asaman-workers", "another", /* network= */ false);
     String line =
         world.fake.address()
             + ": its workers have a different "
@@ -85,7 +90,7 @@ final class WorkersTest {
 
   @Test
   void filesThatAreNotAtTheRootAreRefused() {
-    answers("/worker/build/1/root/tmp/asaman-workers", "the interpreter", false);
+    answers("/worker/build/1/root/tmp/asaman-workers", "the interpreter", /* network= */ false);
     assertThat(refusal())
         .contains(
             "its workers show the files of a build in /worker/build/1/root/tmp/asaman-workers");
@@ -93,7 +98,7 @@ final class WorkersTest {
 
   @Test
   void aNetworkIsAWarning() {
-    answers("/tmp/asaman-workers", "the interpreter", true);
+    answers("/tmp/asaman-workers", "the interpreter", /* network= */ true);
     assertThat(cluster.toolchains(expected)).isNotNull();
     assertThat(world.warnings).singleElement().asString().contains("have a network");
   }
@@ -114,7 +119,7 @@ final class WorkersTest {
     for (String answer : List.of("", "[", "[]", "7")) {
       world.fake.work =
           _ -> World.file("out/answer.json", world.fake.cas.put(answer.getBytes(UTF_8)));
-      try (Cluster fresh = world.connect(world.access(), true)) {
+      try (Cluster fresh = world.connectToExecute(world.access())) {
         assertThat(world.refusal(() -> fresh.toolchains(expected))).contains("its workers ");
       } catch (InterruptedException e) {
         throw new IllegalStateException(e);
@@ -143,7 +148,7 @@ final class WorkersTest {
   void aRootTravelsWithTheActionAndItsFilesAreCompared(@TempDir Path folder) throws Exception {
     RootFolder root = root(folder);
     expected = new Expected("/usr/bin/p0", LibraryPath.NONE, List.of(), Optional.of(root));
-    answers("/tmp/asaman-workers", rootFiles("program 2"), false, "[]");
+    answers("/tmp/asaman-workers", rootFiles("program 2"), /* network= */ false, "[]");
     assertThat(cluster.toolchains(expected)).isEqualTo(Toolchains.NONE);
     assertThat(world.fake.cas.blobs.get(root.digest())).isNotNull();
     for (int i = 0; i < 3; i++) {
@@ -157,7 +162,7 @@ final class WorkersTest {
   @Test
   void aServerThatDoesNotBuildInTheRootIsRefused(@TempDir Path folder) throws Exception {
     expected = new Expected("/usr/bin/p0", LibraryPath.NONE, List.of(), Optional.of(root(folder)));
-    answers("/tmp/asaman-workers", rootFiles("the worker's own"), false, "[]");
+    answers("/tmp/asaman-workers", rootFiles("the worker's own"), /* network= */ false, "[]");
     assertThat(refusal())
         .contains(
             "its workers have a different /usr/bin/p2; they have to support chrootRootDigest");
@@ -193,7 +198,7 @@ final class WorkersTest {
       answers(
           "/tmp/asaman-workers",
           "{\"/program\": \"%s\"}".formatted(Digest.ofUtf8(name).hash()),
-          false,
+          /* network= */ false,
           "[]");
       assertThat(cluster.toolchains(expected)).isEqualTo(Toolchains.NONE);
       assertThat(world.fake.cas.blobs).containsKey(Digest.ofUtf8(name));

@@ -137,7 +137,7 @@ final class World implements AutoCloseable {
   }
 
   Server server(Patience patience) throws InterruptedException {
-    return server(connection(patience), true);
+    return server(connection(patience), /* executes= */ true);
   }
 
   private Server server(Connection connection, boolean executes) throws InterruptedException {
@@ -154,14 +154,26 @@ final class World implements AutoCloseable {
   }
 
   Executor executor(Server server, boolean anew) {
-    return new RemoteExecutor(server, Optional.empty(), results(server, true), anew, 1);
+    return new RemoteExecutor(server, Optional.empty(), requiredResults(server), anew, 1);
   }
 
-  RemoteResults results(Server server, boolean needed) {
-    return new RemoteResults(server, needed, warnings::add);
+  RemoteResults requiredResults(Server server) {
+    return new RemoteResults(server, /* needed= */ true, warnings::add);
   }
 
-  Cluster connect(Access access, boolean executes) throws InterruptedException {
+  RemoteResults optionalResults(Server server) {
+    return new RemoteResults(server, /* needed= */ false, warnings::add);
+  }
+
+  Cluster connectToExecute(Access access) throws InterruptedException {
+    return connect(access, /* executes= */ true);
+  }
+
+  Cluster connectToCache(Access access) throws InterruptedException {
+    return connect(access, /* executes= */ false);
+  }
+
+  private Cluster connect(Access access, boolean executes) throws InterruptedException {
     return new Cluster(
         server(connection(access, QUICK), executes),
         new Cluster.Use(executes, false, 2),

@@ -25,7 +25,7 @@ final class PackageFilesTest {
         tree.file(name, Digest.ofUtf8(name));
       }
       PackageFiles files = new PackageFiles(store);
-      files.add(tree.store(store), folder, false);
+      files.add(tree.store(store), folder, /* hashed= */ false);
       assertThat(files.text(Digest.ofUtf8("sound"))).isEqualTo("sound");
       for (String name : names) {
         assertThatThrownBy(() -> files.text(Digest.ofUtf8(name)))

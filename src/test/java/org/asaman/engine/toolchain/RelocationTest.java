@@ -27,7 +27,7 @@ class RelocationTest {
   @Test
   void givesLibrariesThePathsOfTheSystemAndKeepsTheirLength() throws IOException {
     String library = "a\0@/ssl/certs\0@/etc/krb5.conf:@/lib\0@/lib/ossl-modules\0z";
-    String result = relocated(library, true);
+    String result = relocated(library, /* binary= */ true);
     assertThat(result).hasSameSizeAs(library.replace("@", PLACEHOLDER));
     assertThat(result.split("\0+"))
         .containsExactly(
@@ -46,6 +46,7 @@ class RelocationTest {
 
   @Test
   void givesTextsThePrefix() throws IOException {
-    assertThat(relocated("prefix=@\n@/etc", false)).isEqualTo("prefix=/usr\n/usr/etc");
+    assertThat(relocated("prefix=@\n@/etc", /* binary= */ false))
+        .isEqualTo("prefix=/usr\n/usr/etc");
   }
 }

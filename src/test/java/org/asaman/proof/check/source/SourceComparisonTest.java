@@ -21,6 +21,7 @@ import org.asaman.engine.git.GitCache;
 import org.asaman.engine.git.Refs;
 import org.asaman.engine.git.Remote;
 import org.asaman.engine.git.Repositories;
+import org.asaman.engine.plan.VerifyPythons;
 import org.asaman.engine.rebuild.RecipeBuilds;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.BuildService;
@@ -417,7 +418,10 @@ class SourceComparisonTest {
             Files.writeString(folder.resolve("r.txt"), indexOptions), folder.resolve("out"));
     builds =
         Optional.of(
-            service.hosted(request, Selection.TO_BUILD, false, _ -> {}).builds().getFirst());
+            service
+                .hosted(request, Selection.TO_BUILD, VerifyPythons.Scope.TARGET, _ -> {})
+                .builds()
+                .getFirst());
   }
 
   private void both(String path, String text) throws IOException {
