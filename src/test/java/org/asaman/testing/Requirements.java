@@ -33,8 +33,7 @@ public final class Requirements {
   public static RequirementsFile read(
       Path file, Map<String, String> environment, Path workingFolder) {
     List<Problem> problems = new ArrayList<>();
-    RequirementsFile read =
-        new RequirementsReader(environment, workingFolder, false).read(file, problems);
+    RequirementsFile read = new RequirementsReader(environment, workingFolder).read(file, problems);
     AsamanException.throwIfAny(problems);
     return read;
   }

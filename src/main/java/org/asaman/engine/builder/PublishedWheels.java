@@ -118,7 +118,7 @@ public record PublishedWheels(
             .filter(line.target()::allows)
             .toList();
     return SpecifierSet.ANY
-        .pick(versions, sources.prereleases().test(name))
+        .pick(versions, sources.prereleases().apply(name))
         .flatMap(version -> choice.best(new Release(name, version), permitted))
         .orElseThrow(() ->
             AsamanException.notFound(

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.asaman.engine.exec.InputFolder;
 import org.asaman.engine.exec.Tree;
@@ -34,6 +34,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Prereleases;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
@@ -44,7 +45,10 @@ import org.asaman.formats.requirements.Version;
 
 /// Brings what is wanted into the store: fetched from an index or taken from disk, checked, read.
 public record Sources(
-    Store store, PackageIndex index, Predicate<ProjectName> prereleases, Version python) {
+    Store store,
+    PackageIndex index,
+    Function<ProjectName, Prereleases> prereleases,
+    Version python) {
   /// What is remembered of an sdist that an index gave.
   private record Known(String release, SdistFile file) {}
 
@@ -270,7 +274,7 @@ public record Sources(
           List<Sdist> candidates =
               pin.isPresent()
                   ? finder.pinned(name, pin.get(), hashes)
-                  : List.of(finder.choose(name, versions, prereleases.test(name), python, hashes));
+                  : List.of(finder.choose(name, versions, prereleases.apply(name), python, hashes));
           SdistFinder.Fetched fetched = finder.fetch(candidates, hashes, store);
           Sdist sdist = fetched.sdist();
           SdistFile file = SdistFile.of(sdist.plainName(), fetched.content(), sdist.file());

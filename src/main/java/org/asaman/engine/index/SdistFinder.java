@@ -14,6 +14,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ArchiveName;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
+import org.asaman.formats.requirements.Prereleases;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
@@ -61,7 +62,7 @@ public record SdistFinder(PackageIndex index) {
   public Sdist choose(
       ProjectName project,
       SpecifierSet specifier,
-      boolean prereleases,
+      Prereleases prereleases,
       Version python,
       List<Hash> hashes) {
     Project found = required(project);
@@ -79,7 +80,7 @@ public record SdistFinder(PackageIndex index) {
             best(
                 fitting(found, python, file -> file.uploadTime().map(before::isAfter).orElse(true)),
                 specifier,
-                false));
+                Prereleases.IF_NEEDED));
   }
 
   private static List<Sdist> fitting(
@@ -93,7 +94,7 @@ public record SdistFinder(PackageIndex index) {
   }
 
   private static Optional<Sdist> best(
-      List<Sdist> sdists, SpecifierSet specifier, boolean prereleases) {
+      List<Sdist> sdists, SpecifierSet specifier, Prereleases prereleases) {
     return specifier
         .pick(sdists.stream().map(Sdist::version).toList(), prereleases)
         .flatMap(version -> ofVersion(sdists, version).findFirst());
@@ -222,7 +223,7 @@ public record SdistFinder(PackageIndex index) {
             ? "there is none that this interpreter may use; if it has wheels, "
                 + takeWheel(project.name().value())
             : "there are " + some(versions),
-        true);
+        /* ofSdist= */ true);
   }
 
   private static String some(Stream<?> all) {

@@ -130,7 +130,7 @@ public record ToolSettings(
 
   /// @param where the file or variable that holds the address
   static Index index(String url, Path base, String where) {
-    return index(url, base, where, false);
+    return index(url, base, where, /* flat= */ false);
   }
 
   static Index index(String url, Path base, String where, boolean flat) {

@@ -130,8 +130,7 @@ public final class InstallerReader {
     }
     List<Problem> problems = new ArrayList<>();
     RequirementsFile read =
-        new RequirementsReader(tools.environment(), Path.of(""), false)
-            .read(Path.of(file), problems);
+        new RequirementsReader(tools.environment(), Path.of("")).read(Path.of(file), problems);
     AsamanException.throwIfAny(problems);
     for (RequirementLine line :
         Stream.concat(read.lines().stream(), read.constraints().stream()).toList()) {

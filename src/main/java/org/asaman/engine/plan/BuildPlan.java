@@ -14,6 +14,7 @@ import org.asaman.engine.request.Settings;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.PythonName;
+import org.asaman.formats.requirements.Prereleases;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.SpecifierSet;
@@ -113,8 +114,11 @@ public record BuildPlan(
   }
 
   /// Whether a pre-release of a project may be chosen.
-  public boolean allowsPrereleases(ProjectName name) {
-    return inputs.stream().anyMatch(input -> input.file().options().prereleases(name));
+  public Prereleases prereleases(ProjectName name) {
+    return inputs.stream()
+            .anyMatch(input -> input.file().options().prereleases(name) == Prereleases.ALLOW)
+        ? Prereleases.ALLOW
+        : Prereleases.IF_NEEDED;
   }
 
   public BuildPlan with(Settings other) {

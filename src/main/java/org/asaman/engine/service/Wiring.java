@@ -126,8 +126,7 @@ final class Wiring {
     Optional<String> offline = plan.request().offline();
 
     archives =
-        new Sources(
-            store, indexes.sdists(), plan::allowsPrereleases, Version.parse(python.version()));
+        new Sources(store, indexes.sdists(), plan::prereleases, Version.parse(python.version()));
     offered = new IndexWheels(store, indexes.tools(), python);
     PinnedFiles listedSdists = new PinnedFiles(store, indexes.sdists(), listener);
     PinnedFiles listedTools =

@@ -188,7 +188,7 @@ public record InputReader(
     List<Problem> problems = new ArrayList<>();
     Path project = ProjectFiles.folderOf(file);
     RequirementsFile read =
-        new RequirementsReader(Map.of(), project, true, new LocalProjects(project, file)::identify)
+        RequirementsReader.forInstalled(project, new LocalProjects(project, file)::identify)
             .read(file, problems);
     AsamanException.throwIfAny(problems);
     Set<Optional<ProjectName>> listed =

@@ -83,7 +83,7 @@ public final class LockDrift {
       manifest = String.valueOf(source.get().getFileName());
       List<Problem> problems = new ArrayList<>();
       List<RequirementLine> lines =
-          new RequirementsReader(Map.of(), file.resolveSibling(""), false)
+          new RequirementsReader(Map.of(), file.resolveSibling(""))
               .read(source.get(), problems)
               .lines();
       if (!problems.isEmpty() || lines.stream().anyMatch(line -> line.project().isEmpty())) {

@@ -233,7 +233,7 @@ final class LockedLines {
   static Marker assuming(String variable, Marker marker) {
     return switch (marker) {
       case Marker.Comparison one ->
-          List.of(one.left(), one.right()).contains(new Marker.Operand(true, variable))
+          List.of(one.left(), one.right()).contains(Marker.Operand.variable(variable))
               ? ALWAYS
               : one;
       case Marker.Sequence several ->

@@ -43,7 +43,7 @@ public final class LocalProjects {
               new Target.OwnProject(
                   reference.name(),
                   reference.marker(),
-                  Optional.of(new LocalFolder(roots.getFirst(), true))))
+                  Optional.of(LocalFolder.editableAt(roots.getFirst()))))
           : Optional.empty();
     }
     Optional<ProjectName> declared = name(folder.get());

@@ -20,7 +20,7 @@ public record GlobalOptions(
     List<String> extraIndexUrls,
     boolean noIndex,
     List<String> findLinks,
-    Map<String, Boolean> prereleases,
+    Map<String, Prereleases> prereleases,
     boolean requireHashes,
     List<String> trustedHosts) {
   private static final String ALL = ":all:";
@@ -29,7 +29,7 @@ public record GlobalOptions(
     Optional<String> indexUrl = Optional.empty();
     List<String> extraIndexUrls = new ArrayList<>();
     boolean noIndex = false;
-    Map<String, Boolean> prereleases = new TreeMap<>();
+    Map<String, Prereleases> prereleases = new TreeMap<>();
     for (OptionLine each : lines) {
       List<OptionLine> line = List.of(each);
       // As pip does, whatever the order on the line.
@@ -49,9 +49,9 @@ public record GlobalOptions(
       }
       for (LineOption.Use use : each.options()) {
         switch (use.option()) {
-          case PRE -> choose(prereleases, ALL, true);
-          case ALL_RELEASES -> choose(prereleases, use.value(), true);
-          case ONLY_FINAL -> choose(prereleases, use.value(), false);
+          case PRE -> choose(prereleases, ALL, Prereleases.ALLOW);
+          case ALL_RELEASES -> choose(prereleases, use.value(), Prereleases.ALLOW);
+          case ONLY_FINAL -> choose(prereleases, use.value(), Prereleases.IF_NEEDED);
           default -> {}
         }
       }
@@ -75,10 +75,10 @@ public record GlobalOptions(
   }
 
   /// Puts names between commas on one of two opposite lists, from left to right.
-  private static void choose(Map<String, Boolean> projects, String names, boolean side) {
+  private static <T> void choose(Map<String, T> projects, String names, T side) {
     for (String name : names.split(",", -1)) {
       switch (name) {
-        case ":none:" -> projects.values().removeIf(other -> other == side);
+        case ":none:" -> projects.values().removeIf(side::equals);
         case ALL -> {
           projects.clear();
           projects.put(ALL, side);
@@ -88,8 +88,9 @@ public record GlobalOptions(
     }
   }
 
-  public boolean prereleases(ProjectName name) {
-    return prereleases.getOrDefault(name.value(), prereleases.getOrDefault(ALL, false));
+  public Prereleases prereleases(ProjectName name) {
+    return prereleases.getOrDefault(
+        name.value(), prereleases.getOrDefault(ALL, Prereleases.IF_NEEDED));
   }
 
   /// The normalised names of which neither pip nor uv takes a wheel. In pip the last option wins,

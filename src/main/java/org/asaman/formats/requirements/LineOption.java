@@ -6,35 +6,41 @@ import java.util.List;
 
 /// The options that a line of a requirements file may have, and their spellings.
 public enum LineOption {
-  INDEX_URL(true, "-i --index-url --pypi-url"),
-  EXTRA_INDEX_URL(true, "--extra-index-url"),
-  NO_INDEX(false, "--no-index"),
-  CONSTRAINT(true, "-c --constraint"),
-  REQUIREMENT(true, "-r --requirement"),
-  EDITABLE(true, "-e --editable"),
-  FIND_LINKS(true, "-f --find-links"),
-  NO_BINARY(true, "--no-binary"),
-  ONLY_BINARY(true, "--only-binary"),
-  PREFER_BINARY(false, "--prefer-binary"),
-  REQUIRE_HASHES(false, "--require-hashes"),
-  NO_REQUIRE_HASHES(false, "--no-require-hashes"),
-  PRE(false, "--pre"),
-  ALL_RELEASES(true, "--all-releases"),
-  ONLY_FINAL(true, "--only-final"),
-  TRUSTED_HOST(true, "--trusted-host"),
-  USE_FEATURE(true, "--use-feature"),
-  HASH(true, "--hash"),
-  CONFIG_SETTINGS(true, "-C --config-settings"),
-  GLOBAL_OPTION(true, "--global-option");
+  INDEX_URL(Kind.VALUE, "-i --index-url --pypi-url"),
+  EXTRA_INDEX_URL(Kind.VALUE, "--extra-index-url"),
+  NO_INDEX(Kind.FLAG, "--no-index"),
+  CONSTRAINT(Kind.VALUE, "-c --constraint"),
+  REQUIREMENT(Kind.VALUE, "-r --requirement"),
+  EDITABLE(Kind.VALUE, "-e --editable"),
+  FIND_LINKS(Kind.VALUE, "-f --find-links"),
+  NO_BINARY(Kind.VALUE, "--no-binary"),
+  ONLY_BINARY(Kind.VALUE, "--only-binary"),
+  PREFER_BINARY(Kind.FLAG, "--prefer-binary"),
+  REQUIRE_HASHES(Kind.FLAG, "--require-hashes"),
+  NO_REQUIRE_HASHES(Kind.FLAG, "--no-require-hashes"),
+  PRE(Kind.FLAG, "--pre"),
+  ALL_RELEASES(Kind.VALUE, "--all-releases"),
+  ONLY_FINAL(Kind.VALUE, "--only-final"),
+  TRUSTED_HOST(Kind.VALUE, "--trusted-host"),
+  USE_FEATURE(Kind.VALUE, "--use-feature"),
+  HASH(Kind.VALUE, "--hash"),
+  CONFIG_SETTINGS(Kind.VALUE, "-C --config-settings"),
+  GLOBAL_OPTION(Kind.VALUE, "--global-option");
 
   /// One option of a line; `value` is empty if it takes none.
   public record Use(LineOption option, String value) {}
 
+  /// Whether an option stands alone or takes a value.
+  private enum Kind {
+    FLAG,
+    VALUE
+  }
+
   private final boolean takesValue;
   private final String spellings;
 
-  LineOption(boolean takesValue, String spellings) {
-    this.takesValue = takesValue;
+  LineOption(Kind kind, String spellings) {
+    this.takesValue = kind == Kind.VALUE;
     this.spellings = spellings;
   }
 

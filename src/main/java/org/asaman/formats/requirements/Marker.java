@@ -33,12 +33,20 @@ public sealed interface Marker {
 
   /// What stands beside an operator: a variable such as `os_name`, or a string without its quotes.
   record Operand(boolean isVariable, String text) {
+    public static Operand variable(String name) {
+      return new Operand(/* isVariable= */ true, name);
+    }
+
+    public static Operand literal(String text) {
+      return new Operand(/* isVariable= */ false, text);
+    }
+
     private boolean isNames() {
       return isVariable && Set.of("extra", "extras", "dependency_groups").contains(text);
     }
 
     private Operand normalised() {
-      return isVariable ? this : new Operand(false, ProjectName.normalise(text));
+      return isVariable ? this : literal(ProjectName.normalise(text));
     }
 
     @Override
@@ -114,7 +122,8 @@ public sealed interface Marker {
             "'" + left + "' holds several names: write '\"NAME\" in " + left + "'");
       }
       return holds(
-          members.stream().map(ProjectName::normalise).anyMatch(left.text()::equals), false);
+          members.stream().map(ProjectName::normalise).anyMatch(left.text()::equals),
+          /* equal= */ false);
     }
 
     /// Compares as versions where the variable is one and the other side can be; else as text.

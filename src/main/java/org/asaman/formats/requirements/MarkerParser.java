@@ -80,12 +80,12 @@ record MarkerParser(Scanner scanner) {
     Optional<String> variable = scanner.take(VARIABLE);
     if (variable.isPresent()) {
       String name = variable.get().replace('.', '_');
-      return new Operand(
-          true, name.equals("python_implementation") ? "platform_python_implementation" : name);
+      return Operand.variable(
+          name.equals("python_implementation") ? "platform_python_implementation" : name);
     }
     String string =
         scanner.take(STRING).orElseThrow(() -> scanner.expected("a variable or a quoted string"));
-    return new Operand(false, PythonString.unescape(string.substring(1, string.length() - 1)));
+    return Operand.literal(PythonString.unescape(string.substring(1, string.length() - 1)));
   }
 
   private String operator() {

@@ -50,9 +50,14 @@ public record RequirementsReader(
   private static final Pattern OTHER_SCHEME = Pattern.compile("(?i)https?:.*");
 
   /// A reader for files that belong to no project.
-  public RequirementsReader(
-      Map<String, String> environment, Path workingFolder, boolean installed) {
-    this(environment, workingFolder, installed, _ -> Optional.empty());
+  public RequirementsReader(Map<String, String> environment, Path workingFolder) {
+    this(environment, workingFolder, /* installed= */ false, _ -> Optional.empty());
+  }
+
+  /// A reader for a list of packages to install. It expands no environment variables.
+  public static RequirementsReader forInstalled(
+      Path workingFolder, Function<DirectReference, Optional<Target>> local) {
+    return new RequirementsReader(Map.of(), workingFolder, /* installed= */ true, local);
   }
 
   /// Whether a resolver wrote the file. If it lists nothing, the project has no dependencies.
@@ -64,7 +69,7 @@ public record RequirementsReader(
   /// list.
   public RequirementsFile read(Path file, List<Problem> problems) {
     Reading reading = new Reading(problems);
-    reading.file(file, new Origin(file.toString(), 0), false);
+    reading.file(file, new Origin(file.toString(), 0), /* constraint= */ false);
     return new RequirementsFile(
         file, reading.files, reading.lines, reading.constraints, reading.optionLines);
   }
@@ -74,7 +79,7 @@ public record RequirementsReader(
   /// @throws AsamanException with every problem there is
   public List<RequirementLine> lines(Path file, String text) {
     Reading reading = new Reading(new ArrayList<>());
-    reading.text(file, text, false);
+    reading.text(file, text, /* constraint= */ false);
     AsamanException.throwIfAny(reading.problems);
     return reading.lines;
   }

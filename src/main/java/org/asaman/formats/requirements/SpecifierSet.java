@@ -60,7 +60,7 @@ public record SpecifierSet(List<Specifier> clauses) {
 
   /// The newest version that meets every clause: a pre-release only if that is allowed, a clause
   /// names one or nothing else is there.
-  public Optional<Version> pick(Collection<Version> versions, boolean prereleases) {
+  public Optional<Version> pick(Collection<Version> versions, Prereleases prereleases) {
     List<String> spellings = versions.stream().map(Version::toString).toList();
     return pickSpelling(spellings, prereleases).map(Version::parse);
   }
@@ -68,11 +68,11 @@ public record SpecifierSet(List<Specifier> clauses) {
   /// The same of texts, as it is spelled there.
   ///
   /// @throws IllegalArgumentException if `===` chose a text that is no version
-  public Optional<String> pickSpelling(List<String> spellings, boolean prereleases) {
+  public Optional<String> pickSpelling(List<String> spellings, Prereleases prereleases) {
     List<String> meeting = spellings.stream().filter(this::contains).toList();
     List<Version> versions = meeting.stream().flatMap(s -> Version.tryParse(s).stream()).toList();
     boolean all =
-        prereleases
+        prereleases == Prereleases.ALLOW
             || clauses.stream().anyMatch(Specifier::wantsPrereleases)
             || versions.stream().allMatch(Version::isPrerelease);
     return meeting.stream()

@@ -122,7 +122,7 @@ record TargetParser(Path workingFolder, Origin origin, List<Hash> hashes) {
                       "pin a whole git commit (@HASH), or " + NAME_A_RELEASE));
       return new Target.Git(
           name.orElseGet(() ->
-              DirectReference.parse(text, false)
+              DirectReference.parse(text, /* editable= */ false)
                   .flatMap(DirectReference::name)
                   .orElseThrow(() -> origin.refuse("names no project", "write NAME @ URL"))),
           Optional.empty(),

@@ -141,7 +141,14 @@ public record Version(
   }
 
   private Version development(List<BigInteger> numbers) {
-    return new Version(epoch, numbers, "", BigInteger.ZERO, null, BigInteger.ZERO, List.of());
+    return new Version(
+        epoch,
+        numbers,
+        /* pre= */ "",
+        /* preNumber= */ BigInteger.ZERO,
+        /* post= */ null,
+        /* dev= */ BigInteger.ZERO,
+        /* localParts= */ List.of());
   }
 
   /// Whether both have the same epoch, release and pre-release, so differ at most in what follows.

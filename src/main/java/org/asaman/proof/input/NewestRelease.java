@@ -4,6 +4,7 @@ import java.util.List;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.Prereleases;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.SpecifierSet;
@@ -27,7 +28,7 @@ final class NewestRelease {
     return new Release(
         name,
         SpecifierSet.ANY
-            .pick(versions, false)
+            .pick(versions, Prereleases.IF_NEEDED)
             .orElseThrow(() ->
                 AsamanException.usage(
                     "'"

@@ -129,9 +129,9 @@ public final class RequirementSet {
       // It now speaks of another extra than the user's, so it equals no other comparison.
       case Marker.Comparison one when Requires.variable(one).equals("extra") ->
           new Marker.Comparison(
-              new Marker.Operand(true, "extra " + extra),
+              Marker.Operand.variable("extra " + extra),
               "==",
-              new Marker.Operand(false, one.toString()));
+              Marker.Operand.literal(one.toString()));
       case Marker.Comparison one -> one;
     };
   }

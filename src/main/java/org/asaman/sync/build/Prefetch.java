@@ -28,6 +28,7 @@ import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.requirements.Prereleases;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
@@ -109,7 +110,10 @@ final class Prefetch implements AutoCloseable {
       indexes = planner.hermeticIndexes(request, List.of(target.input()), target.markers());
       sources =
           new Sources(
-              store, indexes.sdists(), _ -> false, Version.parse(target.python().version()));
+              store,
+              indexes.sdists(),
+              _ -> Prereleases.IF_NEEDED,
+              Version.parse(target.python().version()));
       channel = planner.channel(request);
       Supplier<PinnedToolchain> solver =
           plan.project().needsNewLock()

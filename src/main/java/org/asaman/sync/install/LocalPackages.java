@@ -38,7 +38,7 @@ record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
     }
     if (!part.noProject()
         && EnvironmentAdapter.of(request.installer()).installsUnlistedRoot(request.root())) {
-      folders.add(new LocalFolder(request.root(), true));
+      folders.add(LocalFolder.editableAt(request.root()));
     }
     return new LocalPackages(
         (part.noProject() || PackageManager.UV.isProjectLock(request.input()))
@@ -89,7 +89,7 @@ record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
         projects.stream()
             .filter(path -> root.equals(Optional.of(path)))
             .filter(path -> folders.stream().noneMatch(folder -> folder.path().equals(path)))
-            .map(path -> new LocalFolder(path, true));
+            .map(LocalFolder::editableAt);
     return new LocalPackages(root, Stream.concat(folders.stream(), legacy).toList());
   }
 

@@ -108,7 +108,7 @@ public enum OutputFormat {
   public List<PackageEntry> listed(Path file, String text) {
     return switch (this) {
       case REQUIREMENTS ->
-          new RequirementsReader(Map.of(), Path.of(""), false)
+          new RequirementsReader(Map.of(), Path.of(""))
               .lines(file, text).stream().map(PackageEntry::of).toList();
       case PYLOCK ->
           Table.parseLock(file.toString(), text, "").tables("packages").stream()

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.index.Sdist;
 import org.asaman.engine.output.WheelFolder;
 import org.asaman.formats.requirements.ArchiveName;
+import org.asaman.formats.requirements.Prereleases;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
@@ -27,7 +28,7 @@ record ResolvedRequirement(ProjectName name, Optional<Version> version, String l
   /// the name has none, to the only version in the folder.
   ///
   /// @throws IllegalArgumentException if the package or its version cannot be determined
-  static ResolvedRequirement of(RequirementLine line, WheelFolder wheels, boolean prereleases) {
+  static ResolvedRequirement of(RequirementLine line, WheelFolder wheels, Prereleases prereleases) {
     if (line.target() instanceof Target.Git git) {
       return ofCommit(git, wheels);
     }
@@ -92,7 +93,7 @@ record ResolvedRequirement(ProjectName name, Optional<Version> version, String l
           name,
           Optional.of(version)
               .filter(versions::contains)
-              .or(() -> SpecifierSet.pinnedTo(version).pick(versions, true)),
+              .or(() -> SpecifierSet.pinnedTo(version).pick(versions, Prereleases.ALLOW)),
           name + "==" + version);
     }
     if (versions.size() > 1) {

@@ -20,6 +20,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.LineOption;
 import org.asaman.formats.requirements.OptionLine;
 import org.asaman.formats.requirements.PortablePath;
+import org.asaman.formats.requirements.Prereleases;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -116,7 +117,8 @@ public record VerifiedFileGenerator(
       throw new AsamanException(source.refusal(original.origin()));
     }
     RequirementLine line = applyConstraints(original, file);
-    boolean prereleases = line.target().name().map(file.options()::prereleases).orElse(false);
+    Prereleases prereleases =
+        line.target().name().map(file.options()::prereleases).orElse(Prereleases.IF_NEEDED);
     ResolvedRequirement resolved = ResolvedRequirement.of(line, wheels, prereleases);
     ProjectName name = resolved.name();
     if (skipped.contains(name)) {

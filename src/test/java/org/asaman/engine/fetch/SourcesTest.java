@@ -18,6 +18,7 @@ import org.asaman.formats.config.Config;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Prereleases;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
@@ -77,7 +78,7 @@ class SourcesTest {
             store,
             new PackageIndex(
                 UsualIndex.OPTIONS, () -> IndexConfiguration.of(index.index()), Map.of()),
-            _ -> false,
+            _ -> Prereleases.IF_NEEDED,
             Version.parse("3.12"));
     return sources.uploadTime(
         sources.get(

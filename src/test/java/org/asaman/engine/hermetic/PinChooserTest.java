@@ -44,6 +44,7 @@ import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.requirements.Prereleases;
 import org.asaman.formats.requirements.Version;
 import org.asaman.testing.Needed;
 import org.asaman.testing.SdistBuilder;
@@ -167,7 +168,7 @@ final class PinChooserTest {
       CondaForge channel = channel(store);
       PackageIndex index = index(store, "--no-index --find-links " + folder);
       SourcePackage source =
-          new Sources(store, index, _ -> false, Version.parse("3.11"))
+          new Sources(store, index, _ -> Prereleases.IF_NEEDED, Version.parse("3.11"))
               .get(new SdistRequest.File(sdist, Owners.settings(folder.resolve("r.txt"))));
       PinnedToolchain shared = channel.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
       PackagePins pins =

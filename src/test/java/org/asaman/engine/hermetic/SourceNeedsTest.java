@@ -18,6 +18,7 @@ import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.CondaRequest;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.Prereleases;
 import org.asaman.formats.requirements.Version;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,7 +33,8 @@ class SourceNeedsTest {
     files.forEach((path, text) ->
         entries.put(path, new SourceTree.Entry.File(store.put(text.getBytes(UTF_8)))));
     Sources sources =
-        new Sources(store, PackageIndex.none("here"), _ -> false, Version.parse("3.11"));
+        new Sources(
+            store, PackageIndex.none("here"), _ -> Prereleases.IF_NEEDED, Version.parse("3.11"));
     return new SourceNeeds(sources.get(new SourceTree(entries), folder, PackageConfig.NONE), store);
   }
 

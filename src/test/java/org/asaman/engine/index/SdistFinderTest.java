@@ -16,6 +16,7 @@ import org.asaman.engine.store.Store;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Prereleases;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
@@ -228,13 +229,13 @@ class SdistFinderTest {
 
   @ParameterizedTest
   @CsvSource({
-    "'', false, foo-1.9.tar.gz",
-    "'<1.5', false, foo-1.0.tar.gz",
-    "'', true, foo-2.0rc1.tar.gz",
-    "'>=2.0rc1', false, foo-2.0rc1.tar.gz",
-    "'>=1.95', false, foo-2.0rc1.tar.gz", // there is nothing else
+    "'', IF_NEEDED, foo-1.9.tar.gz",
+    "'<1.5', IF_NEEDED, foo-1.0.tar.gz",
+    "'', ALLOW, foo-2.0rc1.tar.gz",
+    "'>=2.0rc1', IF_NEEDED, foo-2.0rc1.tar.gz",
+    "'>=1.95', IF_NEEDED, foo-2.0rc1.tar.gz", // there is nothing else
   })
-  void choosesAsPipDoes(String specifier, boolean prereleases, String expected) {
+  void choosesAsPipDoes(String specifier, Prereleases prereleases, String expected) {
     with("foo-1.0.tar.gz", "foo-1.9.tar.gz", "foo-2.0rc1.tar.gz", "foo-1.9.5-py3-none-any.whl")
         .with("foo-3.0.tar.gz", Map.of("yanked", ""))
         .with("foo-1.9.1.tar.gz", Map.of("requires-python", ">=3.12"))
@@ -251,7 +252,8 @@ class SdistFinderTest {
   void whatPythonAFileNeedsIsIgnoredIfItCannotBeRead() {
     with("foo-0.1.tar.gz", Map.of("requires-python", "nonsense"));
 
-    assertThat(finder().choose(FOO, SpecifierSet.ANY, false, PYTHON, List.of())).isNotNull();
+    assertThat(finder().choose(FOO, SpecifierSet.ANY, Prereleases.IF_NEEDED, PYTHON, List.of()))
+        .isNotNull();
   }
 
   @Test
@@ -259,7 +261,13 @@ class SdistFinderTest {
     with("foo-1.0.tar.gz", "foo-1.9.tar.gz");
 
     Sdist chosen =
-        finder().choose(FOO, SpecifierSet.ANY, false, PYTHON, List.of(hash("foo-1.0.tar.gz")));
+        finder()
+            .choose(
+                FOO,
+                SpecifierSet.ANY,
+                Prereleases.IF_NEEDED,
+                PYTHON,
+                List.of(hash("foo-1.0.tar.gz")));
 
     assertThat(chosen.version()).isEqualTo(ONE);
   }
@@ -270,7 +278,10 @@ class SdistFinderTest {
 
     assertProblem(
             Problem.NotFound.class,
-            () -> finder().choose(FOO, SpecifierSet.parse(">=2"), false, PYTHON, List.of()))
+            () ->
+                finder()
+                    .choose(
+                        FOO, SpecifierSet.parse(">=2"), Prereleases.IF_NEEDED, PYTHON, List.of()))
         .hasMessageContaining("a source distribution of foo >=2")
         .hasMessageContaining("there are 1.9, 1.0");
   }

@@ -50,7 +50,7 @@ class ToolSettingsTest {
             Optional.empty(),
             List.of(),
             List.of(),
-            false,
+            /* noIndex= */ false,
             List.of(),
             ManagerSettings.indexes(folder.resolve(lock), environment, Map.of(), open::index));
     return new PackageIndex(

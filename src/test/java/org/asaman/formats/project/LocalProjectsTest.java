@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.formats.requirements.Target;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,7 +48,7 @@ final class LocalProjectsTest {
     write(".git/packed-refs", HEAD + " refs/heads/main\n");
     Path file = folder.resolve("r.txt");
     Target target =
-        new RequirementsReader(Map.of(), folder, true, new LocalProjects(folder, file)::identify)
+        RequirementsReader.forInstalled(folder, new LocalProjects(folder, file)::identify)
             .lines(file, line.replace("HEAD", HEAD).replace("ROOT", folder.toUri().toString()))
             .getFirst()
             .target();

@@ -47,7 +47,9 @@ record PipAnswers(Path folder) {
         options.findLinks().stream().map(f -> f.replace(folder + "/", "")).toList());
     ArrayNode allReleases = global.putArray("allReleases");
     ArrayNode onlyFinal = global.putArray("onlyFinal");
-    options.prereleases().forEach((name, taken) -> (taken ? allReleases : onlyFinal).add(name));
+    options
+        .prereleases()
+        .forEach((name, taken) -> (taken == Prereleases.ALLOW ? allReleases : onlyFinal).add(name));
     global.put("requireHashes", options.requireHashes());
     texts(global.putArray("trustedHosts"), options.trustedHosts());
     return out;

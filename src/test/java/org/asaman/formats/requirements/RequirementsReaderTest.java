@@ -140,7 +140,7 @@ class RequirementsReaderTest {
     assertThat(file.optionLines().getFirst().text())
         .isEqualTo("--index-url https://${USER}:${PASS}@h.example/simple");
     assertThat(file.lines().getFirst().target()).hasToString("foo-1.0.tar.gz");
-    assertThat(Wording.oneLine(unbuildable(file.lines(), true).getFirst()))
+    assertThat(Wording.oneLine(unbuildable(file.lines(), /* hashesRequired= */ true).getFirst()))
         .doesNotContain("secret");
   }
 
@@ -206,7 +206,7 @@ class RequirementsReaderTest {
         """
             .formatted(A));
     List<RequirementLine> lines = read().lines();
-    assertThat(unbuildable(lines, true))
+    assertThat(unbuildable(lines, /* hashesRequired= */ true))
         .extracting(p -> Wording.oneLine(p).replaceFirst(";.*", "").replace(folder + "/", ""))
         .containsExactly(
             "r.txt:2: 'foo==1.0' has no hash",
@@ -214,7 +214,7 @@ class RequirementsReaderTest {
             "r.txt:4: 'foo' has no single version",
             "r.txt:5: 'foo-1.0.tar.gz' has no hash",
             "r.txt:8: 'foo.tar.lz' is not an archive that can be read");
-    assertThat(unbuildable(lines, false)).hasSize(1);
+    assertThat(unbuildable(lines, /* hashesRequired= */ false)).hasSize(1);
   }
 
   @Test
@@ -224,8 +224,8 @@ class RequirementsReaderTest {
     GlobalOptions options = read().options();
     assertThat(options.indexUrl()).contains("https://one.example");
     assertThat(options.extraIndexUrls()).containsExactly("https://two.example");
-    assertThat(options.prereleases(ProjectName.of("bar"))).isTrue();
-    assertThat(options.prereleases(ProjectName.of("Foo"))).isFalse();
+    assertThat(options.prereleases(ProjectName.of("bar"))).isEqualTo(Prereleases.ALLOW);
+    assertThat(options.prereleases(ProjectName.of("Foo"))).isEqualTo(Prereleases.IF_NEEDED);
   }
 
   private static List<Problem> unbuildable(List<RequirementLine> lines, boolean hashesRequired) {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.formats.requirements.Marker;
+import org.asaman.formats.requirements.Prereleases;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.SpecifierSet;
@@ -70,7 +71,7 @@ public final class LegacyPep440 {
 
   private static Optional<String> pick(JsonNode question) {
     List<String> versions = question.path("vs").valueStream().map(JsonNode::asString).toList();
-    return SpecifierSet.parse(text(question, "spec")).pickSpelling(versions, false);
+    return SpecifierSet.parse(text(question, "spec")).pickSpelling(versions, Prereleases.IF_NEEDED);
   }
 
   private static boolean evaluate(JsonNode question) {

@@ -82,7 +82,7 @@ public record LockedPackages(
                       new DirectReference(
                               line.project(),
                               line.target().fileName().orElseThrow(),
-                              false,
+                              /* editable= */ false,
                               Optional.empty())
                           .dependency()
                           .version()
