@@ -13,6 +13,7 @@ import org.asaman.engine.source.SdistListing;
 import org.asaman.engine.store.CachedJson;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.archive.Limits;
+import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -80,7 +81,7 @@ public record CanonicalForms(Store store, long epoch) {
     return Digest.ofLines(
         "canonical wheel 4",
         source.sdist().digest().toString(),
-        source.config().wheel().buildTag().toString(),
+        source.config().get(PackageSettings.BUILD_TAG).toString(),
         built.wheel().toString(),
         built.fileName(),
         source.subject(),
@@ -96,7 +97,10 @@ public record CanonicalForms(Store store, long epoch) {
         wheel.checkRequested(source.name(), source.version());
         CanonicalWheel canonical =
             CanonicalWheel.write(
-                wheel, folder.resolve("canonical"), epoch, source.config().wheel().buildTag());
+                wheel,
+                folder.resolve("canonical"),
+                epoch,
+                source.config().get(PackageSettings.BUILD_TAG));
         Map<String, Digest> code = wheel.machineCode();
         Set<String> given =
             code.isEmpty() || source.isFolder()

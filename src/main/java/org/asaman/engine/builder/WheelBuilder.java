@@ -137,7 +137,7 @@ public record WheelBuilder(
 
     // The automatic build tag comes last, so that turning it on repeats no build and no repair.
     return new Finished(
-        source.config().wheel().autoBuildTag() && !raw ? forms.withAutoBuildTag(wheel) : wheel,
+        source.config().autoBuildTag() && !raw ? forms.withAutoBuildTag(wheel) : wheel,
         system.bundlesLibraries() ? wheel : plain,
         repaired,
         last.filter(_ -> system.rules().shipsFiles()).orElse(form));

@@ -53,7 +53,7 @@ public record PinChooser(
                 needs.hasNativeCode()
                     || !needs.speedUps().isEmpty()
                     || needs.external(markers).isPresent());
-    if (compiles || !libraries.isEmpty() || !source.config().wheel().included().isEmpty()) {
+    if (compiles || !libraries.isEmpty() || !source.config().includedPaths().isEmpty()) {
       tools.addAll(wanted.compilers(shared.spec()));
       libraries.addAll(wanted.found(channel::libraries, false));
     }

@@ -23,6 +23,7 @@ import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
@@ -57,7 +58,7 @@ public record LoadTest(
     return OperatingSystem.current() == OperatingSystem.LINUX
         && (!wheel.pure()
             || published.hasMachineCode()
-            || wheel.source().config().wheel().imports().isPresent());
+            || wheel.source().config().get(PackageSettings.IMPORTS).isPresent());
   }
 
   public Tried run(BuiltWheel wheel, RunWheels.Dependencies dependencies, PublishedFiles published)
@@ -67,8 +68,7 @@ public record LoadTest(
         BuildRules.NEWEST
             .defaults(Platform.BUILDER)
             .under(source.config(), source.installer(), source.release())
-            .wheel()
-            .imports();
+            .get(PackageSettings.IMPORTS);
     LoadAction.Wheel built = LoadAction.Wheel.built(wheel, system);
     Answer answer =
         ask(wheel.release(), actions.of(built, dependencies, imports, runner.toolchains()));
@@ -225,7 +225,7 @@ public record LoadTest(
                 .defaults(Platform.BUILDER)
                 .under(
                     config.of(release.name(), release.version()), InstallerSettings.NONE, release))
-        .flatMap(config -> config.wheel().imports().stream())
+        .flatMap(config -> config.get(PackageSettings.IMPORTS).stream())
         .findFirst();
   }
 

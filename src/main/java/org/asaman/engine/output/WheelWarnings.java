@@ -13,7 +13,8 @@ import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.repair.Repaired;
 import org.asaman.engine.toolchain.BuildRules;
-import org.asaman.formats.config.WheelSettings;
+import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.wheel.WheelName;
 
@@ -55,16 +56,18 @@ public record WheelWarnings(
           "its build only copied machine code from the sdist, so nobody here compiled it: "
               + Wording.some(made.copied(), MOST_SHOWN));
     }
-    WheelSettings settings = made.source().config().wheel();
+    PackageConfig settings = made.source().config();
     if (!rules.shipsFiles()
-        && (settings.include().isPresent() || settings.systemLibraries().isPresent())) {
+        && (settings.get(PackageSettings.INCLUDE).isPresent()
+            || settings.get(PackageSettings.SYSTEM_LIBRARIES).isPresent())) {
       warnings.add(
           "'include' and 'system-libraries' change nothing here; run asaman lock --hermetic --upgrade");
     }
     WheelName name = WheelName.parse(made.fileName());
     if (settings.autoBuildTag()
         ? !name.hasAutoBuildTag()
-        : settings.buildTag().isPresent() && !settings.buildTag().equals(name.build())) {
+        : settings.get(PackageSettings.BUILD_TAG).isPresent()
+            && !settings.get(PackageSettings.BUILD_TAG).equals(name.build())) {
       warnings.add("'build-tag' changes nothing in a raw wheel");
     }
     bundled(made, Repaired.Bundled::isGpl)

@@ -159,7 +159,7 @@ public record ProjectBuild(
   private void warnOfSettings(SourcePackage source) {
     if (!source.environment().isEmpty()
         || !source.configSettings().isEmpty()
-        || !source.config().wheel().facts().isEmpty()
+        || !source.config().wheelFacts().isEmpty()
         || !source.installer().extraRequires().isEmpty()) {
       listener.warn(
           "asaman verify does not apply your build variables, config-settings, include, system-libraries, build-tag or extra build dependencies, so this release may not match; move them into the build backend's own settings");

@@ -2,7 +2,6 @@ package org.asaman.engine.project;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -12,7 +11,8 @@ import org.asaman.engine.frontend.BuildVariables;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.PackageConfig;
-import org.asaman.formats.config.WheelSettings;
+import org.asaman.formats.config.PackageSetting;
+import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.Table;
 
@@ -41,18 +41,11 @@ public final class ProjectSettings {
         .removeIf(
             name -> !BuildVariables.VERSION_VARIABLES.contains(name.replaceFirst("_FOR_.*", "")));
     variables.putAll(own.environment());
-    return new PackageConfig(
-        Optional.empty(),
-        List.of(),
-        variables,
-        new TreeMap<>(),
-        List.of(),
-        List.of(),
-        directory,
-        own.timeout(),
-        own.network(),
-        own.libraries(),
-        WheelSettings.NONE,
-        own.file());
+    return own.only(PackageSetting.Stage.BUILD)
+        .reset(PackageSettings.BUILD_REQUIRES)
+        .reset(PackageSettings.EXTRA_BUILD_REQUIRES)
+        .reset(PackageSettings.CONFIG_SETTINGS)
+        .with(PackageSettings.ENVIRONMENT, variables)
+        .with(PackageSettings.DIRECTORY, directory);
   }
 }

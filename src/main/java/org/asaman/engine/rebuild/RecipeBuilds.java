@@ -49,7 +49,8 @@ import org.asaman.engine.toolchain.CondaForge;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.PackageConfig;
-import org.asaman.formats.config.WheelSettings;
+import org.asaman.formats.config.PackageSetting;
+import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Release;
@@ -275,30 +276,22 @@ public record RecipeBuilds(
   }
 
   private static SourcePackage with(SourcePackage source, Tools tools) {
-    return switch (tools) {
-      case Tools.Resolved(List<String> pins, Instant _) -> with(source, pins, false);
-      case Tools.Exact _ -> with(source, List.of(), true);
-    };
-  }
-
-  /// The source with these pins beside what it asks for, or instead of that.
-  private static SourcePackage with(SourcePackage source, List<String> pins, boolean instead) {
-    PackageConfig own = source.config();
     PackageConfig config =
-        new PackageConfig(
-            instead ? Optional.of(List.of()) : own.buildRequires(),
-            pins,
-            new TreeMap<>(own.environment()),
-            new TreeMap<>(own.configSettings()),
-            own.patches(),
-            own.sources(),
-            own.directory(),
-            own.timeout(),
-            own.network(),
-            own.libraries(),
-            WheelSettings.NONE,
-            own.file());
-    return source.with(config);
+        source
+            .config()
+            .only(
+                PackageSetting.Stage.FETCH,
+                PackageSetting.Stage.PREPARE,
+                PackageSetting.Stage.BUILD);
+    return source.with(
+        switch (tools) {
+          case Tools.Resolved(List<String> pins, Instant _) ->
+              config.with(PackageSettings.EXTRA_BUILD_REQUIRES, pins);
+          case Tools.Exact _ ->
+              config
+                  .with(PackageSettings.BUILD_REQUIRES, Optional.of(List.of()))
+                  .reset(PackageSettings.EXTRA_BUILD_REQUIRES);
+        });
   }
 
   /// The date for build tools that the user named.

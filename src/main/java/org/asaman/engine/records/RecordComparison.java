@@ -247,7 +247,7 @@ public final class RecordComparison {
       compare(
           "build-tag",
           expected.wheel().hasAutoBuildTag() ? "auto" : "",
-          config.wheel().autoBuildTag() ? "auto" : "");
+          config.autoBuildTag() ? "auto" : "");
     }
   }
 

@@ -89,7 +89,7 @@ public record RepairActions(
     request.put("wheel", wheel.fileName());
     request.put("umask", variant.umask());
     if (system.rules().shipsFiles()) {
-      Map<String, String> included = new TreeMap<>(source.config().wheel().included());
+      Map<String, String> included = new TreeMap<>(source.config().includedPaths());
       included.replaceAll((_, path) -> system.method().includedPath(path));
       request.put("include", included);
       request.put("system-libraries", system.leftToSystem(source));

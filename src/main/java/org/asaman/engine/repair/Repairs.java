@@ -72,7 +72,7 @@ public record Repairs(
       throws InterruptedException {
     Repair repair = target.bundlesLibraries() ? asked.grafting() : asked;
     boolean byContent =
-        target.rules().shipsFiles() && (compiled || !source.config().wheel().included().isEmpty());
+        target.rules().shipsFiles() && (compiled || !source.config().includedPaths().isEmpty());
     return repair.isNone() || (wheel.isForAnyPlatform() && !byContent)
         ? Optional.empty()
         : Optional.of(of(source, wheel, repair, variant, fresh));

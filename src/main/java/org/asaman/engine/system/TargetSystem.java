@@ -35,6 +35,7 @@ import org.asaman.engine.toolchain.InstalledToolchain;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinFile;
 
@@ -184,7 +185,7 @@ public sealed interface TargetSystem permits Host, Image, PinnedCompilers, Herme
   default List<String> leftToSystem(SourcePackage source) {
     return Stream.concat(
             Stream.of("libcuda", "libnvidia-*"),
-            source.config().wheel().systemLibraries().orElse(List.of()).stream()
+            source.config().get(PackageSettings.SYSTEM_LIBRARIES).orElse(List.of()).stream()
                 .flatMap(name ->
                     Stream.concat(
                         Stream.of(name), libraries(source.pins()).ofCondaPackage(name).stream())))

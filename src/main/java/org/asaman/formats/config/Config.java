@@ -4,7 +4,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -76,7 +75,7 @@ public record Config(
         .reduce(
             file.isEmpty()
                 ? PackageConfig.NONE
-                : PackageConfig.of(Map.of(), "", new SettingsFile(file, false)),
+                : PackageConfig.empty(new SettingsFile(file, /* hasTable= */ false)),
             PackageConfig::with);
   }
 

@@ -2,8 +2,6 @@ package org.asaman.formats.config;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -20,15 +18,12 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.Wording;
 import org.asaman.formats.project.InlineScript;
 import org.asaman.formats.project.ProjectRoot;
-import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.snapshot.FileSnapshot;
@@ -40,7 +35,6 @@ public record ConfigReader(Path folder) {
   static final String FILE = "asaman.toml";
   static final String PYPROJECT = "pyproject.toml";
   private static final long LIMIT = 4L << 20;
-  private static final long PATCH_LIMIT = 16L << 20;
   private static final long LONGEST_TIMEOUT = 31_536_000;
 
   /// Options of the command line that a project can set for itself. None of them weakens the
@@ -59,11 +53,6 @@ public record ConfigReader(Path folder) {
           TEXTS,
           PATHS,
           SWITCHES);
-
-  private static final String PACKAGE_KEYS =
-      "build-requires extra-build-requires environment config-settings patches sources directory"
-          + " timeout allow-network libraries "
-          + WheelSettings.KEYS;
 
   /// What `[tool.asaman]` of a pyproject.toml may hold for the build backend `asaman.backend`.
   private static final List<String> BACKEND_KEYS = List.of("backend", "backend-path");
@@ -165,7 +154,9 @@ public record ConfigReader(Path folder) {
     Table sync = table.tableOrEmpty("sync");
     return new Config(
         table.file(),
-        packages.keys().stream().map(key -> entry(packages, key, PACKAGE_KEYS)).toList(),
+        packages.keys().stream()
+            .map(key -> entry(packages, key, PackageSettings.keys(_ -> true)))
+            .toList(),
         new TreeSet<>(table.parsedAll("seed", ProjectName::of)),
         new TreeSet<>(table.parsedAll("allow-binary", ProjectName::of)),
         new TreeSet<>(table.parsedAll("only-binary", ProjectName::of)),
@@ -344,57 +335,7 @@ public record ConfigReader(Path folder) {
     }
     Table table = packages.table(key);
     table.allowOnly(keys, "");
-    return new Config.Entry(which.name(), which.specifier(), settings(table));
-  }
-
-  private PackageConfig settings(Table table) {
-    return new PackageConfig(
-        table.has("build-requires")
-            ? Optional.of(requirements(table, "build-requires"))
-            : Optional.empty(),
-        requirements(table, "extra-build-requires"),
-        environment(table),
-        configSettings(table),
-        table.parsedAll("patches", name -> patch(table, name)),
-        table.tables("sources").stream().map(this::source).toList(),
-        table.has("directory") ? inside(table, "directory") : "",
-        timeout(table),
-        table.isTrue("allow-network"),
-        table.has("libraries")
-            ? Optional.of(table.parsedAll("libraries", ConfigReader::library))
-            : Optional.empty(),
-        WheelSettings.read(table),
-        new SettingsFile(table.file(), true));
-  }
-
-  /// A name with versions, and no more: conda's syntax could also name a channel or an address.
-  private static String library(String text) {
-    if (text.length() > 200 || !text.matches("!?[a-z0-9][a-z0-9_.+-]*( ?[<>=!][\\w.*,<>=!]+)?")) {
-      throw new IllegalArgumentException(
-          "'"
-              + text
-              + "' is not a package of conda-forge; write a name such as \"libpq\" or \"libpq=17\"");
-    }
-    return text;
-  }
-
-  /// The texts as they are written, each of which must be a requirement.
-  private static List<String> requirements(Table table, String key) {
-    List<Requirement> _ = table.parsedAll(key, Requirement::parse);
-    return table.texts(key);
-  }
-
-  private static SortedMap<String, String> environment(Table table) {
-    Table variables = table.tableOrEmpty("environment");
-    SortedMap<String, String> environment = texts(table, "environment");
-    environment.forEach((name, value) -> {
-      try {
-        checkVariable(name, value);
-      } catch (IllegalArgumentException e) {
-        throw variables.refuse(name, String.valueOf(e.getMessage()), "leave it out");
-      }
-    });
-    return environment;
+    return new Config.Entry(which.name(), which.specifier(), new PackageTable(table, this).parse());
   }
 
   /// Throws an IllegalArgumentException for a variable that no setting can give to a build.
@@ -411,39 +352,7 @@ public record ConfigReader(Path folder) {
     }
   }
 
-  private static SortedMap<String, List<String>> configSettings(Table table) {
-    Table values = table.tableOrEmpty("config-settings");
-    SortedMap<String, List<String>> settings = new TreeMap<>();
-    values.keys().forEach(key -> settings.put(key, values.textOrTexts(key)));
-    return settings;
-  }
-
-  private PackageConfig.Patch patch(Table table, String name) {
-    Path file = path(name);
-    try {
-      if (!Files.isRegularFile(file) || Files.size(file) > PATCH_LIMIT) {
-        throw table.refuse("patches", "'" + name + "' is not a file that can be a patch", "");
-      }
-      return new PackageConfig.Patch(name, file, Digest.of(PackageConfig.Patch.read(file)));
-    } catch (IOException e) {
-      throw table.refuse("patches", "'" + name + "' cannot be read (" + Wording.why(e) + ")", "");
-    }
-  }
-
-  private PackageConfig.ExtraSource source(Table table) {
-    table.allowOnly("to url path hashes unpack", "");
-    if (table.has("url") == table.has("path")) {
-      throw table.refuse("url", "a source has either a 'url' or a 'path'", "");
-    }
-    URI url = table.has("url") ? table.address("url") : table.parsed("path", this::path).toUri();
-    List<Hash> hashes = table.hashes();
-    if (hashes.stream().noneMatch(hash -> hash.algorithm().equals("sha256"))) {
-      throw table.refuse("hashes", "a source without a sha256 is not taken", "add it");
-    }
-    return new PackageConfig.ExtraSource(inside(table, "to"), url, hashes, table.isTrue("unpack"));
-  }
-
-  private static Optional<Duration> timeout(Table table) {
+  static Optional<Duration> timeout(Table table) {
     OptionalLong seconds = table.numberIfAny("timeout");
     if (seconds.isEmpty()) {
       return Optional.empty();
@@ -454,16 +363,8 @@ public record ConfigReader(Path folder) {
     return Optional.of(Duration.ofSeconds(seconds.getAsLong()));
   }
 
-  private Path path(String text) {
+  Path path(String text) {
     return folder.resolve(text).toAbsolutePath().normalize();
-  }
-
-  private static String inside(Table table, String key) {
-    String text = table.text(key);
-    if (!isPlainPath(text)) {
-      throw table.refuse(key, "'" + text + "' is not a plain path inside the source", "");
-    }
-    return text;
   }
 
   /// A relative path that stays where it starts.

@@ -19,31 +19,37 @@ public record LockedOrder(List<String> facts) {
     if (config.facts().equals(facts)) {
       return config;
     }
-    String lines = "\n" + String.join("\n", facts) + "\n";
-    String requires = ", " + value("build-requires") + ", ";
-    WheelSettings wheel = config.wheel();
-    return new PackageConfig(
-        config.buildRequires().map(tools -> sorted(tools, requires, tool -> ", " + tool + ", ")),
-        sorted(config.extraBuildRequires(), lines, tool -> "\nextra-build-requires " + tool + "\n"),
-        config.environment(),
-        config.configSettings(),
-        config.patches(),
-        overlap(config.sources())
-            ? config.sources()
-            : sorted(config.sources(), lines, source -> "\n" + source.fact() + "\n"),
-        config.directory(),
-        config.timeout(),
-        config.network(),
-        config.libraries().map(names -> sorted(names, value("libraries"), TomlText::string)),
-        new WheelSettings(
-            wheel.include(),
-            wheel
-                .systemLibraries()
-                .map(names -> sorted(names, value("system-libraries"), TomlText::string)),
-            wheel.buildTag(),
-            wheel.imports(),
-            wheel.autoBuildTag()),
-        config.file());
+    PackageConfig result = config;
+    for (PackageSetting<?> setting : config.configured()) {
+      result = reorder(result, setting);
+    }
+    return result;
+  }
+
+  private <T> PackageConfig reorder(PackageConfig config, PackageSetting<T> setting) {
+    return setting.locking() instanceof PackageSetting.Locked<T> locked
+        ? config.with(setting, locked.reorder().apply(this, config.get(setting)))
+        : config;
+  }
+
+  /// Sorts values that the lock records as `key a, b`.
+  List<String> sortCommaSeparated(String key, List<String> values) {
+    return sorted(values, ", " + value(key) + ", ", text -> ", " + text + ", ");
+  }
+
+  /// Sorts values that the lock records as `key ["a", "b"]`.
+  List<String> sortArray(String key, List<String> values) {
+    return sorted(values, value(key), TomlText::string);
+  }
+
+  /// Sorts values that the lock records on one line each.
+  <T> List<T> sortLines(List<T> values, Function<T, String> line) {
+    return sorted(
+        values, "\n" + String.join("\n", facts) + "\n", value -> "\n" + line.apply(value) + "\n");
+  }
+
+  List<PackageConfig.ExtraSource> sortSources(List<PackageConfig.ExtraSource> sources) {
+    return overlap(sources) ? sources : sortLines(sources, PackageConfig.ExtraSource::fact);
   }
 
   private String value(String key) {

@@ -6,7 +6,8 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,35 +17,21 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.config.PackageSetting.Stage;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.snapshot.FileSnapshot;
-import org.asaman.formats.toml.TomlText;
 
 /// What the user's settings change in the build of one package; [#facts] lists all of it that can
 /// change the wheel.
 ///
-/// @param buildRequires in place of all that the source and its backend ask for
-/// @param extraBuildRequires beside that
-/// @param configSettings for the backend, several values of one key in their order
-/// @param directory the folder of the source that is built, '/'-separated; empty for its top
-/// @param libraries packages of conda-forge that a hermetic build gets; `!NAME` leaves one out, and
-///   an empty list all that asaman finds
+/// @param values the values that differ from their defaults, by key; read them with [#get]
+/// @param autoBuildTag whether the finished wheel gets a build tag from its content. This is a
+///   setting of the whole project and changes no build, so asaman's lock does not list it
 public record PackageConfig(
-    Optional<List<String>> buildRequires,
-    List<String> extraBuildRequires,
-    SortedMap<String, String> environment,
-    SortedMap<String, List<String>> configSettings,
-    List<Patch> patches,
-    List<ExtraSource> sources,
-    String directory,
-    Optional<Duration> timeout,
-    boolean network,
-    Optional<List<String>> libraries,
-    WheelSettings wheel,
-    SettingsFile file) {
+    SortedMap<String, Object> values, boolean autoBuildTag, SettingsFile file) {
 
   /// A unified diff that is applied to a source before it is built.
   ///
@@ -58,6 +45,10 @@ public record PackageConfig(
           file.getFileSystem().getSeparator().equals("\\")
               && Pattern.compile("\n\\+\\+\\+ [^\n]*\r\n").matcher(text).find();
       return (converted ? text.replace("\r\n", "\n") : text).getBytes(ISO_8859_1);
+    }
+
+    String fact() {
+      return "patch " + name + " sha256:" + digest.hash();
     }
   }
 
@@ -75,83 +66,131 @@ public record PackageConfig(
   }
 
   /// Nothing changed.
-  public static final PackageConfig NONE = of(Map.of(), "", SettingsFile.USUAL);
+  public static final PackageConfig NONE = empty(SettingsFile.USUAL);
 
-  static PackageConfig of(Map<String, List<String>> settings, String directory, SettingsFile file) {
-    return new PackageConfig(
-        Optional.empty(),
-        List.of(),
-        new TreeMap<>(),
-        new TreeMap<>(settings),
-        List.of(),
-        List.of(),
-        directory,
-        Optional.empty(),
-        false,
-        Optional.empty(),
-        WheelSettings.NONE,
-        file);
+  static PackageConfig empty(SettingsFile file) {
+    return new PackageConfig(Collections.emptySortedMap(), /* autoBuildTag= */ false, file);
   }
 
-  /// These settings with later ones over them: lists and tables grow, single values are replaced.
+  /// Returns the value of a setting, or its default.
+  @SuppressWarnings("unchecked") // with(setting, value) stores only values of the setting's type.
+  public <T> T get(PackageSetting<T> setting) {
+    return (T) values.getOrDefault(setting.key(), setting.defaultValue());
+  }
+
+  public Optional<List<String>> buildRequires() {
+    return get(PackageSettings.BUILD_REQUIRES);
+  }
+
+  public List<String> extraBuildRequires() {
+    return get(PackageSettings.EXTRA_BUILD_REQUIRES);
+  }
+
+  public SortedMap<String, String> environment() {
+    return get(PackageSettings.ENVIRONMENT);
+  }
+
+  public SortedMap<String, List<String>> configSettings() {
+    return get(PackageSettings.CONFIG_SETTINGS);
+  }
+
+  public List<Patch> patches() {
+    return get(PackageSettings.PATCHES);
+  }
+
+  public List<ExtraSource> sources() {
+    return get(PackageSettings.SOURCES);
+  }
+
+  public String directory() {
+    return get(PackageSettings.DIRECTORY);
+  }
+
+  public Optional<Duration> timeout() {
+    return get(PackageSettings.TIMEOUT);
+  }
+
+  public boolean network() {
+    return get(PackageSettings.ALLOW_NETWORK);
+  }
+
+  public Optional<List<String>> libraries() {
+    return get(PackageSettings.LIBRARIES);
+  }
+
+  public SortedMap<String, String> includedPaths() {
+    return get(PackageSettings.INCLUDE).orElseGet(TreeMap::new);
+  }
+
+  /// Returns the settings that differ from their defaults, in declaration order.
+  List<PackageSetting<?>> configured() {
+    return PackageSettings.all().stream()
+        .filter(setting -> values.containsKey(setting.key()))
+        .toList();
+  }
+
+  /// Returns a copy in which a setting has this value.
+  public <T> PackageConfig with(PackageSetting<T> setting, T value) {
+    SortedMap<String, Object> copy = new TreeMap<>(values);
+    if (value.equals(setting.defaultValue())) {
+      copy.remove(setting.key());
+    } else {
+      copy.put(setting.key(), value);
+    }
+    return new PackageConfig(Collections.unmodifiableSortedMap(copy), autoBuildTag, file);
+  }
+
+  /// Merges later settings into these, each as its declaration says.
   PackageConfig with(PackageConfig later) {
-    return new PackageConfig(
-        later.buildRequires.or(() -> buildRequires),
-        joined(extraBuildRequires, later.extraBuildRequires),
-        merged(environment, later.environment),
-        merged(configSettings, later.configSettings),
-        joined(patches, later.patches),
-        joined(sources, later.sources),
-        later.directory.isEmpty() ? directory : later.directory,
-        later.timeout.or(() -> timeout),
-        network || later.network,
-        later
-            .libraries
-            .map(more -> more.isEmpty() ? more : joined(libraries.orElse(List.of()), more))
-            .or(() -> libraries),
-        wheel.with(later.wheel),
-        later.file);
+    PackageConfig result =
+        new PackageConfig(values, autoBuildTag || later.autoBuildTag, later.file);
+    for (PackageSetting<?> setting : later.configured()) {
+      result = result.merge(setting, later);
+    }
+    return result;
+  }
+
+  private <T> PackageConfig merge(PackageSetting<T> setting, PackageConfig later) {
+    return with(setting, setting.merge().apply(get(setting), later.get(setting)));
+  }
+
+  /// Keeps only the settings of these stages, and drops the automatic build tag.
+  public PackageConfig only(Stage... stages) {
+    PackageConfig result = empty(file);
+    for (PackageSetting<?> setting : configured()) {
+      if (List.of(stages).contains(setting.stage())) {
+        result = result.merge(setting, this);
+      }
+    }
+    return result;
+  }
+
+  /// Returns a copy in which a setting has its default value.
+  public <T> PackageConfig reset(PackageSetting<T> setting) {
+    return with(setting, setting.defaultValue());
   }
 
   /// These defaults without the libraries that the user names, and without what the installer's
   /// settings give.
   PackageConfig without(PackageConfig user, InstallerSettings installer) {
-    SortedMap<String, String> variables = new TreeMap<>(environment);
+    SortedMap<String, String> variables = new TreeMap<>(environment());
     variables.keySet().removeAll(installer.variables().keySet());
-    SortedMap<String, List<String>> settings = new TreeMap<>(configSettings);
+    SortedMap<String, List<String>> settings = new TreeMap<>(configSettings());
     settings.keySet().removeAll(installer.configSettings().keySet());
     List<String> named =
-        user.libraries.orElse(List.of()).stream().map(PackageConfig::libraryName).toList();
-    return new PackageConfig(
-        buildRequires,
-        extraBuildRequires,
-        variables,
-        settings,
-        patches,
-        sources,
-        directory,
-        timeout,
-        network,
-        libraries.map(
-            all -> all.stream().filter(text -> !named.contains(libraryName(text))).toList()),
-        wheel,
-        file);
+        user.libraries().orElse(List.of()).stream().map(PackageConfig::libraryName).toList();
+    return with(PackageSettings.ENVIRONMENT, variables)
+        .with(PackageSettings.CONFIG_SETTINGS, settings)
+        .with(
+            PackageSettings.LIBRARIES,
+            libraries()
+                .map(all ->
+                    all.stream().filter(text -> !named.contains(libraryName(text))).toList()));
   }
 
   PackageConfig withLibraries(UnaryOperator<String> change) {
-    return new PackageConfig(
-        buildRequires,
-        extraBuildRequires,
-        environment,
-        configSettings,
-        patches,
-        sources,
-        directory,
-        timeout,
-        network,
-        libraries.map(all -> all.stream().map(change).toList()),
-        wheel,
-        file);
+    return with(
+        PackageSettings.LIBRARIES, libraries().map(all -> all.stream().map(change).toList()));
   }
 
   /// The name in a requirement of conda's, such as `libpq=17` or `!libavif`.
@@ -162,72 +201,48 @@ public record PackageConfig(
   /// These settings with those of a requirements line over them.
   PackageConfig withLine(RequirementLine line) {
     return with(
-        of(
-            line.configSettings(),
-            line.target() instanceof Target.Git git ? git.source().directory() : "",
-            file));
+        empty(file)
+            .with(PackageSettings.CONFIG_SETTINGS, new TreeMap<>(line.configSettings()))
+            .with(
+                PackageSettings.DIRECTORY,
+                line.target() instanceof Target.Git git ? git.source().directory() : ""));
   }
 
   PackageConfig withAutoBuildTag(boolean on) {
-    return new PackageConfig(
-        buildRequires,
-        extraBuildRequires,
-        environment,
-        configSettings,
-        patches,
-        sources,
-        directory,
-        timeout,
-        network,
-        libraries,
-        wheel.withAutoBuildTag(on),
-        file);
+    return new PackageConfig(values, on, file);
   }
 
   /// The build requirements that they name.
   public List<String> namedTools() {
-    return joined(buildRequires.orElse(List.of()), extraBuildRequires);
+    return Stream.concat(buildRequires().orElse(List.of()).stream(), extraBuildRequires().stream())
+        .toList();
   }
 
   /// Whether the source itself is another one than the sdist's.
   public boolean changesSource() {
-    return !patches.isEmpty() || !sources.isEmpty() || !directory.isEmpty();
+    return !sourceFacts().isEmpty();
   }
 
   /// What changes the source, a line each: equal lines mean equal changes.
   public List<String> sourceFacts() {
-    List<String> facts = new ArrayList<>();
-    sources.forEach(source -> facts.add(source.fact()));
-    patches.forEach(
-        patch -> facts.add("patch " + patch.name() + " sha256:" + patch.digest().hash()));
-    if (!directory.isEmpty()) {
-      facts.add("directory " + directory);
-    }
-    return facts;
+    return only(Stage.FETCH, Stage.PREPARE).facts();
   }
 
   /// All inputs that the settings are, a line each, fit to be read and compared.
   public List<String> facts() {
-    List<String> facts = new ArrayList<>(sourceFacts());
-    buildRequires.ifPresent(list -> facts.add("build-requires " + String.join(", ", list)));
-    extraBuildRequires.forEach(text -> facts.add("extra-build-requires " + text));
-    environment.forEach((name, value) -> facts.add("environment " + name + "=" + value));
-    configSettings.forEach((key, values) ->
-        facts.add("config-settings " + TomlText.key(key) + " = " + TomlText.array(values)));
-    if (network) {
-      facts.add("allow-network");
-    }
-    facts.addAll(libraryFacts());
-    facts.addAll(wheel.facts());
-    return facts;
+    return configured().stream()
+        .sorted(Comparator.comparing(PackageSetting::stage))
+        .flatMap(setting -> setting.lockLines(this))
+        .toList();
   }
 
   public List<String> libraryFacts() {
-    return libraries.stream().map(names -> "libraries " + TomlText.array(names)).toList();
+    return NONE.with(PackageSettings.LIBRARIES, libraries()).facts();
   }
 
-  private static <T> List<T> joined(List<T> first, List<T> second) {
-    return Stream.concat(first.stream(), second.stream()).toList();
+  /// Returns the lines of [#facts] that apply after the backend has written the wheel.
+  public List<String> wheelFacts() {
+    return only(Stage.WHEEL).facts();
   }
 
   public static <T> SortedMap<String, T> merged(Map<String, T> first, Map<String, T> second) {

@@ -13,7 +13,8 @@ import org.asaman.formats.toml.Table;
 /// own, each with a reason.
 public final class PackageDefaults {
   private static final String KEYS =
-      "reason platform together environment config-settings libraries " + WheelSettings.KEYS;
+      "reason platform together environment config-settings libraries "
+          + PackageSettings.keys(setting -> setting.stage() == PackageSetting.Stage.WHEEL);
 
   /// @param together whether its libraries and its other settings work only with each other
   private record Default(Config.Entry entry, String reason, boolean together) {

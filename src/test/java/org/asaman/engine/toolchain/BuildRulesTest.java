@@ -11,6 +11,7 @@ import org.asaman.engine.platform.Platform;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.resource.Resource;
@@ -50,8 +51,7 @@ final class BuildRulesTest {
         .containsExactly("system-libraries [\"libodbc\"]");
     assertThat(
             settings(BuildRules.SECOND, "pyodbc==5", "system-libraries = []")
-                .wheel()
-                .systemLibraries())
+                .get(PackageSettings.SYSTEM_LIBRARIES))
         .contains(List.of());
     assertThat(settings(BuildRules.SECOND, "rtree==1", "include = {}\nlibraries = []").facts())
         .containsExactly("libraries []");

@@ -3,7 +3,6 @@ package org.asaman.proof.check.source;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -13,7 +12,8 @@ import org.asaman.engine.frontend.BuildVariant;
 import org.asaman.engine.rebuild.RecipeBuilds;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.PackageConfig;
-import org.asaman.formats.config.WheelSettings;
+import org.asaman.formats.config.PackageSetting;
+import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
@@ -97,19 +97,8 @@ record CommitBuild(
   /// commit's.
   static PackageConfig settings(Config config, Release release, String folder) {
     PackageConfig own = config.of(release.name(), release.version());
-    return new PackageConfig(
-        own.buildRequires(),
-        own.extraBuildRequires(),
-        own.environment(),
-        own.configSettings(),
-        List.of(),
-        List.of(),
-        FilePaths.normal(folder),
-        own.timeout(),
-        own.network(),
-        own.libraries(),
-        WheelSettings.NONE,
-        own.file());
+    return own.only(PackageSetting.Stage.BUILD)
+        .with(PackageSettings.DIRECTORY, FilePaths.normal(folder));
   }
 
   private void compare(ReleaseFiles made) {

@@ -1,0 +1,170 @@
+package org.asaman.formats.config;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.Printable;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.toml.Table;
+import org.asaman.formats.wheel.BuildTag;
+
+/// Parses and validates the values of one `[packages.NAME]` table.
+///
+/// @param reader resolves paths relative to the settings file
+public record PackageTable(Table toml, ConfigReader reader) {
+  private static final long MAX_PATCH_BYTES = 16L << 20;
+
+  PackageConfig parse() {
+    PackageConfig config = PackageConfig.empty(new SettingsFile(toml.file(), /* hasTable= */ true));
+    for (PackageSetting<?> setting : PackageSettings.all()) {
+      if (toml.has(setting.key())) {
+        config = parseInto(config, setting);
+      }
+    }
+    return config;
+  }
+
+  private <T> PackageConfig parseInto(PackageConfig config, PackageSetting<T> setting) {
+    return config.with(setting, setting.parser().parse(this, setting.key()));
+  }
+
+  /// Validates requirements, and returns them as they are written.
+  List<String> requirements(String key) {
+    List<Requirement> _ = toml.parsedAll(key, Requirement::parse);
+    return toml.texts(key);
+  }
+
+  SortedMap<String, String> environment(String key) {
+    Table variables = toml.tableOrEmpty(key);
+    SortedMap<String, String> environment = new TreeMap<>(variables.pairs());
+    environment.forEach((name, value) -> {
+      try {
+        ConfigReader.checkVariable(name, value);
+      } catch (IllegalArgumentException e) {
+        throw variables.refuse(name, String.valueOf(e.getMessage()), "leave it out");
+      }
+    });
+    return environment;
+  }
+
+  SortedMap<String, List<String>> configSettings(String key) {
+    Table values = toml.tableOrEmpty(key);
+    SortedMap<String, List<String>> settings = new TreeMap<>();
+    values.keys().forEach(name -> settings.put(name, values.textOrTexts(name)));
+    return settings;
+  }
+
+  List<PackageConfig.Patch> patches(String key) {
+    return toml.parsedAll(key, this::patch);
+  }
+
+  private PackageConfig.Patch patch(String name) {
+    Path file = reader.path(name);
+    try {
+      if (!Files.isRegularFile(file) || Files.size(file) > MAX_PATCH_BYTES) {
+        throw toml.refuse("patches", "'" + name + "' is not a file that can be a patch", "");
+      }
+      return new PackageConfig.Patch(name, file, Digest.of(PackageConfig.Patch.read(file)));
+    } catch (IOException e) {
+      throw toml.refuse("patches", "'" + name + "' cannot be read (" + Wording.why(e) + ")", "");
+    }
+  }
+
+  List<PackageConfig.ExtraSource> sources(String key) {
+    return toml.tables(key).stream().map(this::source).toList();
+  }
+
+  private PackageConfig.ExtraSource source(Table table) {
+    table.allowOnly("to url path hashes unpack", "");
+    if (table.has("url") == table.has("path")) {
+      throw table.refuse("url", "a source has either a 'url' or a 'path'", "");
+    }
+    URI url = table.has("url") ? table.address("url") : table.parsed("path", reader::path).toUri();
+    List<Hash> hashes = table.hashes();
+    if (hashes.stream().noneMatch(hash -> hash.algorithm().equals("sha256"))) {
+      throw table.refuse("hashes", "a source without a sha256 is not taken", "add it");
+    }
+    return new PackageConfig.ExtraSource(
+        sourcePath(table, "to"), url, hashes, table.isTrue("unpack"));
+  }
+
+  String sourcePath(String key) {
+    return sourcePath(toml, key);
+  }
+
+  private static String sourcePath(Table table, String key) {
+    String text = table.text(key);
+    if (!ConfigReader.isPlainPath(text)) {
+      throw table.refuse(key, "'" + text + "' is not a plain path inside the source", "");
+    }
+    return text;
+  }
+
+  List<String> libraries(String key) {
+    return toml.parsedAll(key, PackageTable::library);
+  }
+
+  /// A name with versions, and no more: conda's syntax could also name a channel or an address.
+  private static String library(String text) {
+    if (text.length() > 200 || !text.matches("!?[a-z0-9][a-z0-9_.+-]*( ?[<>=!][\\w.*,<>=!]+)?")) {
+      throw new IllegalArgumentException(
+          "'"
+              + text
+              + "' is not a package of conda-forge; write a name such as \"libpq\" or \"libpq=17\"");
+    }
+    return text;
+  }
+
+  SortedMap<String, String> includedPaths(String key) {
+    Table table = toml.tableOrEmpty(key);
+    SortedMap<String, String> paths = new TreeMap<>(table.pairs());
+    paths.forEach((from, to) -> {
+      if (!ConfigReader.isPlainPath(from) || !ConfigReader.isPlainPath(to)) {
+        throw table.refuse(
+            from, "'include' takes plain relative paths", "write \"share/proj\" = \"pyproj/data\"");
+      }
+    });
+    return paths;
+  }
+
+  List<String> systemLibraries(String key) {
+    return toml.parsedAll(
+        key, text -> matching(text, "\\w[\\w.+*-]{0,100}", "a library such as \"libodbc\""));
+  }
+
+  BuildTag buildTag(String key) {
+    return toml.parsed(
+        key,
+        text ->
+            BuildTag.parse(
+                matching(
+                    text,
+                    "(0|[1-9][0-9]{0,17})([a-z_][a-z0-9_]{0,40})?",
+                    "a build tag such as \"1\" or \"2_openssl\""
+                        + (text.equals("auto")
+                            ? "; set that for the whole project, outside the table of a package"
+                            : ""))));
+  }
+
+  List<String> modules(String key) {
+    return toml.parsedAll(
+        key,
+        text ->
+            matching(
+                text, "(?U)\\w{1,100}(\\.\\w{1,100}){0,20}", "a module such as \"lxml.etree\""));
+  }
+
+  private static String matching(String text, String regex, String expected) {
+    if (!text.matches(regex)) {
+      throw new IllegalArgumentException("'" + Printable.cut(text, 100) + "' is not " + expected);
+    }
+    return text;
+  }
+}

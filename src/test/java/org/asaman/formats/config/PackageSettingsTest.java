@@ -1,0 +1,90 @@
+package org.asaman.formats.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.asaman.formats.digest.Digest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class PackageSettingsTest {
+  private static final String EVERY_SETTING =
+      """
+      [packages.demo]
+      build-requires = ["b", "a"]
+      extra-build-requires = ["c"]
+      environment = { CC = "gcc" }
+      config-settings = { args = "-v" }
+      patches = ["fix.patch"]
+      sources = [{ to = "vendor", path = "fix.patch", hashes.sha256 = "HASH" }]
+      directory = "python"
+      timeout = 60
+      allow-network = true
+      libraries = ["zlib"]
+      include = { share = "demo/data" }
+      system-libraries = ["libodbc"]
+      build-tag = "1"
+      imports = ["demo"]
+      """;
+  private static final String HASH = Digest.of(new byte[0]).hash();
+
+  @TempDir Path directory;
+
+  @Test
+  void everySettingChangesTheLockUnlessDeclaredOtherwise() throws IOException {
+    PackageConfig config = parseEverySetting();
+    for (PackageSetting<?> setting : PackageSettings.all()) {
+      PackageConfig unset = config.reset(setting);
+      assertThat(unset).as("EVERY_SETTING must set %s", setting.key()).isNotEqualTo(config);
+      if (setting.locking() instanceof PackageSetting.NotLocked<?>(String reason)) {
+        assertThat(reason).as(setting.key()).isNotBlank();
+        assertThat(unset.facts()).as(setting.key()).isEqualTo(config.facts());
+      } else {
+        assertThat(unset.facts()).as(setting.key()).isNotEqualTo(config.facts());
+      }
+    }
+  }
+
+  @Test
+  void keepsTheLinesAndOrderOfExistingLocks() throws IOException {
+    assertThat(parseEverySetting().facts())
+        .containsSubsequence(
+            "source vendor from sha256:" + HASH,
+            "patch fix.patch sha256:" + HASH,
+            "directory python",
+            "build-requires b, a",
+            "extra-build-requires c",
+            "environment CC=gcc",
+            "config-settings args = [\"-v\"]",
+            "allow-network",
+            "libraries [\"zlib\"]",
+            "include \"share\" = \"demo/data\"",
+            "system-libraries [\"libodbc\"]",
+            "build-tag 1");
+  }
+
+  @Test
+  void manualListsEverySetting() throws IOException {
+    List<String> firstColumn =
+        Stream.of(Files.readString(Path.of("docs/configuration.md")).split("\\R\\R"))
+            .filter(paragraph -> paragraph.contains("| `allow-network` |"))
+            .flatMap(String::lines)
+            .map(row -> row.split("\\|", -1)[1])
+            .toList();
+    for (PackageSetting<?> setting : PackageSettings.all()) {
+      assertThat(String.join("", firstColumn)).contains("`" + setting.key() + "`");
+    }
+  }
+
+  private PackageConfig parseEverySetting() throws IOException {
+    Files.writeString(directory.resolve("fix.patch"), "");
+    return ConfigReader.parse(directory.resolve("asaman.toml"), EVERY_SETTING.replace("HASH", HASH))
+        .entries()
+        .getFirst()
+        .settings();
+  }
+}
