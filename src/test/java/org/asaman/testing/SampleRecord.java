@@ -13,7 +13,8 @@ public final class SampleRecord {
   /// The record of a wheel that a compiler took part in.
   public static BuildRecord of(String compiler) {
     return new BuildRecord(
-        new BuildRecord.WheelFile("demo-1.0-py3-none-any.whl", "00", 7, false, true),
+        new BuildRecord.WheelFile(
+            "demo-1.0-py3-none-any.whl", "00", 7, /* pure= */ false, /* canonical= */ true),
         new BuildRecord.Inputs(
             "demo",
             "1.0",
@@ -32,13 +33,13 @@ public final class SampleRecord {
             Optional.empty(),
             List.of("cc: " + compiler, "ld: ld 2.40", "packages: libfoo-dev 1.0 amd64"),
             Optional.empty(),
-            false,
+            /* network= */ false,
             0,
             new TreeMap<>(Map.of("LANG", "C")),
             Optional.of(
                 new BuildRecord.Repair(
                     Optional.of("auto"),
-                    false,
+                    /* strip= */ false,
                     List.of(new BuildRecord.Requirement("patchelf", "0.1", "p.whl", "22", "index")),
                     List.of(
                         new BuildRecord.Graft(

@@ -103,7 +103,7 @@ public record MesonWraps(Sources sources, SourcePackage source, boolean anyHost)
                     download.name(),
                     new URI(url).parseServerAuthority(),
                     List.of(Hash.sha256(download.sha256())),
-                    false)));
+                    /* unpack= */ false)));
       } catch (AsamanException e) {
         failure = failure.problem() instanceof Problem.HashMismatch ? failure : e;
       } catch (URISyntaxException _) {

@@ -173,8 +173,7 @@ public record LockStatus(
             () -> config.option("--toolchain").map(ToolchainSpec::parse),
             reason ->
                 AsamanException.badFile(config.file(), reason, "correct the setting 'toolchain'"));
-    if (!new ToolchainOptions(stated, Optional.empty(), false, List.of())
-        .allows(lock.toolchain())) {
+    if (!ToolchainOptions.ofCompilers(stated).allows(lock.toolchain())) {
       add(Reason.TOOLCHAIN, "it has another toolchain than your settings name");
     }
   }

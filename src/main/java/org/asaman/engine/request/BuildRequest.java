@@ -3,14 +3,11 @@ package org.asaman.engine.request;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.exec.SandboxChoice;
-import org.asaman.engine.exec.TimeLimit;
 import org.asaman.engine.lockfile.PackageChoice;
 import org.asaman.engine.platform.Platform;
 import org.asaman.engine.platform.PythonTarget;
-import org.asaman.engine.system.Repair;
 
 /// All that is asked of a run.
 ///
@@ -53,34 +50,16 @@ public record BuildRequest(
   public static BuildRequest of(Path requirements, Path output) {
     return new BuildRequest(
         List.of(requirements),
-        List.of(),
-        List.of(),
-        false,
-        Optional.empty(),
-        Optional.empty(),
-        new Settings(
-            Settings.DEFAULT_EPOCH,
-            output,
-            Runtime.getRuntime().availableProcessors(),
-            Optional.empty(),
-            TimeLimit.DEFAULT,
-            false,
-            true,
-            BuildDeps.BINARY,
-            OutputLayout.WHEELS,
-            Repair.NONE,
-            ToolchainOptions.SYSTEM),
-        List.of(),
+        /* sources= */ List.of(),
+        /* projects= */ List.of(),
+        /* noHash= */ false,
+        /* lockedBy= */ Optional.empty(),
+        /* bundle= */ Optional.empty(),
+        Settings.defaults(output),
+        /* pythons= */ List.of(),
         SandboxChoice.AUTO,
-        Optional.empty(),
-        new IndexChoice(
-            Optional.empty(),
-            List.of(),
-            Optional.empty(),
-            List.of(),
-            List.of(),
-            false,
-            OptionalInt.empty()),
+        /* root= */ Optional.empty(),
+        IndexChoice.DEFAULT,
         ServerChoice.NONE,
         PackageChoice.DEFAULT);
   }
@@ -115,7 +94,12 @@ public record BuildRequest(
     return with(other, noHash);
   }
 
-  public BuildRequest with(PackageChoice other, boolean withoutHashes) {
+  /// Returns a copy with `--no-hash` turned on or off.
+  public BuildRequest withNoHash(boolean enabled) {
+    return with(packages, enabled);
+  }
+
+  private BuildRequest with(PackageChoice other, boolean withoutHashes) {
     return new BuildRequest(
         requirements,
         sources,

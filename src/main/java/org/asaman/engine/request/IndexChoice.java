@@ -26,6 +26,17 @@ public record IndexChoice(
     boolean noIndex,
     OptionalInt ownPort) {
 
+  /// No index option is given.
+  static final IndexChoice DEFAULT =
+      new IndexChoice(
+          /* index= */ Optional.empty(),
+          /* extraIndexes= */ List.of(),
+          /* buildRequirements= */ Optional.empty(),
+          /* trustedHosts= */ List.of(),
+          /* findLinks= */ List.of(),
+          /* noIndex= */ false,
+          /* ownPort= */ OptionalInt.empty());
+
   /// Where sdists are looked for; of several indexes the last named wins, as in pip.
   public IndexOptions sdists(List<RequirementsFile> files, List<IndexSource> configured) {
     return new IndexOptions(

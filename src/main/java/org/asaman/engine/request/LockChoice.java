@@ -27,9 +27,18 @@ public record LockChoice(
     BundledLibraries bundled) {
 
   /// What `asaman lock` does without options.
-  public static final LockChoice USUAL =
-      new LockChoice(
-          Optional.empty(), Set.of(), Set.of(), false, Set.of(), BundledLibraries.UNKNOWN);
+  public static final LockChoice USUAL = upgrading(Set.of());
+
+  /// Returns the choice to upgrade these projects, and to keep the rest of the lock.
+  public static LockChoice upgrading(Set<ProjectName> projects) {
+    return new LockChoice(
+        /* from= */ Optional.empty(),
+        /* seeds= */ Set.of(),
+        /* binaries= */ Set.of(),
+        /* upgradeAll= */ false,
+        projects,
+        BundledLibraries.UNKNOWN);
+  }
 
   public LockChoice withWheels(List<Path> wheels) {
     return new LockChoice(

@@ -94,7 +94,9 @@ public record ServerChoice(
     List<String> named = addresses.isEmpty() ? cache.stream().toList() : addresses;
     if (!named.isEmpty()) {
       requireOneForSecrets(named);
-      return named.stream().map(text -> server(text, cache.isEmpty(), environment, "")).toList();
+      return named.stream()
+          .map(text -> server(text, /* executes= */ cache.isEmpty(), environment, /* from= */ ""))
+          .toList();
     }
     Set<RemoteConfig> configs =
         environment.address().or(environment::cache).isPresent()

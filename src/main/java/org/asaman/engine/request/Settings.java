@@ -32,6 +32,22 @@ public record Settings(
   /// The end of 2107, as of the times in a zip.
   public static final long LAST_EPOCH = 4_354_819_199L;
 
+  /// Returns the settings of a command line that has no option but `--output`.
+  static Settings defaults(Path output) {
+    return new Settings(
+        DEFAULT_EPOCH,
+        output,
+        /* jobs= */ Runtime.getRuntime().availableProcessors(),
+        /* asOf= */ Optional.empty(),
+        TimeLimit.DEFAULT,
+        /* raw= */ false,
+        /* isolation= */ true,
+        BuildDeps.BINARY,
+        OutputLayout.WHEELS,
+        Repair.NONE,
+        ToolchainOptions.SYSTEM);
+  }
+
   /// Reads seconds, or an ISO date.
   public static long parseEpoch(String text) {
     return text.matches("-?[0-9]{1,15}")

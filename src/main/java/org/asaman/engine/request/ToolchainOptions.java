@@ -20,8 +20,13 @@ public record ToolchainOptions(
     boolean hermetic,
     List<Platform> platforms) {
 
-  public static final ToolchainOptions SYSTEM =
-      new ToolchainOptions(Optional.empty(), Optional.empty(), false, List.of());
+  public static final ToolchainOptions SYSTEM = ofCompilers(Optional.empty());
+
+  /// Returns the options of a command line that has at most `--toolchain`.
+  public static ToolchainOptions ofCompilers(Optional<ToolchainSpec> spec) {
+    return new ToolchainOptions(
+        spec, /* mirror= */ Optional.empty(), /* hermetic= */ false, /* platforms= */ List.of());
+  }
 
   public ToolchainOptions with(List<Platform> others) {
     return new ToolchainOptions(spec, mirror, hermetic, others);

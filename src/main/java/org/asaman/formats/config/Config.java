@@ -75,7 +75,7 @@ public record Config(
         .reduce(
             file.isEmpty()
                 ? PackageConfig.NONE
-                : PackageConfig.empty(new SettingsFile(file, /* hasTable= */ false)),
+                : PackageConfig.empty(SettingsFile.withoutTable(file)),
             PackageConfig::with);
   }
 

@@ -22,7 +22,7 @@ public record PackageTable(Table toml, ConfigReader reader) {
   private static final long MAX_PATCH_BYTES = 16L << 20;
 
   PackageConfig parse() {
-    PackageConfig config = PackageConfig.empty(new SettingsFile(toml.file(), /* hasTable= */ true));
+    PackageConfig config = PackageConfig.empty(SettingsFile.withTable(toml.file()));
     for (PackageSetting<?> setting : PackageSettings.all()) {
       if (toml.has(setting.key())) {
         config = parseInto(config, setting);

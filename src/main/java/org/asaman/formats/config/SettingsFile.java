@@ -13,7 +13,15 @@ import org.asaman.formats.toml.TomlEdit;
 ///
 /// @param hasTable whether the file already has a table for that package
 public record SettingsFile(String path, boolean hasTable) {
-  static final SettingsFile USUAL = new SettingsFile(ConfigReader.PYPROJECT, false);
+  static final SettingsFile USUAL = withoutTable(ConfigReader.PYPROJECT);
+
+  public static SettingsFile withTable(String path) {
+    return new SettingsFile(path, /* hasTable= */ true);
+  }
+
+  public static SettingsFile withoutTable(String path) {
+    return new SettingsFile(path, /* hasTable= */ false);
+  }
 
   /// The name of the package's table in this file.
   public String table(String project) {

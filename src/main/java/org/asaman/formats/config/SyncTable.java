@@ -63,7 +63,7 @@ public record SyncTable(
             .map(text -> table.parse("python", text, SyncTable::python))
             .distinct()
             .toList(),
-        false,
+        /* inBuildOrder= */ false,
         table.textOrTexts("platform"),
         !table.has("hermetic") || table.isTrue("hermetic"),
         table.numberIfAny("build-rules").orElse(USUAL_RULES),
@@ -84,7 +84,7 @@ public record SyncTable(
         selection,
         onlyBinary,
         pythons.stream().sorted(order).toList(),
-        true,
+        /* inBuildOrder= */ true,
         platforms,
         hermetic,
         buildRules,

@@ -155,6 +155,6 @@ final class FailedBuildFixer {
   }
 
   private List<TomlEdit> edits() {
-    return advice().stream().map(new SettingsFile(file.toString(), true)::edit).toList();
+    return advice().stream().map(SettingsFile.withTable(file.toString())::edit).toList();
   }
 }

@@ -36,7 +36,8 @@ public record SavedOptions(SyncRequest request, InputFiles files, Supplier<Inter
         !layout.hasTable() || base.noHash() || layout.settings().option("--no-hash").isPresent();
     BuildRequest build =
         base.with(List.of(layout.input()), base.settings().with(layout.settings()))
-            .with(choice, noHash);
+            .with(choice)
+            .withNoHash(noHash);
     return new SavedOptions(
         SyncRequest.of(layout, build, mode), new InputFiles(variables, choice.selection()), host);
   }

@@ -52,7 +52,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
     Config root = request.layout().rootSettings();
     Path file = Path.of(root.orNewFile().file());
     Optional<SyncTable> stored = root.tableOf(request.input());
-    SettingsFile settings = new SettingsFile(file.toString(), false);
+    SettingsFile settings = SettingsFile.withoutTable(file.toString());
     SettingsUpdate update =
         new SettingsUpdate(
             file,

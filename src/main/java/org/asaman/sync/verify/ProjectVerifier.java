@@ -112,7 +112,7 @@ public final class ProjectVerifier {
         SavedOptions.of(
             layout,
             base.with(List.of(), base.settings().withOutput(folder.outputOf(layout)))
-                .with(base.packages(), false),
+                .withNoHash(false),
             SyncRequest.Mode.VERIFY,
             engine.environment(),
             new Lazy<>(() -> engine.planner(base, listener).pythonsToVerify(base).getFirst()));

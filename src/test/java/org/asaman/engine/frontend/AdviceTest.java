@@ -52,7 +52,7 @@ final class AdviceTest {
   }
 
   private static String followed(String log, String settings, String... declared) {
-    return new SettingsFile(FILE.toString(), true)
+    return SettingsFile.withTable(FILE.toString())
         .edit(advice(log, settings, declared).orElseThrow())
         .applyTo(FILE, settings);
   }

@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.exec.TimeLimit;
 import org.asaman.engine.lockfile.BuildLock;
-import org.asaman.engine.lockfile.BundledLibraries;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.plan.ToolchainPlanner.Wanted;
@@ -43,7 +42,7 @@ final class PlannerTest {
       "tiny==1.0 --hash=sha256:e88c649ad85bbd553313d3abec939fba2aa542aa9d232cbb9b3755382b8fd582\n";
   private static final Interpreter PYTHON = Interpreter.probe("python3", System.getenv());
   private static final ToolchainOptions HERMETIC =
-      new ToolchainOptions(Optional.empty(), Optional.empty(), true, List.of());
+      new ToolchainOptions(Optional.empty(), Optional.empty(), /* hermetic= */ true, List.of());
 
   @TempDir Path folder;
   private Planner planner;
@@ -93,8 +92,8 @@ final class PlannerTest {
                 1,
                 Optional.empty(),
                 TimeLimit.of(Duration.ofMinutes(1)),
-                false,
-                true,
+                /* raw= */ false,
+                /* isolation= */ true,
                 BuildDeps.BINARY,
                 OutputLayout.WHEELS,
                 Repair.NONE,
@@ -107,13 +106,7 @@ final class PlannerTest {
   }
 
   private static LockChoice upgrade(String name) {
-    return new LockChoice(
-        Optional.empty(),
-        Set.of(),
-        Set.of(),
-        false,
-        Set.of(ProjectName.of(name)),
-        BundledLibraries.UNKNOWN);
+    return LockChoice.upgrading(Set.of(ProjectName.of(name)));
   }
 
   private static PinnedToolchain toolchain(Path requirements) {

@@ -242,24 +242,24 @@ final class BuildServiceTest {
   private BuildRequest named(Path sdist, String... links) {
     BuildRequest usual = BuildRequest.of(sdist, folder.resolve("wheels"));
     return new BuildRequest(
-        List.of(),
+        /* requirements= */ List.of(),
         List.of(sdist),
-        List.of(),
-        false,
-        Optional.empty(),
-        Optional.empty(),
+        /* projects= */ List.of(),
+        /* noHash= */ false,
+        /* lockedBy= */ Optional.empty(),
+        /* bundle= */ Optional.empty(),
         usual.settings(),
-        List.of(),
+        /* pythons= */ List.of(),
         usual.sandbox(),
-        Optional.empty(),
+        /* root= */ Optional.empty(),
         new IndexChoice(
-            Optional.empty(),
-            List.of(),
-            Optional.empty(),
-            List.of(),
-            List.of(links),
-            true,
-            OptionalInt.empty()),
+            /* index= */ Optional.empty(),
+            /* extraIndexes= */ List.of(),
+            /* buildRequirements= */ Optional.empty(),
+            /* trustedHosts= */ List.of(),
+            /* findLinks= */ List.of(links),
+            /* noIndex= */ true,
+            /* ownPort= */ OptionalInt.empty()),
         ServerChoice.NONE,
         PackageChoice.DEFAULT);
   }

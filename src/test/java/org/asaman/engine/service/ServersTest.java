@@ -28,7 +28,8 @@ class ServersTest {
 
   private boolean connects(FakeServer server, Map<String, String> environment) throws Exception {
     Access access = FakeServer.access("grpcs://127.0.0.1:" + server.port());
-    ServerChoice.Server wanted = new ServerChoice.Server(access, false, 1, "");
+    ServerChoice.Server wanted =
+        new ServerChoice.Server(access, /* executes= */ false, /* jobs= */ 1, /* from= */ "");
     try (Store store = Store.open(folder.resolve("store"));
         Servers servers =
             Servers.open(List.of(wanted), false, host(store, environment), events::add)) {

@@ -174,7 +174,7 @@ final class WitnessesTest {
             "lab",
             List.of(key),
             folder.toString(),
-            false,
+            /* ossRebuild= */ false,
             Optional.empty(),
             Optional.empty(),
             Set.of(ProjectName.of("other")));
@@ -188,7 +188,7 @@ final class WitnessesTest {
             "gone",
             List.of(key),
             "http://127.0.0.1:99999/",
-            false,
+            /* ossRebuild= */ false,
             Optional.empty(),
             Optional.empty(),
             Set.of());
@@ -224,7 +224,7 @@ final class WitnessesTest {
         name,
         keys,
         evidence.toString(),
-        false,
+        /* ossRebuild= */ false,
         Optional.of(Instant.parse("2026-01-01T00:00:00Z")),
         Optional.of(Instant.parse("2027-01-01T00:00:00Z")),
         Set.of());
