@@ -331,7 +331,7 @@ public record Sources(
         built.buildSystem(),
         built.cargo(),
         own,
-        Optional.empty(),
+        /* lockedTime= */ Optional.empty(),
         kind,
         PackagePins.NONE,
         InstallerSettings.NONE);

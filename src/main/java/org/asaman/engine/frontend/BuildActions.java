@@ -77,19 +77,25 @@ public final class BuildActions {
             + (sandbox == SandboxChoice.NONE ? "\nwithout a sandbox\n" : "");
   }
 
+  /// How far an action runs the build backend.
+  public enum Goal {
+    /// Stops once the backend has listed its build requirements.
+    QUERY_REQUIREMENTS,
+    BUILD
+  }
+
   /// The action of one attempt, as it is for pure wheels: the system's compilers are left out.
   ///
   /// @param environment the build environment's directory; empty when the interpreter's own
   ///   packages are used
   /// @param known the requirements, as the backend words them, that the environment is known to
   ///   meet; empty for any
-  /// @param onlyAsk ends after the backend was asked for its requirements
   public Action action(
       SourcePackage source,
       Optional<Digest> environment,
       Optional<Vendored> crates,
       Optional<List<String>> known,
-      boolean onlyAsk,
+      Goal goal,
       BuildVariant variant) {
     String work = BuildVariables.workingDirectory(source.release(), variant);
     Tree root = new Tree();
@@ -108,7 +114,7 @@ public final class BuildActions {
         addScript(root, work, part + ".py");
       }
     }
-    root.file(work + "/request.json", store.put(request(source, known, onlyAsk, variant)));
+    root.file(work + "/request.json", store.put(request(source, known, goal, variant)));
     environment.ifPresent(tree -> root.directory(work + "/" + ENVIRONMENT, tree));
     String script = OperatingSystem.isWindows() ? "windows.py" : "runner.py";
     if (OperatingSystem.isWindows()) {
@@ -176,7 +182,7 @@ public final class BuildActions {
   }
 
   private byte[] request(
-      SourcePackage source, Optional<List<String>> known, boolean onlyAsk, BuildVariant variant) {
+      SourcePackage source, Optional<List<String>> known, Goal goal, BuildVariant variant) {
     Map<String, Object> settings = new LinkedHashMap<>();
     source
         .configSettings()
@@ -187,7 +193,7 @@ public final class BuildActions {
     request.put("backend_path", source.buildSystem().backendPath());
     request.put("config_settings", settings);
     request.put("directory", source.config().directory());
-    request.put("only_ask", onlyAsk);
+    request.put("only_ask", goal == Goal.QUERY_REQUIREMENTS);
     request.put("epoch", fixed.epoch());
     request.put("known", known.map(list -> list.stream().sorted().toList()).orElse(null));
     request.put(

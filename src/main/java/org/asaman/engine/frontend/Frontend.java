@@ -48,10 +48,12 @@ public record Frontend(
   private static final Version OWN_WHEELS = Version.parse("70.1");
 
   /// What is to be evaluated.
-  ///
-  /// @param onlyAsk ends when the environment has all that the backend asks for
   private record Order(
-      SourcePackage source, RequirementSource from, boolean onlyAsk, BuildVariant variant) {}
+      SourcePackage source, RequirementSource from, BuildActions.Goal goal, BuildVariant variant) {
+    boolean onlyAsk() {
+      return goal == BuildActions.Goal.QUERY_REQUIREMENTS;
+    }
+  }
 
   /// What the last attempt gave, with all that led to it.
   ///
@@ -81,12 +83,13 @@ public record Frontend(
   /// Evaluates the action that builds the wheel, as a variant of an ordinary build.
   public Attempt build(SourcePackage source, RequirementSource from, BuildVariant variant)
       throws InterruptedException {
-    return run(new Order(source, from, false, variant));
+    return run(new Order(source, from, BuildActions.Goal.BUILD, variant));
   }
 
   /// Asks the backend for its requirements until the environment has them all, and builds nothing.
   public Attempt ask(SourcePackage source, RequirementSource from) throws InterruptedException {
-    Attempt attempt = run(new Order(source, from, true, BuildVariant.NONE));
+    Attempt attempt =
+        run(new Order(source, from, BuildActions.Goal.QUERY_REQUIREMENTS, BuildVariant.NONE));
     return switch (Backend.answer(attempt.result(), store)) {
       case Backend.Requires _ -> attempt;
       case Backend.Failed(String what) -> throw logs.failed(source, attempt.result(), what);
@@ -134,7 +137,7 @@ public record Frontend(
               installed.stream().map(ToolWheel::name).collect(Collectors.toSet());
           Attempt attempt =
               attempt(
-                  new Order(source, from, true, asked),
+                  new Order(source, from, BuildActions.Goal.QUERY_REQUIREMENTS, asked),
                   BuildRequirements.of(
                       pins.stream().filter(pin -> names.contains(pin.name())).toList()),
                   Optional.of(List.of()),
@@ -294,7 +297,7 @@ public record Frontend(
             environment.map(PreparedEnvironment::directory),
             vendored,
             known,
-            order.onlyAsk(),
+            order.goal(),
             order.variant());
     Action action = pure;
     Optional<ActionResult> remembered = runner.cache().get(action);

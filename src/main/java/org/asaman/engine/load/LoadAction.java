@@ -75,8 +75,8 @@ public record LoadAction(Store store, TargetSystem system, BuildActions actions)
       return new Wheel(
           release,
           wheel,
-          List.of(),
-          false,
+          /* copied= */ List.of(),
+          /* selfContained= */ false,
           Stream.concat(OF_MANYLINUX.stream(), Stream.of("libcuda.so*", "libnvidia-*")).toList());
     }
   }

@@ -73,7 +73,11 @@ public record LoadTest(
     Answer answer =
         ask(wheel.release(), actions.of(built, dependencies, imports, runner.toolchains()));
     if (answer.obstacle().isPresent()) {
-      return notTried(source.release(), answer.obstacle().get(), List.of(), answer.log().isEmpty());
+      return notTried(
+          source.release(),
+          answer.obstacle().get(),
+          List.of(),
+          answer.log().isEmpty() ? Severity.NOTE : Severity.WARNING);
     }
     List<String> imported = answer.imported();
     List<LoadFinding> findings = answer.findings();
@@ -119,14 +123,15 @@ public record LoadTest(
     }
     if (findings.isEmpty()) {
       return switchedOff
-          ? notTried(source.release(), "the setting 'imports' names no module", imported, true)
+          ? notTried(
+              source.release(), "the setting 'imports' names no module", imported, Severity.NOTE)
           : new Tried(new LoadResult(LoadResult.Status.LOADS, "", imported), Optional.empty());
     }
     return notTried(
         source.release(),
         findings.getFirst() + absent(dependencies),
         imported,
-        isExpected(findings.getFirst(), complete));
+        severity(findings.getFirst(), complete));
   }
 
   /// Tries a published wheel with machine code. Nobody here can mend it, so a finding is only a
@@ -151,19 +156,19 @@ public record LoadTest(
               release,
               "it has more than " + Wording.megabytes(LARGEST) + " with its dependencies",
               List.of(),
-              true);
+              Severity.NOTE);
       return;
     }
     LoadAction.Wheel published = LoadAction.Wheel.published(release, wheel);
     Answer answer = ask(release, actions.of(published, dependencies, imports, runner.toolchains()));
     listener.on(new Event.Waiting(release.subject()));
-    answer.obstacle().ifPresent(why -> notTried(release, why, List.of(), true));
+    answer.obstacle().ifPresent(why -> notTried(release, why, List.of(), Severity.NOTE));
     answer.findings().stream()
         .findFirst()
         .ifPresent(first -> {
           String what = first + absent(dependencies);
-          if (isExpected(first, dependencies.absent().isEmpty())) {
-            Tried _ = notTried(release, what, List.of(), true);
+          if (severity(first, dependencies.absent().isEmpty()) == Severity.NOTE) {
+            Tried _ = notTried(release, what, List.of(), Severity.NOTE);
           } else {
             listener.warn(
                 "%s: the published %s does not load: %s; check that it works for you"
@@ -190,7 +195,7 @@ public record LoadTest(
                 imports,
                 runner.toolchains()));
     listener.on(new Event.Waiting(release.subject()));
-    answer.obstacle().ifPresent(why -> notTried(release, why, List.of(), false));
+    answer.obstacle().ifPresent(why -> notTried(release, why, List.of(), Severity.WARNING));
     String python = "Python " + system.python().target().python();
     Optional<LoadFinding> fault =
         answer.findings().stream()
@@ -206,7 +211,7 @@ public record LoadTest(
                 release,
                 finding + " in " + python,
                 List.of(),
-                isExpected(finding, dependencies.absent().isEmpty())));
+                severity(finding, dependencies.absent().isEmpty())));
     return fault.map(finding ->
         new Problem.BuildFailed(
             release.subject(),
@@ -289,16 +294,24 @@ public record LoadTest(
             + ")";
   }
 
-  /// Whether the user's own input explains it.
-  private static boolean isExpected(LoadFinding finding, boolean complete) {
-    return finding.kind() == LoadFinding.Kind.SYSTEM_LIBRARY
-        || (finding.kind() == LoadFinding.Kind.DEPENDENCY && !complete);
+  /// How a skipped load test is reported.
+  private enum Severity {
+    NOTE,
+    WARNING
   }
 
-  private Tried notTried(Release release, String reason, List<String> imported, boolean expected) {
+  /// A finding that the user's own input explains is only a note.
+  private static Severity severity(LoadFinding finding, boolean complete) {
+    boolean expected =
+        finding.kind() == LoadFinding.Kind.SYSTEM_LIBRARY
+            || (finding.kind() == LoadFinding.Kind.DEPENDENCY && !complete);
+    return expected ? Severity.NOTE : Severity.WARNING;
+  }
+
+  private Tried notTried(Release release, String reason, List<String> imported, Severity severity) {
     String text = release.subject() + ": not tried, as " + reason;
     listener.on(
-        expected
+        severity == Severity.NOTE
             ? new Event.Note(text)
             : new Event.Warning(
                 text

@@ -32,7 +32,7 @@ public final class LockFile {
   }
 
   public static Optional<LockTargets> readProject(Path folder) {
-    return read(ofProject(folder), folder, false);
+    return read(ofProject(folder), folder);
   }
 
   public static Path of(Path requirements) {
@@ -58,19 +58,26 @@ public final class LockFile {
 
   /// The lock of a requirements file, if there is one; that of a stranger is refused.
   public static Optional<LockTargets> read(Path requirements) {
-    return read(of(requirements), requirements, false);
+    return read(of(requirements), requirements);
   }
 
   /// Reads the lock of a requirements file or a project's folder.
-  ///
-  /// @param toRenew whether to take only what still holds after a merge
-  public static Optional<LockTargets> read(Path file, Path input, boolean toRenew) {
+  public static Optional<LockTargets> read(Path file, Path input) {
+    return read(file, input, /* toRenew= */ false);
+  }
+
+  private static Optional<LockTargets> read(Path file, Path input, boolean toRenew) {
     if (!Files.exists(FileSnapshot.track(file))) {
       return Optional.empty();
     }
     Owners.require(file, input);
     return FileSnapshot.parse(
         file, List.of(LockTargets.class, toRenew), () -> parse(file, input, toRenew));
+  }
+
+  /// Reads a lock that may have merge conflicts, keeping only what is still valid after the merge.
+  public static Optional<LockTargets> readForUpdate(Path file, Path input) {
+    return read(file, input, /* toRenew= */ true);
   }
 
   private static Optional<LockTargets> parse(Path file, Path input, boolean toRenew) {
@@ -107,8 +114,8 @@ public final class LockFile {
 
   /// The lock of a requirements file as it would be read from its file.
   public static LockTargets asWritten(LockTargets lock, PackageChoice choice, Path file) {
-    return new LockReader(file.toAbsolutePath().resolveSibling(""), false, false)
-        .read(file.toString(), render(lock, choice, file));
+    return LockReader.read(
+        file.toString(), render(lock, choice, file), file.toAbsolutePath().resolveSibling(""));
   }
 
   /// The text of a lock that will lie at `file`.

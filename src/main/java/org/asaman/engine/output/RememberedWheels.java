@@ -110,7 +110,7 @@ public record RememberedWheels(RunMemory memory, Store store, Path output) {
                     file,
                     wheel.wheel(),
                     wheel.record(),
-                    true,
+                    /* cached= */ true,
                     Duration.ofNanos(System.nanoTime() - began),
                     wheel.checks()));
           }

@@ -147,16 +147,7 @@ public record WheelOutput(
           listener.on(
               new Event.Finished(source.subject(), Event.Outcome.CACHED, wheel.file().toString()));
           wheels.add(source.release(), wheel.digest());
-          return () ->
-              new Outcome.Wheel(
-                  wheel.name(),
-                  wheel.version(),
-                  wheel.file(),
-                  wheel.digest(),
-                  wheel.record(),
-                  true,
-                  Duration.ZERO,
-                  wheel.checks());
+          return wheel::asReused;
         });
   }
 

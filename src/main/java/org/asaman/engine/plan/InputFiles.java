@@ -91,13 +91,13 @@ public final class InputFiles {
     return locks.computeIfAbsent(
         pins.path(),
         file -> {
-          Lazy<Optional<LockTargets>> content = new Lazy<>(() -> LockFile.read(file, input, false));
+          Lazy<Optional<LockTargets>> content = new Lazy<>(() -> LockFile.read(file, input));
           return new Lock(
               pins,
               new Lazy<>(() -> LockFile.summary(file, content)),
               content,
               new Lazy<>(
-                  () -> Attempt.get(content).orElseGet(() -> LockFile.read(file, input, true))));
+                  () -> Attempt.get(content).orElseGet(() -> LockFile.readForUpdate(file, input))));
         });
   }
 

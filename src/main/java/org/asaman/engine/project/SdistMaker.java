@@ -46,14 +46,14 @@ public record SdistMaker(
         sdist.digest(),
         sdist.raw(),
         new Backend.Built(sdist.fileName(), sdist.digest()),
-        true,
-        List.of(),
-        List.of(),
-        List.of(),
+        /* pure= */ true,
+        /* copied= */ List.of(),
+        /* changes= */ List.of(),
+        /* remarks= */ List.of(),
         attempt.withToolchain(),
         attempt.cached(),
         attempt,
-        Optional.empty(),
+        /* repaired= */ Optional.empty(),
         began);
   }
 

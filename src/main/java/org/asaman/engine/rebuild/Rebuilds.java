@@ -120,7 +120,7 @@ public record Rebuilds(
         attempt.environment().map(PreparedEnvironment::directory),
         attempt.crates(),
         attempt.known(),
-        false,
+        BuildActions.Goal.BUILD,
         wheel.source().isFolder() ? variant.forSdist() : variant);
   }
 

@@ -268,7 +268,7 @@ public final class RecordComparison {
               compare(
                   "repair",
                   recorded.repair().flatMap(BuildRecord.Repair::asked).isPresent(),
-                  true));
+                  /* ours= */ true));
       config
           .option("--plat")
           .ifPresent(tag ->
@@ -278,7 +278,9 @@ public final class RecordComparison {
           .option("--strip")
           .ifPresent(_ ->
               compare(
-                  "strip", recorded.repair().map(BuildRecord.Repair::strip).orElse(false), true));
+                  "strip",
+                  recorded.repair().map(BuildRecord.Repair::strip).orElse(false),
+                  /* ours= */ true));
     }
     return List.copyOf(found);
   }

@@ -93,7 +93,7 @@ public record Repairs(
     Look look =
         grafts
             ? look(source, wheel, repair, environment)
-            : new Look(Optional.empty(), List.of(), true);
+            : new Look(Optional.empty(), List.of(), /* cached= */ true);
     Map<String, Object> request = new HashMap<>();
     request.put("goal", "repair");
     request.put("platform", look.asked().orElse(null));

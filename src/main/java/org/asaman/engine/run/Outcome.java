@@ -30,6 +30,26 @@ public sealed interface Outcome {
       Duration time,
       WheelChecks checks)
       implements Outcome {
+    /// A newly built wheel for which neither a build time nor checks are recorded.
+    public static Wheel unchecked(
+        String name, String version, Path file, Digest digest, Digest record) {
+      return new Wheel(
+          name,
+          version,
+          file,
+          digest,
+          record,
+          /* cached= */ false,
+          Duration.ZERO,
+          WheelChecks.NONE);
+    }
+
+    /// This wheel as the outcome of a later request that reuses it.
+    public Wheel asReused() {
+      return new Wheel(
+          name, version, file, digest, record, /* cached= */ true, Duration.ZERO, checks);
+    }
+
     @Override
     public String subject() {
       return name + " " + version;

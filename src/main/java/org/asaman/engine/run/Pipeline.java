@@ -118,7 +118,7 @@ public final class Pipeline {
     attempt(
         task,
         plans.get(task).wanted().subject(),
-        true,
+        /* located= */ true,
         () -> {
           Optional<SourcePackage> source = read(task);
           pinning.acquire();

@@ -1,6 +1,5 @@
 package org.asaman.sync.verify;
 
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +16,6 @@ import org.asaman.engine.records.RecordedBuild;
 import org.asaman.engine.records.RecordedWheel;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.run.Outcome;
-import org.asaman.engine.run.WheelChecks;
 import org.asaman.engine.run.WheelHandler;
 import org.asaman.engine.service.TargetPlan;
 import org.asaman.engine.store.Store;
@@ -152,15 +150,12 @@ final class WheelRebuilds implements BuildPurpose {
     }
     rebuilds.put(key, new Rebuild(tested, verdict));
     RecordedWheel wheel = isListed(tested) ? tested : rebuilt;
-    return new Outcome.Wheel(
+    return Outcome.Wheel.unchecked(
         built.name(),
         built.version(),
         wheel.wheel(),
         wheel.digest(),
-        store.put(wheel.record().toBytes()),
-        false,
-        Duration.ZERO,
-        WheelChecks.NONE);
+        store.put(wheel.record().toBytes()));
   }
 
   /// Pairs a wheel with the record of its rebuild. Its own record is read only if the two wheels

@@ -103,7 +103,7 @@ class LockTargetsTest {
         Files.writeString(
             folder.resolve("r.build.toml"),
             (START + text).replace("@", "1 sha256:" + "0".repeat(64)));
-    return LockFile.read(file, folder.resolve("r.txt"), true).orElseThrow();
+    return LockFile.readForUpdate(file, folder.resolve("r.txt")).orElseThrow();
   }
 
   private static String conflict(String ours, String theirs) {

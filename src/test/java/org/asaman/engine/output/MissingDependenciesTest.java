@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.run.Outcome;
-import org.asaman.engine.run.WheelChecks;
 import org.asaman.formats.archive.CanonicalZip;
 import org.asaman.formats.digest.Digest;
 import org.junit.jupiter.api.Test;
@@ -32,8 +30,7 @@ final class MissingDependenciesTest {
                 name + "-1.0.dist-info/METADATA", CanonicalZip.Content.of(content))),
         1_600_000_000);
     Digest digest = Digest.ofFile(file);
-    return new Outcome.Wheel(
-        name, "1.0", file, digest, digest, false, Duration.ZERO, WheelChecks.NONE);
+    return Outcome.Wheel.unchecked(name, "1.0", file, digest, digest);
   }
 
   @Test

@@ -22,7 +22,8 @@ final class RepairedTest {
   void aLicenceIsTheGplIfItLeavesNoOtherChoice(String licence, boolean gpl) {
     assertThat(
             new Repaired.Bundled(
-                    new BuildRecord.Owner("conda", "", "a", "1", Optional.of(licence)), true)
+                    new BuildRecord.Owner("conda", "", "a", "1", Optional.of(licence)),
+                    /* hasText= */ true)
                 .isGpl())
         .isEqualTo(gpl);
   }
