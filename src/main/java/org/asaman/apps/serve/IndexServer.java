@@ -254,7 +254,7 @@ public final class IndexServer implements AutoCloseable {
       while (true) {
         Thread.sleep(WATCH);
         store.forget();
-        store.keepLimit(false);
+        store.keepLimitWhileInUse();
         for (String name : wheels.projects("", Integer.MAX_VALUE)) {
           try {
             Optional<Catalogue.Offer> _ = ProjectName.tryParse(name).flatMap(catalogue::of);

@@ -92,7 +92,7 @@ public record CanonicalForms(Store store, long epoch) {
     Path folder = store.temporaryFolder("wheel");
     Path raw = folder.resolve(built.fileName());
     try {
-      store.place(built.wheel(), raw, false);
+      store.place(built.wheel(), raw);
       try (Wheel wheel = Wheel.openToRewrite(raw, Limits.DEFAULT)) {
         wheel.checkRequested(source.name(), source.version());
         CanonicalWheel canonical =

@@ -187,7 +187,7 @@ public record GitDependency(
           CommitArchive.ofCommit(
               store,
               Settings.DEFAULT_EPOCH,
-              true,
+              CommitArchive.GitDirectory.INCLUDE,
               tree -> {
                 CommitCheckout checkout =
                     CommitCheckout.of(repository, target.source().commit(), tree);

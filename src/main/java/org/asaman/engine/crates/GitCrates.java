@@ -127,7 +127,7 @@ record GitCrates(Store store, Map<String, String> environment, Optional<String> 
           CommitArchive.ofCommit(
                   store,
                   0,
-                  false,
+                  CommitArchive.GitDirectory.EXCLUDE,
                   tree -> {
                     CommitCheckout.of(repository, crate.commit(), tree).write(List.of());
                     return tree;

@@ -26,6 +26,19 @@ record Box(
   /// A file or folder of the host that is shown read-only at a path of the box.
   record Bind(Path source, String target) {}
 
+  /// Returns a box without bind mounts and without an output directory.
+  static Box of(
+      String workingDirectory,
+      SortedMap<String, String> environment,
+      List<String> arguments,
+      Conditions conditions) {
+    return new Box(workingDirectory, List.of(), List.of(), environment, arguments, "", conditions);
+  }
+
+  Box withSystem(List<Bind> system) {
+    return new Box(workingDirectory, system, binds, environment, arguments, output, conditions);
+  }
+
   /// Each tar archive in this folder is unpacked into the working directory, under its own name.
   static final String ARCHIVES = "/run/inputs/";
 

@@ -7,15 +7,14 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.asaman.engine.exec.Box.Bind;
 
-/// The sandbox made by bubblewrap; `hostProc` shows the host's /proc where a container forbids a
-/// new one.
+/// The sandbox made by bubblewrap.
 ///
 /// Started with `--as-pid-1`, bubblewrap ends only when the kernel has ended everything inside.
-record Bubblewrap(Path program, BoxLimits limits, boolean hostProc) implements Sandbox {
+record Bubblewrap(Path program, BoxLimits limits, ProcMount proc) implements Sandbox {
 
   @Override
   public String form() {
-    return hostProc ? "bwrap, host /proc" : "bwrap";
+    return proc == ProcMount.HOST ? "bwrap, host /proc" : "bwrap";
   }
 
   @Override
@@ -40,7 +39,10 @@ record Bubblewrap(Path program, BoxLimits limits, boolean hostProc) implements S
     system.parents().forEach(parent -> line.addAll(List.of("--dir", parent)));
     system.binds().forEach(bind -> line.addAll(bind(bind, reached)));
     system.symlinks().forEach((link, target) -> line.addAll(List.of("--symlink", target, link)));
-    line.addAll(hostProc ? List.of("--ro-bind", "/proc", "/proc") : List.of("--proc", "/proc"));
+    line.addAll(
+        proc == ProcMount.HOST
+            ? List.of("--ro-bind", "/proc", "/proc")
+            : List.of("--proc", "/proc"));
     if (Files.exists(KEYS)) {
       line.addAll(List.of("--ro-bind", "/dev/null", KEYS.toString()));
     }

@@ -31,7 +31,7 @@ public record CheckedFolders(Store store, String part, FileDigests digests) {
     Optional<Path> folder =
         find(
             name,
-            true,
+            /* withFolders= */ true,
             tree -> tree.hash().equals(name) || store.cached(sealKey(name, tree)).isPresent());
     digests.save();
     return folder;
@@ -40,7 +40,7 @@ public record CheckedFolders(Store store, String part, FileDigests digests) {
   /// Returns a folder if it has exactly the files and links of a tree. Empty subfolders and the
   /// modes of subfolders do not count, so no build may see this folder itself.
   public Optional<Path> findFiles(String name, Digest tree) {
-    return find(name, false, tree::equals);
+    return find(name, /* withFolders= */ false, tree::equals);
   }
 
   private Optional<Path> find(String name, boolean withFolders, Predicate<Digest> isExpected) {
@@ -70,7 +70,8 @@ public record CheckedFolders(Store store, String part, FileDigests digests) {
   ///
   /// @param contents the digests that the caller knows; other files are hashed
   public Path keep(Path folder, String name, Map<Path, Digest> contents) throws IOException {
-    store.cache(sealKey(name, new Scan(digests, contents, true).digest(folder)), "");
+    store.cache(
+        sealKey(name, new Scan(digests, contents, /* withFolders= */ true).digest(folder)), "");
     Optional<Path> existing = find(name);
     return existing.isPresent() ? existing.get() : store.keepFolder(folder, part, name);
   }

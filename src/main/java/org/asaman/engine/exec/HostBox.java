@@ -197,14 +197,8 @@ record HostBox(String place, Path folder, Semaphore turn, FileChannel lock)
     if (Files.isRegularFile(cargo)) {
       Files.writeString(cargo, moved(Files.readString(cargo)));
     }
-    return new Box(
-        folder.toString(),
-        List.of(),
-        List.of(),
-        variables,
-        arguments.stream().map(this::moved).toList(),
-        "",
-        conditions);
+    return Box.of(
+        folder.toString(), variables, arguments.stream().map(this::moved).toList(), conditions);
   }
 
   /// The process of a box without any sandbox.

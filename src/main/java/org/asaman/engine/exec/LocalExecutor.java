@@ -87,7 +87,8 @@ public final class LocalExecutor implements Executor {
     }
     List<Path> roots = new ArrayList<>(interpreterRoots);
     toolchains.rust().ifPresent(roots::add);
-    SandboxProbe probe = new SandboxProbe(store, HostSystem.of(roots), true, limits, environment);
+    SandboxProbe probe =
+        new SandboxProbe(store, HostSystem.of(roots), /* trusted= */ true, limits, environment);
     return new LocalExecutor(store, toolchains.rust(), Optional.of(probe.choose(choice)), limits);
   }
 

@@ -78,8 +78,7 @@ public record RootSystem(Store store, RootFolder root, Unprivileged sandbox) imp
       SandboxChoice choice,
       Map<String, String> environment) {
     requirePrograms(root, name, "install coreutils and tar in it");
-    SandboxProbe probe =
-        new SandboxProbe(store, shown(store, root), false, BoxLimits.ofThisMachine(), environment);
+    SandboxProbe probe = SandboxProbe.forRoot(store, shown(store, root), environment);
     try {
       return new RootSystem(store, root, probe.choose(choice));
     } catch (AsamanException e) {
@@ -106,8 +105,7 @@ public record RootSystem(Store store, RootFolder root, Unprivileged sandbox) imp
   public static RootSystem startPinned(
       Store store, RootFolder root, SandboxChoice choice, Map<String, String> environment) {
     requirePrograms(root, "the hermetic lock", "renew it with asaman lock --upgrade");
-    SandboxProbe probe =
-        new SandboxProbe(store, shown(store, root), false, BoxLimits.ofThisMachine(), environment);
+    SandboxProbe probe = SandboxProbe.forRoot(store, shown(store, root), environment);
     return new RootSystem(store, root, probe.choose(choice, Sandbox::forPinnedRoot));
   }
 
@@ -180,14 +178,12 @@ public record RootSystem(Store store, RootFolder root, Unprivileged sandbox) imp
         binds.add(new Bind(one.path(), (one.writable() ? GIVEN : SHOWN) + name(one.path())));
       }
       Box box =
-          new Box(
-              "/tmp/work",
-              binds,
-              List.of(),
-              new TreeMap<>(process.environment()),
-              writable.isEmpty() ? process.command() : onCopies(process.command(), writable),
-              "",
-              conditions);
+          Box.of(
+                  "/tmp/work",
+                  new TreeMap<>(process.environment()),
+                  writable.isEmpty() ? process.command() : onCopies(process.command(), writable),
+                  conditions)
+              .withSystem(binds);
       ChildProcess sandboxed =
           sandbox.process(box, folder.path(), process.input(), process.limit());
       Predicate<Process> usesTooMuch = sandbox.limits()::areExceededBy;

@@ -30,10 +30,13 @@ public enum SandboxChoice {
               .find("bwrap")
               .map(program ->
                   List.<Sandbox>of(
-                      new Bubblewrap(program, limits, false),
-                      new Bubblewrap(program, limits, true)))
+                      new Bubblewrap(program, limits, ProcMount.PRIVATE),
+                      new Bubblewrap(program, limits, ProcMount.HOST)))
               .orElse(List.of());
-      case UNSHARE -> List.of(new Unshare(limits, false, true), new Unshare(limits, true, true));
+      case UNSHARE ->
+          List.of(
+              new Unshare(limits, ProcMount.PRIVATE, /* trustsSystem= */ true),
+              new Unshare(limits, ProcMount.HOST, /* trustsSystem= */ true));
       case LANDLOCK ->
           Landlock.find(folder, environment, limits).stream().map(Sandbox.class::cast).toList();
       case NONE -> List.of();

@@ -114,10 +114,8 @@ record SandboxProbe(
     try (ScratchFolder folder = store.scratchFolder("probe");
         HostBox host = sandbox.sandbox().hasMounts() ? null : HostBox.enterPrivate(PLACE)) {
       Box box =
-          new Box(
+          Box.of(
               host == null ? PLACE : host.folder().toString(),
-              List.of(),
-              List.of(),
               new TreeMap<>(Map.of("PATH", "/usr/bin:/bin")),
               List.of(
                   "sh",
@@ -125,7 +123,6 @@ record SandboxProbe(
                   host == null
                       ? "command -v tar > /dev/null || { echo there is no tar >&2; exit 1; }"
                       : ": > file && chmod +x file"),
-              "",
               Conditions.USUAL);
       ChildProcess.Ended ended = sandbox.process(box, folder.path(), "", LIMIT).run();
       // Where namespaces fail, Landlock comes next, and copies the tools out of the cache.
@@ -142,5 +139,11 @@ record SandboxProbe(
     } catch (InterruptedException _) {
       throw Parallel.cancelled("interrupted while trying a sandbox");
     }
+  }
+
+  /// Returns a probe for a root file system, whose programs are not trusted to set up the sandbox.
+  static SandboxProbe forRoot(Store store, HostSystem root, Map<String, String> environment) {
+    return new SandboxProbe(
+        store, root, /* trusted= */ false, BoxLimits.ofThisMachine(), environment);
   }
 }

@@ -119,7 +119,7 @@ final class SystemCalls {
   /// The filter for a sandbox that is made already: it also keeps builds from making user
   /// namespaces, and from living on when asaman is killed.
   static byte[] filter() {
-    return new SystemCalls(Numbers.ofThisMachine(), true).bytes();
+    return new SystemCalls(Numbers.ofThisMachine(), /* closed= */ true).bytes();
   }
 
   /// Takes the calls from this process and all that it starts from now on, once and for good.
@@ -136,7 +136,7 @@ final class SystemCalls {
 
   private static boolean install() {
     Numbers numbers = Numbers.ofThisMachine();
-    byte[] filter = new SystemCalls(numbers, false).bytes();
+    byte[] filter = new SystemCalls(numbers, /* closed= */ false).bytes();
     Linker linker = Linker.nativeLinker();
     MethodHandle call = // takes a number and five arguments
         linker.downcallHandle(

@@ -17,18 +17,18 @@ import org.asaman.formats.requirements.ShellWords;
 ///
 /// @param trustsSystem if not, the shell keeps this machine's programs, and only the build sees the
 ///   system of the box
-record Unshare(BoxLimits limits, boolean hostProc, boolean trustsSystem) implements Sandbox {
+record Unshare(BoxLimits limits, ProcMount proc, boolean trustsSystem) implements Sandbox {
   /// Nothing else is mounted below it.
   private static final String VIEW = "/dev/pts";
 
   @Override
   public String form() {
-    return hostProc ? "unshare, host /proc" : "unshare";
+    return proc == ProcMount.HOST ? "unshare, host /proc" : "unshare";
   }
 
   @Override
   public Sandbox forPinnedRoot() {
-    return new Unshare(limits, hostProc, false);
+    return new Unshare(limits, proc, /* trustsSystem= */ false);
   }
 
   /// It cannot put a filter of system calls on the build alone.
@@ -60,7 +60,9 @@ record Unshare(BoxLimits limits, boolean hostProc, boolean trustsSystem) impleme
         + (trustsSystem ? "" : around(reached))
         + begin()
         + show(system, reached)
-        + (hostProc ? "mount --rbind /proc \"$R/proc\"\n" : "mount -t proc proc \"$R/proc\"\n")
+        + (proc == ProcMount.HOST
+            ? "mount --rbind /proc \"$R/proc\"\n"
+            : "mount -t proc proc \"$R/proc\"\n")
         + (Files.exists(KEYS) ? "mount --bind /dev/null \"$R\"" + KEYS + "\n" : "")
         + "mkdir -p \"$R$W\"; chmod 0777 \"$R$W\"\n"
         + bind(box.binds(), reached)

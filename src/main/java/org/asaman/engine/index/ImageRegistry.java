@@ -77,13 +77,11 @@ public record ImageRegistry(Transport transport, URI registry, String name, Stri
   }
 
   /// Downloads a part, which must have its SHA-256.
-  ///
-  /// @param manifest whether it is a manifest, or a list of them
-  public void get(String sha256, boolean manifest, Path target) {
+  public void get(String sha256, PartKind kind, Path target) {
     DistributionFile file =
         new DistributionFile(
             "sha256:" + sha256,
-            at(manifest ? "manifests" : "blobs", "sha256:" + sha256),
+            at(kind == PartKind.MANIFEST ? "manifests" : "blobs", "sha256:" + sha256),
             List.of(Hash.sha256(sha256)));
     try (FileDownload download = new FileDownload(file, List.of(), target, _ -> {})) {
       transport.get(file.url(), download, authorization());
@@ -181,5 +179,13 @@ public record ImageRegistry(Transport transport, URI registry, String name, Stri
       throw Transport.failed(answer.url(), "sends more than any manifest has", "");
     }
     return body;
+  }
+
+  /// The two kinds of image parts, which a registry serves under different URLs.
+  public enum PartKind {
+    /// A manifest, or a list of manifests.
+    MANIFEST,
+    /// A layer or a configuration.
+    BLOB
   }
 }

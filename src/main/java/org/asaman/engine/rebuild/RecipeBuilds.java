@@ -160,7 +160,10 @@ public record RecipeBuilds(
     if (archive == null) {
       CommitArchive.Packed<Boolean> packed =
           CommitArchive.ofCommit(
-              store(), Settings.DEFAULT_EPOCH, true, tree -> commit.checkOut(tree, tags));
+              store(),
+              Settings.DEFAULT_EPOCH,
+              CommitArchive.GitDirectory.INCLUDE,
+              tree -> commit.checkOut(tree, tags));
       archive = packed.archive();
       // A submodule that is missing today may be there tomorrow.
       if (packed.result()) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.engine.exec.RootFolder;
+import org.asaman.engine.index.ImageRegistry;
 import org.asaman.formats.archive.Limits;
 import org.asaman.formats.archive.RootArchive;
 import org.asaman.formats.digest.Digest;
@@ -40,9 +41,7 @@ record Image(Digest id, List<String> layers, Parts parts, List<String> variables
   /// What has the parts of an image, by their SHA-256 or what else the image calls them.
   interface Parts {
     /// The file that holds a part, which is brought here when it is needed.
-    ///
-    /// @param manifest whether it is a manifest, or a list of them
-    Path file(String name, boolean manifest) throws IOException;
+    Path file(String name, ImageRegistry.PartKind kind) throws IOException;
   }
 
   /// Whether a folder holds an image and not a root: as `docker save` or `skopeo copy` write it.
@@ -114,9 +113,13 @@ record Image(Digest id, List<String> layers, Parts parts, List<String> variables
       if (lists == MOST_LISTS) {
         throw new IOException("its lists of images lead to none");
       }
-      manifest = json(parts.file(sha256(forThisMachine(manifest.path("manifests"))), true));
+      manifest =
+          json(
+              parts.file(
+                  sha256(forThisMachine(manifest.path("manifests"))),
+                  ImageRegistry.PartKind.MANIFEST));
     }
-    Path configuration = parts.file(sha256(manifest.path("config")), false);
+    Path configuration = parts.file(sha256(manifest.path("config")), ImageRegistry.PartKind.BLOB);
     List<String> layers = manifest.path("layers").valueStream().map(Image::sha256).toList();
     return image(configuration, layers, layers, parts);
   }
@@ -173,7 +176,7 @@ record Image(Digest id, List<String> layers, Parts parts, List<String> variables
     Limits left = RootArchive.LIMITS;
     for (String layer : layers) {
       LayerWriter writer = new LayerWriter(folder);
-      RootArchive.read(parts.file(layer, false), left, writer);
+      RootArchive.read(parts.file(layer, ImageRegistry.PartKind.BLOB), left, writer);
       left = left.without(writer.bytes);
     }
     if (!variables.isEmpty()) {

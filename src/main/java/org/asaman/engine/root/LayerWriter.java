@@ -70,14 +70,14 @@ final class LayerWriter implements MemberSink {
 
   @Override
   public void directory(String path) {
-    writer.directory(room(path, true));
+    writer.directory(room(path, /* directory= */ true));
   }
 
   @Override
   public void file(String path, boolean executable, InputStream content) throws IOException {
     String name = name(path);
     if (!name.startsWith(DELETED)) {
-      try (OutputStream out = writer.newFile(room(path, false), executable)) {
+      try (OutputStream out = writer.newFile(room(path, /* directory= */ false), executable)) {
         bytes += content.transferTo(out);
       }
       return;
@@ -94,12 +94,12 @@ final class LayerWriter implements MemberSink {
 
   @Override
   public void symlink(String path, String target) {
-    writer.symlink(room(path, false), target);
+    writer.symlink(room(path, /* directory= */ false), target);
   }
 
   @Override
   public void hardLink(String path, String existing) {
-    writer.hardLink(room(path, false), real(existing));
+    writer.hardLink(room(path, /* directory= */ false), real(existing));
   }
 
   private void delete(String path) throws IOException {

@@ -58,14 +58,17 @@ public record Roots(Store store) {
         Digest.ofUtf8("image sha256:" + registry.digest()),
         folder -> {
           Image.Parts parts =
-              (sha256, manifest) -> {
+              (sha256, kind) -> {
                 Path part = folder.resolve(sha256);
                 if (!Files.exists(part)) {
-                  registry.get(sha256, manifest, part);
+                  registry.get(sha256, kind, part);
                 }
                 return part;
               };
-          return ofImage(Image.of(Image.json(parts.file(registry.digest(), true)), parts));
+          return ofImage(
+              Image.of(
+                  Image.json(parts.file(registry.digest(), ImageRegistry.PartKind.MANIFEST)),
+                  parts));
         });
   }
 

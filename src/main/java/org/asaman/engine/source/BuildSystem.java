@@ -24,7 +24,10 @@ public record BuildSystem(
   /// Of a source without a `[build-system]` table.
   static final BuildSystem LEGACY =
       new BuildSystem(
-          List.of("setuptools >= 40.8.0"), "setuptools.build_meta:__legacy__", List.of(), false);
+          List.of("setuptools >= 40.8.0"),
+          "setuptools.build_meta:__legacy__",
+          List.of(),
+          /* canonical= */ false);
 
   private static final String FILE = "pyproject.toml";
 
@@ -104,12 +107,12 @@ public record BuildSystem(
       if (!backendPath.isEmpty()) {
         throw table.refuse("backend-path", "backend-path needs a build-backend", "");
       }
-      return new BuildSystem(requires, LEGACY.backend(), List.of(), false);
+      return new BuildSystem(requires, LEGACY.backend(), List.of(), /* canonical= */ false);
     }
     String backend = backend(table, "build-backend");
     return backend.equals(OWN_BACKEND) && backendPath.isEmpty()
         ? behindOwn(requires, toml)
-        : new BuildSystem(requires, backend, backendPath, false);
+        : new BuildSystem(requires, backend, backendPath, /* canonical= */ false);
   }
 
   /// The backend that `asaman.backend` calls: what that adds is done here with every wheel, so the
@@ -130,7 +133,7 @@ public record BuildSystem(
         requires.stream().filter(text -> !Requirement.parse(text).name().equals(OWN_NAME)).toList(),
         backend,
         backendPath(settings),
-        true);
+        /* canonical= */ true);
   }
 
   private static String backend(Table table, String key) {

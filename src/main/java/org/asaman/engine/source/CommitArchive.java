@@ -33,14 +33,23 @@ public record CommitArchive(long epoch, Predicate<Path> leftOut) {
   /// An archive in the store, and what its [Writer] returned.
   public record Packed<T>(Digest archive, T result) {}
 
+  /// Whether an archive contains the top-level `.git` directory.
+  public enum GitDirectory {
+    INCLUDE,
+    EXCLUDE
+  }
+
   /// Checks out a commit, and packs it into the store.
   public static <T> Packed<T> ofCommit(
-      Store store, long epoch, boolean withGitFolder, Writer<T> writer) {
+      Store store, long epoch, GitDirectory gitDirectory, Writer<T> writer) {
     try (ScratchFolder work = store.scratchFolder("commit")) {
       Path tree = Files.createDirectory(work.resolve("tree"));
       T result = writer.checkOut(tree);
       CommitArchive packer =
-          new CommitArchive(epoch, folder -> !withGitFolder && folder.equals(tree.resolve(".git")));
+          new CommitArchive(
+              epoch,
+              folder ->
+                  gitDirectory == GitDirectory.EXCLUDE && folder.equals(tree.resolve(".git")));
       return new Packed<>(store.putFile(packer.pack(tree, work.path(), "commit.tar.gz")), result);
     } catch (IOException e) {
       throw store.failed(e);

@@ -377,13 +377,19 @@ public final class Store implements AutoCloseable {
 
   /// Measures and cleans the store, while this run does not use it.
   public Cleaning cleaning() {
-    return new Cleaning(root, workspace, usage, true);
+    return new Cleaning(root, workspace, usage, /* idle= */ true);
   }
 
-  /// Removes what was used longest ago, where the store has outgrown its limit.
+  /// Removes what was used longest ago, where the store has outgrown its limit. Keeps everything
+  /// that this run may still be using.
+  public void keepLimitWhileInUse() {
+    keepLimit(/* idle= */ false);
+  }
+
+  /// Trims the store to its size limit.
   ///
-  /// @param idle whether this run no longer uses it
-  public void keepLimit(boolean idle) {
+  /// @param idle whether this run no longer uses the store
+  void keepLimit(boolean idle) {
     try {
       new Cleaning(root, workspace, usage, idle).keepLimit();
     } catch (IOException | CancellationException _) {
@@ -408,7 +414,7 @@ public final class Store implements AutoCloseable {
 
   @Override
   public void close() {
-    keepLimit(true);
+    keepLimit(/* idle= */ true);
     workspace.close();
   }
 

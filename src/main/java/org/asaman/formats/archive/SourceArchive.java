@@ -95,7 +95,7 @@ public final class SourceArchive {
   private static void readZip(
       Path file, ArchiveReading reading, MemberSink sink, RepeatedMembers repeated)
       throws IOException {
-    try (ZipArchive archive = ZipArchive.open(file, reading, true)) {
+    try (ZipArchive archive = ZipArchive.openAllowingRepeats(file, reading)) {
       for (ZipMember member : archive.members()) {
         try (InputStream content = archive.read(member)) {
           if (member.directory()) {

@@ -13,4 +13,6 @@ public record TarFacts(
     String userName,
     String groupName,
     String time,
-    String form) {}
+    String form) {
+  public static final TarFacts EMPTY = new TarFacts(0, "", "", "", "", "", "");
+}

@@ -46,7 +46,7 @@ public final class ZipArchive implements AutoCloseable {
         file,
         new ArchiveReading(
             name, isForLinux(name) ? TreeKind.CASE_SENSITIVE : TreeKind.SOURCE, limits),
-        false);
+        /* allowsRepeats= */ false);
   }
 
   /// Linux keeps two files whose names differ only in case. A wheel's tags say where it goes, and
@@ -60,8 +60,12 @@ public final class ZipArchive implements AutoCloseable {
                 : one.contains("linux"));
   }
 
-  /// @param allowsRepeats whether the caller compares the files that appear twice
-  static ZipArchive open(Path file, ArchiveReading reading, boolean allowsRepeats) {
+  /// Opens an archive in which a file may appear twice. The caller must compare such files.
+  static ZipArchive openAllowingRepeats(Path file, ArchiveReading reading) {
+    return open(file, reading, /* allowsRepeats= */ true);
+  }
+
+  private static ZipArchive open(Path file, ArchiveReading reading, boolean allowsRepeats) {
     requireFile(file);
     try {
       FileChannel channel = FileChannel.open(file);

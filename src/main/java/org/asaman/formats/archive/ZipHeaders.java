@@ -30,8 +30,7 @@ record ZipHeaders(FileChannel channel, ArchiveReading reading) {
     }
     reading.refuseIf(ZipFormat.u16(head, 34) != 0, name, "lies in another file");
     ZipSizes sizes =
-        new ZipSizes(
-                ZipFormat.u32(head, 24), ZipFormat.u32(head, 20), ZipFormat.u32(head, 42), false)
+        new ZipSizes(ZipFormat.u32(head, 24), ZipFormat.u32(head, 20), ZipFormat.u32(head, 42))
             .withExtras(extras, name, reading);
     boolean directory = name.endsWith("/");
     int madeBy = ZipFormat.u16(head, 4) >> 8;
@@ -121,7 +120,7 @@ record ZipHeaders(FileChannel channel, ArchiveReading reading) {
       throw reading.refused(member, overlaps);
     }
     ZipSizes sizes =
-        new ZipSizes(ZipFormat.u32(head, 22), ZipFormat.u32(head, 18), 0, false)
+        new ZipSizes(ZipFormat.u32(head, 22), ZipFormat.u32(head, 18), 0)
             .withExtras(extras, member, reading);
     String rawName = central.directory() ? member + "/" : member;
     boolean agrees =

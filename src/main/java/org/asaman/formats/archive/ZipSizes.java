@@ -12,6 +12,11 @@ import java.util.Set;
 /// @param big whether there was a ZIP64 field
 record ZipSizes(long size, long compressedSize, long offset, boolean big) {
 
+  /// The values of the header itself, before its extra fields are read.
+  ZipSizes(long size, long compressedSize, long offset) {
+    this(size, compressedSize, offset, /* big= */ false);
+  }
+
   /// Checks a header's extra fields: each whole, no kind twice, none that gives another name, and
   /// ZIP64 values exactly where the header's own are saturated.
   ZipSizes withExtras(ByteBuffer in, String member, ArchiveReading reading) {
@@ -51,7 +56,7 @@ record ZipSizes(long size, long compressedSize, long offset, boolean big) {
     if (realSize < 0 || realCompressed < 0 || realOffset < 0) {
       throw reading.refused(member, "has a negative size or offset");
     }
-    return new ZipSizes(realSize, realCompressed, realOffset, true);
+    return new ZipSizes(realSize, realCompressed, realOffset, /* big= */ true);
   }
 
   /// Python writes the field into local headers also where it is not needed: then it must say the

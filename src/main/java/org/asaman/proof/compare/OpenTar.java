@@ -26,7 +26,7 @@ final class OpenTar extends OpenArchive implements MemberSink {
   private final FileChannel contents;
 
   private final Map<String, Long> beginnings = new HashMap<>();
-  private TarFacts facts = new TarFacts(0, "", "", "", "", "", "");
+  private TarFacts facts = TarFacts.EMPTY;
 
   OpenTar(Path file, Limits limits) throws IOException {
     super(file, format(file));

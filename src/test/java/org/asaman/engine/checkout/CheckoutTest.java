@@ -55,7 +55,7 @@ final class CheckoutTest {
           Checkout.read(
                   project,
                   folder.resolve("out"),
-                  false,
+                  /* detached= */ false,
                   store,
                   environment,
                   _ -> {},
@@ -125,14 +125,21 @@ final class CheckoutTest {
           Checkout.read(
                   folder.resolve("linux"),
                   out,
-                  false,
+                  /* detached= */ false,
                   store,
                   WITH_GIT,
                   _ -> {},
                   OperatingSystem.current())
               .files();
       Checkout read =
-          Checkout.read(windows, out, false, store, WITH_GIT, _ -> {}, OperatingSystem.WINDOWS);
+          Checkout.read(
+              windows,
+              out,
+              /* detached= */ false,
+              store,
+              WITH_GIT,
+              _ -> {},
+              OperatingSystem.WINDOWS);
       assertThat(read.uncommitted()).isEmpty();
       expected
           .entries()
@@ -239,7 +246,13 @@ final class CheckoutTest {
     try (Store store = Store.open(folder.resolve("store"))) {
       assertThat(
               Checkout.read(
-                      project, folder, true, store, WITH_GIT, _ -> {}, OperatingSystem.current())
+                      project,
+                      folder,
+                      /* detached= */ true,
+                      store,
+                      WITH_GIT,
+                      _ -> {},
+                      OperatingSystem.current())
                   .untrackedIn(sdist))
           .containsExactly("link.py", "new.py");
     }
@@ -258,7 +271,13 @@ final class CheckoutTest {
     try (Store store = Store.open(folder.resolve("store"))) {
       assertThatThrownBy(() ->
               Checkout.read(
-                  project, folder, true, store, WITH_GIT, _ -> {}, OperatingSystem.current()))
+                  project,
+                  folder,
+                  /* detached= */ true,
+                  store,
+                  WITH_GIT,
+                  _ -> {},
+                  OperatingSystem.current()))
           .hasMessageContaining("is spelled data in git");
     }
   }

@@ -292,11 +292,11 @@ final class HostileBuildTest {
             forms.getFirst().hasMounts()
                 ? "/tmp/work"
                 : Writable.folder(run.resolve("work")).toString(),
-            List.of(),
+            /* system= */ List.of(),
             shown,
             new TreeMap<>(Map.of("PATH", "/usr/bin:/bin")),
             List.of("sh", "-c", script),
-            "",
+            /* output= */ "",
             Conditions.USUAL);
     line.addAll(
         new Unprivileged(HostSystem.of(List.of()), forms.getFirst(), limits, start.root)

@@ -40,7 +40,8 @@ final class LandlockTest {
   /// GitHub's Ubuntu 22.04 has version 4, and its 24.04 has 7.
   static Stream<Start> starts() {
     return Stream.of(2, 3, 4, 5, 7, Integer.MAX_VALUE)
-        .flatMap(version -> Stream.of(new Start(version, false), new Start(version, true)))
+        .flatMap(version ->
+            Stream.of(new Start(version, /* root= */ false), new Start(version, /* root= */ true)))
         .filter(start -> !start.root || Unprivileged.isRoot());
   }
 
@@ -63,7 +64,7 @@ final class LandlockTest {
   @Test
   void version1IsRefusedWithTheReason() throws Exception {
     ChildProcess.Ended ended =
-        run(confined(new Start(1, false), folder, List.of(), List.of("true")), folder);
+        run(confined(new Start(1, /* root= */ false), folder, List.of(), List.of("true")), folder);
     assertThat(ended.exitCode()).isNotZero();
     assertThat(ended.errors()).contains("version 1 cannot rename files");
   }
@@ -112,7 +113,7 @@ final class LandlockTest {
           run(
               start.isPresent()
                   ? confined(start.get(), work, List.of(shown), command)
-                  : asUser(false, command),
+                  : asUser(/* root= */ false, command),
               work);
       assertThat(ended.exitCode()).as(ended.errors()).isZero();
       return ended.output().lines().toList();
@@ -126,14 +127,12 @@ final class LandlockTest {
     Permissions.enterable(folder);
     BoxLimits limits = BoxLimits.ofThisMachine();
     Box box =
-        new Box(
-            work.toString(),
-            shown.stream().map(path -> new Box.Bind(path, path.toString())).toList(),
-            List.of(),
-            new TreeMap<>(Map.of("PATH", "/usr/bin:/bin")),
-            command,
-            "",
-            Conditions.USUAL);
+        Box.of(
+                work.toString(),
+                new TreeMap<>(Map.of("PATH", "/usr/bin:/bin")),
+                command,
+                Conditions.USUAL)
+            .withSystem(shown.stream().map(path -> new Box.Bind(path, path.toString())).toList());
     Landlock sandbox =
         new Landlock(
             Path.of("/usr/bin/python3"),

@@ -46,8 +46,8 @@ class RestrictionsTest {
     assertThat(old.toFile().setExecutable(true, false)).isTrue();
     try (Store store = Store.open(top.resolve("store"))) {
       SandboxCheck check = new SandboxCheck(store, Map.of("PATH", top.toString()));
-      check.require(SandboxChoice.AUTO, false);
-      assertThatThrownBy(() -> check.require(SandboxChoice.AUTO, true))
+      check.require(SandboxChoice.AUTO, /* forRoot= */ false);
+      assertThatThrownBy(() -> check.require(SandboxChoice.AUTO, /* forRoot= */ true))
           .hasMessage(
               "bubblewrap 0.6.1 is too old; install bubblewrap 0.7 or later: --root needs it");
     }

@@ -96,7 +96,7 @@ class ImageRegistryTest {
   @Test
   void theTokenGoesToTheRegistryAlone() {
     Path target = folder.resolve("layer");
-    open("@sha256:" + SHA256).get(SHA256, /* manifest= */ false, target);
+    open("@sha256:" + SHA256).get(SHA256, ImageRegistry.PartKind.BLOB, target);
     assertThat(target).hasBinaryContent(CONTENT);
     assertThat(elsewhere).containsExactly("null");
   }
@@ -105,7 +105,8 @@ class ImageRegistryTest {
   void whatHasAnotherHashIsRefused() {
     String other = "0".repeat(64);
     assertThatThrownBy(() ->
-            open("@sha256:" + other).get(other, /* manifest= */ true, folder.resolve("manifest")))
+            open("@sha256:" + other)
+                .get(other, ImageRegistry.PartKind.MANIFEST, folder.resolve("manifest")))
         .hasMessageContaining(SHA256);
     assertThat(folder).isEmptyDirectory();
   }

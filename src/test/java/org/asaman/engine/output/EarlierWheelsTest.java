@@ -33,7 +33,7 @@ final class EarlierWheelsTest {
             "demo-1.0.tar.gz", Digest.ofUtf8(content), Optional.empty(), Optional.empty()),
         Digest.ofUtf8("tree of " + content),
         Optional.empty(),
-        new BuildSystem(List.of(), "own", List.of(), false),
+        new BuildSystem(List.of(), "own", List.of(), /* canonical= */ false),
         new CargoFiles(List.of(), List.of(), List.of()),
         PackageConfig.NONE,
         Optional.empty(),

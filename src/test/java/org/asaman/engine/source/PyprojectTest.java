@@ -51,7 +51,9 @@ class PyprojectTest {
             """);
 
     assertThat(system)
-        .isEqualTo(new BuildSystem(List.of("hatchling"), "local:backend", List.of("tools"), true));
+        .isEqualTo(
+            new BuildSystem(
+                List.of("hatchling"), "local:backend", List.of("tools"), /* canonical= */ true));
   }
 
   @ParameterizedTest

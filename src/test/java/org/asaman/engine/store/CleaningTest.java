@@ -62,7 +62,7 @@ final class CleaningTest {
   void oneProcessAfterTheOtherCleansWhileOthersWork() throws Exception {
     JavaProcess java = JavaProcess.in(folder);
     Path root = folder.resolve("store");
-    Process user = java.start(false, StoreUser.class, root, 300);
+    Process user = java.start(/* ordinary= */ false, StoreUser.class, root, 300);
     int removed = 0;
     while (user.isAlive()) {
       try (Store store = Store.open(root)) {
@@ -101,7 +101,7 @@ final class CleaningTest {
   void anInterruptedThreadIsNoFaultOfTheStore() {
     try (Store store = Store.open(folder)) {
       Thread.currentThread().interrupt();
-      store.keepLimit(true);
+      store.keepLimit(/* idle= */ true);
       assertThat(Thread.interrupted()).isTrue();
     }
     assertThat(folder.resolve("tmp")).isEmptyDirectory();

@@ -34,8 +34,8 @@ final class Survivor {
   static void main(String[] arguments) throws Exception {
     Path folder = Path.of(arguments[0]);
     swapsWhileAllIsDeleted(folder.resolve("open"), Integer.parseInt(arguments[1]));
-    swapsTheFolderThatIsBeingEmptied(folder.resolve("late"), false);
-    swapsTheFolderThatIsBeingEmptied(folder.resolve("beside"), true);
+    swapsTheFolderThatIsBeingEmptied(folder.resolve("late"), /* alone= */ false);
+    swapsTheFolderThatIsBeingEmptied(folder.resolve("beside"), /* alone= */ true);
     leavesWhatIsHardToDelete(folder.resolve("hard"));
   }
 

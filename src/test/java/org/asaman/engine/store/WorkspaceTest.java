@@ -18,7 +18,8 @@ final class WorkspaceTest {
     try (Store first = Store.open(shared)) {
       Path used = first.temporaryFolder("used");
       try (Store _ = Store.open(shared)) {}
-      JavaProcess.finish(JavaProcess.in(folder).start(false, StoreUser.class, shared, 1));
+      JavaProcess.finish(
+          JavaProcess.in(folder).start(/* ordinary= */ false, StoreUser.class, shared, 1));
       assertThat(used).isDirectory();
     }
     assertThat(shared.resolve("tmp")).isEmptyDirectory();
@@ -29,7 +30,7 @@ final class WorkspaceTest {
     JavaProcess java = JavaProcess.in(folder);
     List<Process> users = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
-      users.add(java.start(false, StoreUser.class, folder.resolve("store"), 100));
+      users.add(java.start(/* ordinary= */ false, StoreUser.class, folder.resolve("store"), 100));
     }
     for (Process user : users) {
       JavaProcess.finish(user);

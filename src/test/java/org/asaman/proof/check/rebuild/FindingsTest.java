@@ -351,7 +351,21 @@ class FindingsTest {
   void uvReadsTheModeOfAnySystem() {
     for (int system : List.of(0, 3, 19)) {
       assertThat(
-              new ZipMember("a", false, system, 0755, 0, 0, 0, 0, 0, 0, false, 0, 0, 0)
+              new ZipMember(
+                      "a",
+                      /* directory= */ false,
+                      system,
+                      0755,
+                      0,
+                      0,
+                      0,
+                      0,
+                      0,
+                      0,
+                      /* extras= */ false,
+                      0,
+                      0,
+                      0)
                   .executableForUv())
           .isTrue();
     }

@@ -28,7 +28,7 @@ class GeneratorTest {
     List<String> expected = pins.isEmpty() ? List.of() : List.of(pins.split(" "));
     assertThat(
             new Generator(name, version)
-                .pins(new BuildSystem(List.of(), backend, List.of(), false)))
+                .pins(new BuildSystem(List.of(), backend, List.of(), /* canonical= */ false)))
         .isEqualTo(expected);
   }
 }
