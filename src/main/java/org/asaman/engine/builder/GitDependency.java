@@ -25,6 +25,7 @@ import org.asaman.engine.process.Parallel;
 import org.asaman.engine.process.ValueOrProblem;
 import org.asaman.engine.request.Settings;
 import org.asaman.engine.source.CommitArchive;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.engine.store.CachedJson;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.system.TargetSystem;
@@ -52,9 +53,9 @@ public record GitDependency(
   /// What the cache keeps of a commit.
   private record Packed(String version, Digest archive, Instant time) {}
 
-  /// @param refresh whether to ignore a cached version, which a new tag may have changed
+  /// @param cachePolicy whether to ignore a cached version, which a new tag may have changed
   SourcePackage source(
-      SdistRequest.Line wanted, Target.Git target, PackagePlan plan, boolean refresh)
+      SdistRequest.Line wanted, Target.Git target, PackagePlan plan, CachePolicy cachePolicy)
       throws InterruptedException {
     Optional<Version> version =
         target
@@ -78,7 +79,9 @@ public record GitDependency(
     Digest key = key(target, version);
     Packed packed =
         CachedJson.find(store, key, Packed.class)
-            .filter(cached -> store.has(cached.archive()) && (version.isPresent() || !refresh))
+            .filter(cached ->
+                store.has(cached.archive())
+                    && (version.isPresent() || cachePolicy == CachePolicy.USE))
             .orElse(null);
     if (packed == null) {
       Version named = version.isPresent() ? version.get() : askVersion(wanted, target, plan, 0);
@@ -168,7 +171,7 @@ public record GitDependency(
             unnamed.with(plan.installer().of(target.project())),
             Optional.empty(),
             sources.index(),
-            false,
+            CachePolicy.USE,
             _ -> {});
     RequirementSource requirements = tools.unpinned(plan, source);
     // The caller's thread may be virtual, and a sandbox ends with the thread that started it.

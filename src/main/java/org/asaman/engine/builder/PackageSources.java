@@ -15,6 +15,7 @@ import org.asaman.engine.lockfile.LockedSettings;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.Pins;
 import org.asaman.engine.plan.ProjectPlan;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.formats.config.InstallerSettings;
@@ -29,7 +30,7 @@ import org.asaman.formats.requirements.Version;
 /// Fetches the source of a package, and gives it its settings and its own compilers and libraries.
 ///
 /// @param listedSdists confirms the sdists of packages, and `listedTools` those of build tools
-/// @param refresh whether earlier answers of conda-forge are ignored
+/// @param cachePolicy whether earlier answers of conda-forge are ignored
 public record PackageSources(
     Sources sources,
     GitDependency commits,
@@ -37,7 +38,7 @@ public record PackageSources(
     PinnedFiles listedSdists,
     PinnedFiles listedTools,
     ExcludeNewerCheck excludeNewer,
-    boolean refresh,
+    CachePolicy cachePolicy,
     Listener listener) {
   public SourcePackage fetch(PackagePlan plan) throws InterruptedException {
     return withPins(plan, readFitting(plan));
@@ -60,7 +61,7 @@ public record PackageSources(
     SourcePackage source =
         plan.wanted() instanceof SdistRequest.Line line
                 && line.line().target() instanceof Target.Git git
-            ? commits.source(line, git, plan, refresh)
+            ? commits.source(line, git, plan, cachePolicy)
             : sources.get(plan.wanted());
     InstallerSettings settings = plan.settings(source.name());
     if (plan.wanted() instanceof SdistRequest.ForBuild) {
@@ -126,15 +127,15 @@ public record PackageSources(
 
   private SourcePackage pinned(PinFile file, SourcePackage source, PackagePins pins) {
     SourcePackage pinned =
-        system.withPins(source, Optional.of(pins), sources.index(), refresh, listener);
-    return new MesonWraps(sources, pinned, true).fetch(file, pins.wraps());
+        system.withPins(source, Optional.of(pins), sources.index(), cachePolicy, listener);
+    return new MesonWraps(sources, pinned, MesonWraps.Hosts.ANY).fetch(file, pins.wraps());
   }
 
   private SourcePackage withNewPins(SourcePackage source) {
     SourcePackage pinned =
-        system.withPins(source, Optional.empty(), sources.index(), refresh, listener);
+        system.withPins(source, Optional.empty(), sources.index(), cachePolicy, listener);
     return system.rules().pinsMesonWraps()
-        ? new MesonWraps(sources, pinned, true).choose(listener)
+        ? new MesonWraps(sources, pinned, MesonWraps.Hosts.ANY).choose(listener)
         : pinned;
   }
 

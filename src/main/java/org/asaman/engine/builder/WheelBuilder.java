@@ -19,6 +19,7 @@ import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.repair.Repaired;
 import org.asaman.engine.repair.Repairs;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.engine.system.BuildHost;
 import org.asaman.engine.system.Repair;
 import org.asaman.engine.system.TargetSystem;
@@ -81,7 +82,7 @@ public record WheelBuilder(
     }
     requireTarget(source, form.wheel(), form);
     Action action = frontend.remember(attempt, form.pure());
-    Finished finished = finish(source, built, form, repair, BuildVariant.NONE, false);
+    Finished finished = finish(source, built, form, repair, BuildVariant.NONE, CachePolicy.USE);
 
     return new BuiltWheel(
         source,
@@ -111,14 +112,14 @@ public record WheelBuilder(
 
   /// The steps that change a checked wheel. `asaman stress` repeats them for each variant.
   ///
-  /// @param fresh whether cached results are ignored
+  /// @param cachePolicy whether cached results are ignored
   public Finished finish(
       SourcePackage source,
       Backend.Built built,
       CanonicalForms.Form form,
       Repair repair,
       BuildVariant variant,
-      boolean fresh)
+      CachePolicy cachePolicy)
       throws InterruptedException {
     Backend.Built plain =
         raw
@@ -130,7 +131,7 @@ public record WheelBuilder(
 
     // 5. Repair it: bundle the libraries that it needs, and set its platform tag.
     Optional<Repaired> repaired =
-        repairs.ifNeeded(source, plain, !form.compiled().isEmpty(), repair, variant, fresh);
+        repairs.ifNeeded(source, plain, !form.compiled().isEmpty(), repair, variant, cachePolicy);
     Optional<CanonicalForms.Form> last = repaired.map(done -> forms.of(source, done.wheel()));
     Backend.Built wheel = last.map(CanonicalForms.Form::wheel).orElse(plain);
     last.ifPresent(done -> requireTarget(source, done.wheel(), form));

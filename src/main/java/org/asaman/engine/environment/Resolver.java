@@ -27,6 +27,7 @@ import org.asaman.engine.index.Once;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -89,14 +90,18 @@ public final class Resolver {
   private final PlainResolver plain;
   private final Interpreter interpreter;
   private final InstantSource clock;
-  private final boolean anew;
+  private final CachePolicy cachePolicy;
   private final Once<String, Resolution> resolutions = new Once<>();
 
   /// @param index the run's client for the indexes that `uv` is configured with
-  /// @param anew whether earlier runs' answers are passed over
+  /// @param cachePolicy whether earlier runs' answers are passed over
   public Resolver(
-      UvTool uv, PackageIndex index, Interpreter interpreter, InstantSource clock, boolean anew) {
-    this.anew = anew;
+      UvTool uv,
+      PackageIndex index,
+      Interpreter interpreter,
+      InstantSource clock,
+      CachePolicy cachePolicy) {
+    this.cachePolicy = cachePolicy;
     this.uv = uv;
     this.index = index.withoutLinks();
     this.plain = new PlainResolver(index, uv.store(), interpreter);
@@ -191,7 +196,8 @@ public final class Resolver {
     return resolutions.get(
         question,
         () -> {
-          Optional<Resolution> remembered = anew ? Optional.empty() : remembered(question);
+          Optional<Resolution> remembered =
+              cachePolicy == CachePolicy.REFRESH ? Optional.empty() : remembered(question);
           return remembered.isPresent() ? remembered.get() : ask(asked, query, question);
         });
   }

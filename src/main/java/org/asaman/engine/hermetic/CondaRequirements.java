@@ -70,10 +70,17 @@ record CondaRequirements(SourcePackage source, SourceNeeds needs, Map<String, St
 
   /// The libraries that the source declares, or else those of conda-forge's own build of it. The
   /// source's files add to them.
-  ///
-  /// @param all whether the source's files also count where the channel names libraries. The check
-  ///   of a lock needs that, as the channel changes
-  List<CondaRequest> found(Function<Release, List<String>> channel, boolean all) {
+  List<CondaRequest> found(Function<Release, List<String>> channel) {
+    return found(channel, /* all= */ false);
+  }
+
+  /// Like [#found(Function)], but the source's files also count where the channel names libraries.
+  /// The check of a lock needs this, because the channel changes over time.
+  List<CondaRequest> allCandidates(Function<Release, List<String>> channel) {
+    return found(channel, /* all= */ true);
+  }
+
+  private List<CondaRequest> found(Function<Release, List<String>> channel, boolean all) {
     Optional<Release> release = release();
     Optional<List<String>> declared = needs.external(markers);
     List<CondaRequest> known =

@@ -29,10 +29,14 @@ import org.asaman.formats.requirements.Hash;
 
 /// Fetches the archives that the `.wrap` files of a source name, as Meson has no network in a
 /// build.
-///
-/// @param anyHost false for a stranger's release, which may only name the public hosts of Meson's
-///   WrapDB and of code
-public record MesonWraps(Sources sources, SourcePackage source, boolean anyHost) {
+public record MesonWraps(Sources sources, SourcePackage source, Hosts hosts) {
+  /// The hosts that a wrap may download from.
+  public enum Hosts {
+    ANY,
+    /// Only Meson's WrapDB and public code hosts, for an untrusted release.
+    PUBLIC
+  }
+
   private static final int MOST = 50;
   private static final String WRAP_DB = "https://wrapdb.mesonbuild.com/";
   private static final String FOLDER = "subprojects/";
@@ -44,7 +48,7 @@ public record MesonWraps(Sources sources, SourcePackage source, boolean anyHost)
   /// Pins all that it can get. A wrap is often only a fallback, so a missing one is no error.
   public SourcePackage choose(Listener listener) {
     List<WrapFile> found = new ArrayList<>();
-    for (Download download : declared(false)) {
+    for (Download download : declared(/* includeVendored= */ false)) {
       try {
         found.add(fetch(download));
       } catch (AsamanException e) {
@@ -67,7 +71,7 @@ public record MesonWraps(Sources sources, SourcePackage source, boolean anyHost)
 
   /// Fetches those of a lock or a record. The source must name each with that hash.
   public SourcePackage fetch(PinFile file, List<WrapFile> pinned) {
-    List<Download> declared = pinned.isEmpty() ? List.of() : declared(true);
+    List<Download> declared = pinned.isEmpty() ? List.of() : declared(/* includeVendored= */ true);
     for (WrapFile wrap : pinned) {
       if (declared.stream()
           .filter(one -> one.name().equals(wrap.name()))
@@ -90,7 +94,7 @@ public record MesonWraps(Sources sources, SourcePackage source, boolean anyHost)
     AsamanException failure =
         AsamanException.badFile(
             download.name(),
-            anyHost
+            hosts == Hosts.ANY
                 ? "has no http or https address"
                 : "has no address on WrapDB or a public code host",
             "");
@@ -113,9 +117,9 @@ public record MesonWraps(Sources sources, SourcePackage source, boolean anyHost)
     throw failure;
   }
 
-  /// @param all whether those count too that the source has. The sdist of a project may have what
-  ///   its folder lacks
-  private List<Download> declared(boolean all) {
+  /// @param includeVendored whether those count too that the source has. The sdist of a project may
+  ///   have what its folder lacks
+  private List<Download> declared(boolean includeVendored) {
     if (new Folders(sources.store()).file(source.tree(), source.inProject("meson.build")).isEmpty()
         || source
             .configSettings()
@@ -145,7 +149,7 @@ public record MesonWraps(Sources sources, SourcePackage source, boolean anyHost)
       String folder =
           value(text, "directory").map(FOLDER::concat).orElse(path.replaceFirst("\\.wrap$", ""))
               + "/";
-      if (all || paths.stream().noneMatch(other -> other.startsWith(folder))) {
+      if (includeVendored || paths.stream().noneMatch(other -> other.startsWith(folder))) {
         Stream.of("source", "patch")
             .flatMap(part -> download(text, part).stream())
             .filter(one -> paths.add(CACHE + one.name()))
@@ -160,7 +164,7 @@ public record MesonWraps(Sources sources, SourcePackage source, boolean anyHost)
         Stream.of("_url", "_fallback_url")
             .flatMap(key -> value(wrap, part + key).stream())
             .filter(url ->
-                anyHost
+                hosts == Hosts.ANY
                     ? url.matches("https?://[^/].*")
                     : url.startsWith(WRAP_DB)
                         || (url.startsWith("https://")

@@ -9,6 +9,7 @@ import java.util.function.Function;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.CondaForge;
 import org.asaman.engine.toolchain.CondaPackage;
@@ -70,9 +71,9 @@ public final class PinCheck {
     List<CondaPackage> extra;
     try {
       extra =
-          unneeded(file, wanted, pinned, false).isEmpty()
+          unneeded(file, wanted, pinned, CachePolicy.USE).isEmpty()
               ? List.of()
-              : unneeded(file, wanted, pinned, true);
+              : unneeded(file, wanted, pinned, CachePolicy.REFRESH);
       if (extra.isEmpty() && isLock) {
         requireBounds(file, wanted, pinned);
       }
@@ -121,7 +122,7 @@ public final class PinCheck {
   /// Reads the source, and asks for the project's libraries, only while packages are left to
   /// explain.
   private List<CondaPackage> unneeded(
-      PinFile file, CondaRequirements wanted, PinnedToolchain pinned, boolean refresh) {
+      PinFile file, CondaRequirements wanted, PinnedToolchain pinned, CachePolicy cachePolicy) {
     // A record does not say whether its sdist came from a project folder.
     Set<CondaRequest> all =
         new HashSet<>(
@@ -129,17 +130,17 @@ public final class PinCheck {
                 file.kind() == PinFile.Kind.RECORD_OR_RECIPE && pinned.spec().isHermetic()
                     ? List.of("git")
                     : wanted.git()));
-    List<CondaPackage> left = channel.unneeded(pinned, all, refresh);
+    List<CondaPackage> left = channel.unneeded(pinned, all, cachePolicy);
     if (left.isEmpty() || !pinned.spec().isHermetic()) {
       return left;
     }
     all.addAll(tools(wanted.compilers(pinned.spec())));
     List<CondaRequest> libraries = new ArrayList<>(wanted.added());
     all.addAll(libraries);
-    if (!channel.unneeded(pinned, all, false).isEmpty()) {
+    if (!channel.unneeded(pinned, all, CachePolicy.USE).isEmpty()) {
       Function<Release, List<String>> ofChannel =
-          release -> channel.librariesOfAnyRelease(release.name(), refresh);
-      libraries.addAll(wanted.found(ofChannel, true));
+          release -> channel.librariesOfAnyRelease(release.name(), cachePolicy);
+      libraries.addAll(wanted.allCandidates(ofChannel));
       all.addAll(libraries);
       if (pinned.spec().rules().allowsUnmappedLibraries()) {
         all.addAll(wanted.unmapped(ofChannel));
@@ -147,7 +148,7 @@ public final class PinCheck {
     }
     // Only the pkg-config files of explained packages count, or a package could ask for itself.
     do {
-      left = channel.unneeded(pinned, all, false);
+      left = channel.unneeded(pinned, all, CachePolicy.USE);
     } while (!left.isEmpty()
         && all.addAll(
             wanted.providers(

@@ -12,6 +12,7 @@ import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.engine.toolchain.CondaForge;
@@ -31,14 +32,14 @@ import org.asaman.formats.requirements.Version;
 ///
 /// @param shared the packages that all builds get
 /// @param index of the source distributions, and of the wheels beside them
-/// @param refresh whether earlier answers of conda-forge are ignored
+/// @param cachePolicy whether earlier answers of conda-forge are ignored
 public record PinChooser(
     Store store,
     CondaForge channel,
     PinnedToolchain shared,
     PackageIndex index,
     Map<String, String> markers,
-    boolean refresh,
+    CachePolicy cachePolicy,
     Listener listener) {
   private static final int MOST_ROUNDS = 12;
 
@@ -55,7 +56,7 @@ public record PinChooser(
                     || needs.external(markers).isPresent());
     if (compiles || !libraries.isEmpty() || !source.config().includedPaths().isEmpty()) {
       tools.addAll(wanted.compilers(shared.spec()));
-      libraries.addAll(wanted.found(channel::libraries, false));
+      libraries.addAll(wanted.found(channel::libraries));
     }
     if (tools.isEmpty()) {
       return PackagePins.NONE;
@@ -137,13 +138,13 @@ public record PinChooser(
                 && !names.contains(clash.older().name()))
         .map(clash -> pinned.without(List.of(clash.older())))
         .map(rest ->
-            withoutReplaced(rest.without(channel.unneeded(rest, requests, refresh)), requests))
+            withoutReplaced(rest.without(channel.unneeded(rest, requests, cachePolicy)), requests))
         .orElse(pinned);
   }
 
   private Solution solve(SourcePackage source, Set<CondaRequest> requests) {
     try {
-      return channel.resolve(shared, requests, refresh);
+      return channel.resolve(shared, requests, cachePolicy);
     } catch (AsamanException e) {
       if (!(e.problem() instanceof Problem.NotFound missing)) {
         throw e;

@@ -76,7 +76,7 @@ public record PinUpgrader(
   private List<CondaRequest> requests() {
     CondaRequirements wanted =
         new CondaRequirements(source, new SourceNeeds(source, store), markers);
-    return Stream.concat(wanted.added().stream(), wanted.found(channel::libraries, false).stream())
+    return Stream.concat(wanted.added().stream(), wanted.found(channel::libraries).stream())
         .toList();
   }
 

@@ -38,6 +38,7 @@ import org.asaman.engine.process.ValueOrProblem;
 import org.asaman.engine.run.Outcome;
 import org.asaman.engine.run.Pipeline;
 import org.asaman.engine.run.Preparation;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.engine.system.Repair;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
@@ -112,7 +113,7 @@ public final class PackagePinner {
                 builder.sources().read(plan),
                 Optional.of(entry.pins()),
                 entries.sources().index(),
-                true,
+                CachePolicy.REFRESH,
                 listener);
     return entry.withPins(upgrader(entry, source).orElseThrow().move());
   }

@@ -172,6 +172,11 @@ public final class InputFiles {
     return settings.get(file, () -> Owners.settings(file));
   }
 
+  /// Selects the lines for an interpreter. They need hashes only if the file itself requires them.
+  public RequirementsInput selectAllowingUnhashed(Path path, Map<String, String> markers) {
+    return select(path, /* noHash= */ true, markers);
+  }
+
   public RequirementsInput select(Path path, boolean noHash, Map<String, String> markers) {
     return select(List.of(path), noHash, markers).getFirst();
   }

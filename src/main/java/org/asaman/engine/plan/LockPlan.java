@@ -20,6 +20,7 @@ import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.lockfile.LockedRequirement;
 import org.asaman.engine.request.BuildDeps;
 import org.asaman.engine.request.LockChoice;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Release;
@@ -32,7 +33,7 @@ import org.asaman.formats.requirements.RequirementLine;
 /// @param requested the other lines, each with its entry of the old lock
 /// @param kept all entries of the old lock that still hold
 /// @param old the files of their build tools
-/// @param refresh whether indexes are asked again for what the cache has resolved
+/// @param cachePolicy whether indexes are asked again for what the cache has resolved
 /// @param upgrade what `--upgrade` changes in the kept entries; empty unless the lock is hermetic
 public record LockPlan(
     BuildPlan unlocked,
@@ -42,7 +43,7 @@ public record LockPlan(
     List<PackagePlan> requested,
     SortedMap<Release, LockedPackage> kept,
     SortedMap<Release, LockedRequirement> old,
-    boolean refresh,
+    CachePolicy cachePolicy,
     Optional<UpgradeScope> upgrade) {
   /// The wheels of the `wanted` lines that can be built while the lock is made.
   ///
@@ -90,13 +91,13 @@ public record LockPlan(
     return new LockPlan(
         plan.withPackages(List.of(), List.of(), List.of(project)),
         before.file(),
-        false,
+        /* fromSource= */ false,
         Config.NONE,
-        List.of(),
-        new TreeMap<>(),
-        new TreeMap<>(),
-        true,
-        Optional.empty());
+        /* requested= */ List.of(),
+        /* kept= */ new TreeMap<>(),
+        /* old= */ new TreeMap<>(),
+        CachePolicy.REFRESH,
+        /* upgrade= */ Optional.empty());
   }
 
   static LockPlan ofRequirements(
@@ -157,7 +158,7 @@ public record LockPlan(
         old.filter(lock -> !lock.rules().hasLockTargets() || lock.isFor(plan.python()))
             .map(BuildLock::requirements)
             .orElseGet(TreeMap::new),
-        choice.isUpgrade(),
+        choice.cachePolicy(),
         plan.system()
             .toolchain()
             .filter(shared -> shared.spec().isHermetic() && choice.isUpgrade())

@@ -28,6 +28,7 @@ import org.asaman.engine.plan.ToolchainPlanner.Wanted;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.LockChoice;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.engine.system.BuildHost;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.engine.toolchain.BuildRules;
@@ -64,7 +65,7 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
     List<TargetSystem> targets =
         hermetic.isEmpty()
             ? systems.unpinned(request)
-            : hermetic.stream().map(wanted -> hermetic(request, wanted, false)).toList();
+            : hermetic.stream().map(wanted -> hermetic(request, wanted, CachePolicy.USE)).toList();
     List<BuildPlan> drafts =
         targets.stream().map(system -> withSdists(select(request, system))).toList();
     drafts.forEach(this::nameWhatIsLeftOut);
@@ -115,7 +116,7 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
                     new ProjectPlanner(plan, files, listener)
                         .toBuild(folder, installer(plan, folder), request.lockedBy()))
                 .toList());
-    return with(whole, ToolchainPlanner.of(whole), false);
+    return with(whole, ToolchainPlanner.of(whole), CachePolicy.USE);
   }
 
   /// For `lock`, of one requirements file or project folder: a plan for each Python.
@@ -124,13 +125,13 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
     List<BuildPlan> plans =
         wanted.stream().anyMatch(one -> one.spec().isHermetic())
             ? wanted.stream()
-                .map(one -> select(request, hermetic(request, one, choice.isUpgrade())))
+                .map(one -> select(request, hermetic(request, one, choice.cachePolicy())))
                 .toList()
             : List.of(
                 with(
                     withoutPackages(request),
                     wanted.stream().findFirst(),
-                    choice.isUpgrade() || !request.projects().isEmpty()));
+                    request.projects().isEmpty() ? choice.cachePolicy() : CachePolicy.REFRESH));
     return plans.stream().map(plan -> toLock(plan, choice)).toList();
   }
 
@@ -157,11 +158,14 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
     Optional<Wanted> toolchain = lock.toolchain().map(Wanted::exactly);
     BuildPlan plan =
         lock.hermetic().isPresent()
-            ? plan(request, hermetic(request, toolchain.orElseThrow(), false), List.of(input))
+            ? plan(
+                request,
+                hermetic(request, toolchain.orElseThrow(), CachePolicy.USE),
+                List.of(input))
             : with(
                 plan(request, systems.unpinned(request).getFirst(), List.of(input)),
                 toolchain,
-                false);
+                CachePolicy.USE);
     nameWhatIsLeftOut(plan);
     return plan.withPackages(packages, published, List.of());
   }
@@ -191,7 +195,7 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
     Systems.refuseInHermeticBuild(
         request.root().isPresent() && wanted.filter(one -> one.spec().isHermetic()).isPresent(),
         "--root");
-    BuildPlan plan = with(base, wanted, false);
+    BuildPlan plan = with(base, wanted, CachePolicy.USE);
     return plan.withPackages(
         folders.isEmpty() ? packages : List.of(),
         List.of(),
@@ -336,7 +340,7 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
   /// request. Any thread may call it.
   public Supplier<PinnedToolchain> toolchainToLock(BuildRequest request, CondaForge channel) {
     Wanted wanted = toolchains(request).toLock(LockChoice.USUAL).getFirst();
-    return () -> wanted.resolve(channel, false);
+    return () -> wanted.resolve(channel, CachePolicy.USE);
   }
 
   private ToolchainPlanner toolchains(BuildRequest request) {
@@ -345,7 +349,7 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
 
   /// Lines are selected for conda's Python, so it is downloaded first. That needs only the files'
   /// index options.
-  private TargetSystem hermetic(BuildRequest request, Wanted wanted, boolean refresh) {
+  private TargetSystem hermetic(BuildRequest request, Wanted wanted, CachePolicy cachePolicy) {
     BuildPlan client = forCondaClient(request);
     if (wanted.spec().rules() == BuildRules.FIRST) {
       listener.note(
@@ -356,7 +360,7 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
                   .orElse("")
               + "--upgrade");
     }
-    return systems.pinned(client, wanted, refresh);
+    return systems.pinned(client, wanted, cachePolicy);
   }
 
   private BuildPlan forCondaClient(BuildRequest request) {
@@ -372,9 +376,9 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
     return BuildPlan.withoutPackages(request, here, index, List.of());
   }
 
-  private BuildPlan with(BuildPlan plan, Optional<Wanted> toolchain, boolean refresh) {
+  private BuildPlan with(BuildPlan plan, Optional<Wanted> toolchain, CachePolicy cachePolicy) {
     return toolchain
-        .map(wanted -> plan.withSystem(systems.pinned(plan, wanted, refresh)))
+        .map(wanted -> plan.withSystem(systems.pinned(plan, wanted, cachePolicy)))
         .orElse(plan);
   }
 

@@ -29,6 +29,7 @@ import org.asaman.engine.platform.Platform;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.root.Roots;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.engine.system.BuildHost;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.engine.toolchain.CondaForge;
@@ -114,14 +115,14 @@ public final class Systems {
 
   /// The system of a plan with a toolchain.
   ///
-  /// @param refresh whether earlier answers of conda-forge are ignored
-  TargetSystem pinned(BuildPlan plan, ToolchainPlanner.Wanted wanted, boolean refresh) {
+  /// @param cachePolicy whether earlier answers of conda-forge are ignored
+  TargetSystem pinned(BuildPlan plan, ToolchainPlanner.Wanted wanted, CachePolicy cachePolicy) {
     BuildRequest request = plan.request();
     boolean whole = wanted.spec().isHermetic();
     refuseInHermeticBuild(whole && request.sandbox() == SandboxChoice.NONE, "--sandbox none");
     refuseInHermeticBuild(whole && !request.settings().isolation(), "--no-isolation");
     refuseInHermeticBuild(whole && request.settings().raw(), "--raw");
-    PinnedToolchain packages = wanted.resolve(channel(plan), refresh);
+    PinnedToolchain packages = wanted.resolve(channel(plan), cachePolicy);
     Supplier<TargetSystem> open =
         () -> plan.system().with(packages, channel(plan), host, request.sandbox());
     return whole ? hermetic.get(packages, open::get) : open.get();
@@ -129,7 +130,8 @@ public final class Systems {
 
   /// The plan of a recipe that names these packages.
   public BuildPlan pin(BuildPlan plan, PinnedToolchain packages) {
-    return plan.withSystem(pinned(plan, ToolchainPlanner.Wanted.exactly(packages), false));
+    return plan.withSystem(
+        pinned(plan, ToolchainPlanner.Wanted.exactly(packages), CachePolicy.USE));
   }
 
   static void refuseInHermeticBuild(boolean given, String option) {

@@ -19,6 +19,7 @@ import org.asaman.engine.request.BuildDeps;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.LockChoice;
 import org.asaman.engine.request.ToolchainOptions;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.engine.toolchain.CondaForge;
 import org.asaman.engine.toolchain.PinnedToolchain;
@@ -47,8 +48,8 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
       return new Wanted(pinned.spec(), Optional.of(pinned));
     }
 
-    PinnedToolchain resolve(CondaForge channel, boolean refresh) {
-      return pinned.orElseGet(() -> channel.resolve(spec, refresh));
+    PinnedToolchain resolve(CondaForge channel, CachePolicy cachePolicy) {
+      return pinned.orElseGet(() -> channel.resolve(spec, cachePolicy));
     }
   }
 

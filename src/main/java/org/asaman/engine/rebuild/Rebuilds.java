@@ -25,6 +25,7 @@ import org.asaman.engine.project.ProjectSdist;
 import org.asaman.engine.project.SdistMaker;
 import org.asaman.engine.remote.Cluster;
 import org.asaman.engine.repair.Repaired;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.system.Repair;
 import org.asaman.engine.system.TargetSystem;
@@ -36,7 +37,7 @@ import org.asaman.formats.problem.Wording;
 
 /// Builds again what was built, as variants of its build.
 ///
-/// @param fresh whether earlier rebuilds are ignored
+/// @param cachePolicy whether earlier rebuilds are ignored
 /// @param clockFault says why no rebuild can have another clock
 public record Rebuilds(
     Store store,
@@ -47,7 +48,7 @@ public record Rebuilds(
     SdistMaker sdists,
     List<ProjectSdist> projects,
     Supplier<Optional<String>> clockFault,
-    boolean fresh) {
+    CachePolicy cachePolicy) {
   private static final BuildVariant ONCE_MORE = BuildVariant.NONE.under(Conditions.TURN, "1");
 
   public sealed interface Rebuilt {
@@ -95,7 +96,8 @@ public record Rebuilds(
   /// Builds a wheel again. A result is remembered under the digest of its action.
   public Rebuilt again(BuiltWheel wheel, BuildVariant variant) throws InterruptedException {
     Action action = actions.with(runner.toolchains(), action(wheel, variant));
-    Optional<ActionResult> remembered = fresh ? Optional.empty() : runner.cache().get(action);
+    Optional<ActionResult> remembered =
+        cachePolicy == CachePolicy.REFRESH ? Optional.empty() : runner.cache().get(action);
     ActionResult result =
         remembered.isPresent() ? remembered.get() : evaluate(wheel, variant, action);
     return rebuilt(wheel, result, variant);
@@ -208,7 +210,8 @@ public record Rebuilds(
       Repair repair = before.repaired().map(Repaired::asked).orElse(Repair.NONE);
       Backend.Built handedOut =
           builder
-              .finish(source, built, builder.forms().of(source, built), repair, variant, fresh)
+              .finish(
+                  source, built, builder.forms().of(source, built), repair, variant, cachePolicy)
               .wheel();
       return new Rebuilt.Wheel(handedOut.fileName(), handedOut.wheel(), built.wheel());
     } catch (AsamanException e) {

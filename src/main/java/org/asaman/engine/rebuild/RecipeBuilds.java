@@ -237,7 +237,7 @@ public record RecipeBuilds(
   public Made release(SourcePackage source, Tools tools, Repair repair)
       throws InterruptedException {
     SourcePackage pinned =
-        new MesonWraps(sources, with(source, tools), false)
+        new MesonWraps(sources, with(source, tools), MesonWraps.Hosts.PUBLIC)
             .fetch(
                 new PinFile(Path.of(LockFile.OF_PROJECT), PinFile.Kind.RECORD_OR_RECIPE),
                 new SourceNeeds(source, store())

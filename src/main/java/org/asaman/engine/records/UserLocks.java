@@ -113,8 +113,8 @@ public final class UserLocks {
     InputFiles all =
         new InputFiles(environment, Selection.TO_BUILD.withAllGroups().withAllExtras());
     InputFiles selected = new InputFiles(environment, request.packages().selection());
-    return Attempt.get(() -> all.select(file, true, markers))
-        .orElseGet(() -> selected.select(file, true, markers));
+    return Attempt.get(() -> all.selectAllowingUnhashed(file, markers))
+        .orElseGet(() -> selected.selectAllowingUnhashed(file, markers));
   }
 
   public boolean isEmpty() {

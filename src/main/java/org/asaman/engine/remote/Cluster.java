@@ -10,6 +10,7 @@ import org.asaman.engine.exec.Toolchains;
 import org.asaman.engine.index.Once;
 import org.asaman.engine.process.Parallel;
 import org.asaman.engine.python.LibraryPath;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.engine.store.Store;
 
 /// A server of the Remote Execution API with its workers, or only what it shares.
@@ -23,8 +24,8 @@ public final class Cluster implements AutoCloseable {
   /// What a server is used for.
   ///
   /// @param executes whether it evaluates actions, or only shares their results
-  /// @param anew whether it evaluates also what it has evaluated before
-  public record Use(boolean executes, boolean anew, int jobs) {}
+  /// @param cachePolicy whether it evaluates also what it has evaluated before
+  public record Use(boolean executes, CachePolicy cachePolicy, int jobs) {}
 
   /// What the machines that evaluate actions have to have in common with this one.
   ///
@@ -98,16 +99,17 @@ public final class Cluster implements AutoCloseable {
               expected.root().map(folder -> RootFiles.read(folder, server.store));
           try {
             Toolchains toolchains =
-                new Workers(server, executor(root, true), warnings).look(expected, root);
-            return new Workplace(executor(root, use.anew()), toolchains);
+                new Workers(server, executor(root, CachePolicy.REFRESH), warnings)
+                    .look(expected, root);
+            return new Workplace(executor(root, use.cachePolicy()), toolchains);
           } catch (InterruptedException _) {
             throw Parallel.cancelled("interrupted while workers were looked at");
           }
         });
   }
 
-  private Executor executor(Optional<RootFiles> root, boolean anew) {
-    return new RemoteExecutor(server, root, results, anew, use.jobs());
+  private Executor executor(Optional<RootFiles> root, CachePolicy cachePolicy) {
+    return new RemoteExecutor(server, root, results, cachePolicy, use.jobs());
   }
 
   @Override

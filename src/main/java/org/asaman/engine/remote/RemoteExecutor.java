@@ -8,14 +8,19 @@ import java.util.Optional;
 import org.asaman.engine.exec.Action;
 import org.asaman.engine.exec.ActionResult;
 import org.asaman.engine.exec.Executor;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.formats.digest.Digest;
 
 /// Evaluates actions on the workers of a server.
 ///
-/// @param anew whether what the server has evaluated before is evaluated again
+/// @param cachePolicy whether what the server has evaluated before is evaluated again
 /// @param jobs how many actions may wait for each other
 record RemoteExecutor(
-    Server server, Optional<RootFiles> root, RemoteResults results, boolean anew, int jobs)
+    Server server,
+    Optional<RootFiles> root,
+    RemoteResults results,
+    CachePolicy cachePolicy,
+    int jobs)
     implements Executor {
 
   @Override
@@ -23,7 +28,7 @@ record RemoteExecutor(
     Blob sent = server.sent(action);
     Optional<RootFiles> sentRoot = root.filter(_ -> server.sendsRoot(action));
     Duration limit = action.timeout();
-    boolean again = anew;
+    boolean again = cachePolicy == CachePolicy.REFRESH;
     for (int failures = 1; ; failures++) {
       try {
         phases.phase("upload");

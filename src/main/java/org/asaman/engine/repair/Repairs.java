@@ -16,6 +16,7 @@ import org.asaman.engine.frontend.Backend;
 import org.asaman.engine.frontend.BuildActions;
 import org.asaman.engine.frontend.BuildLogs;
 import org.asaman.engine.frontend.BuildVariant;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.engine.system.Repair;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -68,14 +69,14 @@ public record Repairs(
       boolean compiled,
       Repair asked,
       BuildVariant variant,
-      boolean fresh)
+      CachePolicy cachePolicy)
       throws InterruptedException {
     Repair repair = target.bundlesLibraries() ? asked.grafting() : asked;
     boolean byContent =
         target.rules().shipsFiles() && (compiled || !source.config().includedPaths().isEmpty());
     return repair.isNone() || (wheel.isForAnyPlatform() && !byContent)
         ? Optional.empty()
-        : Optional.of(of(source, wheel, repair, variant, fresh));
+        : Optional.of(of(source, wheel, repair, variant, cachePolicy));
   }
 
   /// Repairs a wheel in the store.
@@ -84,7 +85,11 @@ public record Repairs(
   /// @param variant how this differs from an ordinary repair
   /// @throws AsamanException when the wheel cannot be repaired: it says why
   private Repaired of(
-      SourcePackage source, Backend.Built wheel, Repair repair, BuildVariant variant, boolean fresh)
+      SourcePackage source,
+      Backend.Built wheel,
+      Repair repair,
+      BuildVariant variant,
+      CachePolicy cachePolicy)
       throws InterruptedException {
     listener.on(new Event.Phase(source.subject(), "repair"));
     boolean grafts = repair.platform().isPresent();
@@ -101,7 +106,14 @@ public record Repairs(
     request.put("strip", repair.strip());
     request.put("libraries", look.libraries().stream().map(Library::request).toList());
     RepairActions.Given given =
-        actions.evaluate(source, wheel, request, "result.json", environment, variant, _ -> !fresh);
+        actions.evaluate(
+            source,
+            wheel,
+            request,
+            "result.json",
+            environment,
+            variant,
+            _ -> cachePolicy == CachePolicy.USE);
     String name = given.answer().path("wheel").asString("");
     Digest made =
         given

@@ -9,6 +9,7 @@ import org.asaman.engine.hermetic.UpgradeScope;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.BundledLibraries;
 import org.asaman.engine.lockfile.LockTargets;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.requirements.ProjectName;
 
@@ -47,6 +48,11 @@ public record LockChoice(
 
   public boolean isUpgrade() {
     return upgradeAll || !upgrades.isEmpty();
+  }
+
+  /// An upgrade must see the newest releases, so it ignores cached resolutions.
+  public CachePolicy cachePolicy() {
+    return isUpgrade() ? CachePolicy.REFRESH : CachePolicy.USE;
   }
 
   /// The shared packages of an old hermetic lock, unless an upgrade names Python or another program

@@ -55,6 +55,7 @@ import org.asaman.engine.request.OutputLayout;
 import org.asaman.engine.request.ServerChoice;
 import org.asaman.engine.run.Outcome;
 import org.asaman.engine.run.WheelHandler;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.system.BuildHost;
 import org.asaman.formats.digest.Digest;
@@ -124,10 +125,12 @@ public final class BuildService implements AutoCloseable {
             .filter(ServerChoice.Server::executes)
             .map(ServerChoice.Server::jobs)
             .orElse(plan.request().settings().jobs());
-    boolean refresh = target.lock().filter(LockPlan::refresh).isPresent();
-    try (Servers servers = Servers.open(server.stream().toList(), false, host, listener)) {
+    CachePolicy cachePolicy = target.lock().map(LockPlan::cachePolicy).orElse(CachePolicy.USE);
+    try (Servers servers =
+        Servers.open(server.stream().toList(), CachePolicy.USE, host, listener)) {
       TargetResult result =
-          new Wiring(host, plan, planner.systems().indexes(plan), servers.one(), refresh, listener)
+          new Wiring(
+                  host, plan, planner.systems().indexes(plan), servers.one(), cachePolicy, listener)
               .build(target, jobs);
       result
           .lock()
@@ -226,7 +229,7 @@ public final class BuildService implements AutoCloseable {
   public <T> List<T> rebuild(
       BuildRequest request,
       boolean toOutput,
-      boolean fresh,
+      CachePolicy cachePolicy,
       BiFunction<Rebuilds, List<Cluster>, WheelHandler<T>> newHandler,
       Listener progress)
       throws InterruptedException {
@@ -248,14 +251,15 @@ public final class BuildService implements AutoCloseable {
     if (machines.size() < 2) {
       requireSandbox(request);
     }
-    try (Servers servers = Servers.open(machines, true, host, listener)) {
+    try (Servers servers = Servers.open(machines, CachePolicy.REFRESH, host, listener)) {
       List<ProjectSdist> sdists = sdists(plan, List.of(), listener);
       for (PublishedPlan wheel : plan.published()) {
         listener.note(wheel.subject() + " is not built, because of only-binary");
       }
       Wiring wiring =
           new Wiring(host, plan, servers.one().filter(_ -> machines.size() > 1), listener);
-      WheelHandler<T> handler = newHandler.apply(wiring.rebuilds(sdists, fresh), servers.all());
+      WheelHandler<T> handler =
+          newHandler.apply(wiring.rebuilds(sdists, cachePolicy), servers.all());
       int jobs = request.settings().jobs();
       if (!toOutput) {
         return wiring.run(sdists, jobs, handler);
@@ -290,7 +294,7 @@ public final class BuildService implements AutoCloseable {
     return wiring.run(
         sdists(plan, List.of(), listener),
         request.settings().jobs(),
-        newHandler.apply(wiring.rebuilds(List.of(), false)));
+        newHandler.apply(wiring.rebuilds(List.of(), CachePolicy.USE)));
   }
 
   /// A lock that was just made.
@@ -401,7 +405,7 @@ public final class BuildService implements AutoCloseable {
             request.servers().equals(ServerChoice.NONE)
                 ? List.of()
                 : server(first).stream().toList(),
-            false,
+            CachePolicy.USE,
             host,
             listener);
     return new HostedBuilds(

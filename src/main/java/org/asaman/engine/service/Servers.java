@@ -11,6 +11,7 @@ import org.asaman.engine.remote.Access;
 import org.asaman.engine.remote.Cluster;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.ServerChoice;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.engine.system.BuildHost;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
@@ -26,14 +27,14 @@ final class Servers implements AutoCloseable {
 
   /// Connects to all of them.
   ///
-  /// @param anew whether they evaluate also what they have evaluated before
+  /// @param cachePolicy whether they evaluate also what they have evaluated before
   static Servers open(
-      List<ServerChoice.Server> wanted, boolean anew, BuildHost host, Listener listener)
+      List<ServerChoice.Server> wanted, CachePolicy cachePolicy, BuildHost host, Listener listener)
       throws InterruptedException {
     Servers servers = new Servers(listener);
     try {
       for (ServerChoice.Server server : wanted) {
-        servers.connect(server, anew, host);
+        servers.connect(server, cachePolicy, host);
       }
       return servers;
     } catch (RuntimeException | InterruptedException e) {
@@ -43,13 +44,13 @@ final class Servers implements AutoCloseable {
   }
 
   /// A server that only shares results is not needed: without it the run goes on.
-  private void connect(ServerChoice.Server server, boolean anew, BuildHost host)
+  private void connect(ServerChoice.Server server, CachePolicy cachePolicy, BuildHost host)
       throws InterruptedException {
     try {
       clusters.add(
           Cluster.connect(
               checked(server.access(), host.environment()),
-              new Cluster.Use(server.executes(), anew, server.jobs()),
+              new Cluster.Use(server.executes(), cachePolicy, server.jobs()),
               host.program(),
               host.store(),
               listener::warn));

@@ -70,6 +70,7 @@ import org.asaman.engine.request.Settings;
 import org.asaman.engine.run.BuildRun;
 import org.asaman.engine.run.Preparation;
 import org.asaman.engine.run.WheelHandler;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.engine.store.HostFiles;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.system.BuildHost;
@@ -103,16 +104,16 @@ final class Wiring {
   private final SdistMaker sdists;
 
   Wiring(BuildHost host, BuildPlan plan, Optional<Cluster> server, Listener listener) {
-    this(host, plan, Indexes.of(plan, host, listener), server, false, listener);
+    this(host, plan, Indexes.of(plan, host, listener), server, CachePolicy.USE, listener);
   }
 
-  /// @param refresh whether indexes are asked again for what was resolved before
+  /// @param cachePolicy whether indexes are asked again for what was resolved before
   Wiring(
       BuildHost host,
       BuildPlan plan,
       Indexes indexes,
       Optional<Cluster> server,
-      boolean refresh,
+      CachePolicy cachePolicy,
       Listener listener) {
     this.host = host;
     this.plan = plan;
@@ -159,7 +160,7 @@ final class Wiring {
             listener);
 
     Resolver resolver =
-        new Resolver(indexes.uv(), indexes.tools(), python, Clock.systemUTC(), refresh);
+        new Resolver(indexes.uv(), indexes.tools(), python, Clock.systemUTC(), cachePolicy);
     sourceTools =
         new SourceTools(
             python,
@@ -179,7 +180,14 @@ final class Wiring {
         new GitDependency(store, archives, host.environment(), offline, system, tools, frontend);
     sources =
         new PackageSources(
-            archives, commits, system, listedSdists, listedTools, excludeNewer, refresh, listener);
+            archives,
+            commits,
+            system,
+            listedSdists,
+            listedTools,
+            excludeNewer,
+            cachePolicy,
+            listener);
     RepairActions repairActions =
         new RepairActions(store, system, actions, runner, settings.timeout());
     Repairs repairs = new Repairs(system, repairTools(), environments, repairActions, listener);
@@ -264,7 +272,7 @@ final class Wiring {
       case TargetPlan.ToVerifier verifier -> {
         return new TargetResult(
             Optional.empty(),
-            run(projects, jobs, verifier.handler().apply(rebuilds(projects, false))));
+            run(projects, jobs, verifier.handler().apply(rebuilds(projects, CachePolicy.USE))));
       }
       case TargetPlan.ToOutput folder -> {
         projects = folder.projects();
@@ -318,7 +326,7 @@ final class Wiring {
         listener);
   }
 
-  Rebuilds rebuilds(List<ProjectSdist> projects, boolean fresh) {
+  Rebuilds rebuilds(List<ProjectSdist> projects, CachePolicy cachePolicy) {
     return new Rebuilds(
         store,
         system,
@@ -328,7 +336,7 @@ final class Wiring {
         sdists,
         projects,
         new Lazy<>(() -> system.root().map(RootSystem::noClock).orElseGet(FakeTime::missing)),
-        fresh);
+        cachePolicy);
   }
 
   RecipeBuilds recipes(Systems systems) {

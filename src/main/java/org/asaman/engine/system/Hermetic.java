@@ -17,6 +17,7 @@ import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.platform.SystemPackages;
 import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.CondaForge;
 import org.asaman.engine.toolchain.CondaPackage;
@@ -71,12 +72,12 @@ final class Hermetic implements TargetSystem {
       SourcePackage plain,
       Optional<PackagePins> locked,
       PackageIndex index,
-      boolean refresh,
+      CachePolicy cachePolicy,
       Listener listener) {
     SourcePackage source = plain.withDefaults(shared.spec().defaults());
     return source.with(
         locked.orElseGet(() ->
-            new PinChooser(store, channel, shared, index, python.markers(), refresh, listener)
+            new PinChooser(store, channel, shared, index, python.markers(), cachePolicy, listener)
                 .of(source)));
   }
 
@@ -100,7 +101,7 @@ final class Hermetic implements TargetSystem {
   @Override
   public boolean isBasePackage(CondaPackage pin) {
     return shared.packages().contains(pin)
-        && !channel.unneeded(shared, List.of(), false).contains(pin);
+        && !channel.unneeded(shared, List.of(), CachePolicy.USE).contains(pin);
   }
 
   @Override

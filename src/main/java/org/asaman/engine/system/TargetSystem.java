@@ -27,6 +27,7 @@ import org.asaman.engine.platform.SystemPackages;
 import org.asaman.engine.process.Site;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.remote.Cluster;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.engine.toolchain.CondaForge;
@@ -91,7 +92,7 @@ public sealed interface TargetSystem permits Host, Image, PinnedCompilers, Herme
       SourcePackage source,
       Optional<PackagePins> locked,
       PackageIndex index,
-      boolean refresh,
+      CachePolicy cachePolicy,
       Listener listener) {
     return source;
   }

@@ -31,6 +31,7 @@ import org.asaman.engine.index.Once;
 import org.asaman.engine.platform.Platform;
 import org.asaman.engine.process.KeyedLocks;
 import org.asaman.engine.process.Parallel;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.engine.store.CachedJson;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.config.PackageConfig;
@@ -88,7 +89,7 @@ public final class CondaForge {
         Rattler.Task.VERSIONS,
         names,
         today(),
-        false,
+        CachePolicy.USE,
         lines ->
             lines.stream()
                 .filter(line -> line.startsWith(prefix))
@@ -105,7 +106,7 @@ public final class CondaForge {
         Rattler.Task.VERSIONS,
         on(platform, withCutoff(List.of(name), List.of())),
         today(),
-        false,
+        CachePolicy.USE,
         lines ->
             lines.stream()
                 .flatMap(line -> Version.tryParse(line.substring(line.indexOf(' ') + 1)).stream())
@@ -115,12 +116,12 @@ public final class CondaForge {
 
   /// Chooses the packages, and downloads none. The cache keeps the choice.
   public PinnedToolchain resolve(ToolchainSpec spec) {
-    return solve(spec, items -> items, false);
+    return solve(spec, items -> items, CachePolicy.USE);
   }
 
-  /// The same within the user's cutoff. With `refresh` it ignores an earlier choice.
-  public PinnedToolchain resolve(ToolchainSpec spec, boolean refresh) {
-    return solve(spec, items -> withCutoff(items, List.of()), refresh);
+  /// The same within the user's cutoff. With [CachePolicy#REFRESH] it ignores an earlier choice.
+  public PinnedToolchain resolve(ToolchainSpec spec, CachePolicy cachePolicy) {
+    return solve(spec, items -> withCutoff(items, List.of()), cachePolicy);
   }
 
   /// Names the user's cutoff after a statement of what the channel lacks. Empty without a cutoff.
@@ -146,7 +147,7 @@ public final class CondaForge {
 
   /// Each later platform gets the release of Python that the first one has.
   private PinnedToolchain solve(
-      ToolchainSpec spec, UnaryOperator<List<String>> limit, boolean refresh) {
+      ToolchainSpec spec, UnaryOperator<List<String>> limit, CachePolicy cachePolicy) {
     List<String> found = new ArrayList<>();
     for (Platform side : spec.method().platforms()) {
       Stream<String> python =
@@ -159,7 +160,7 @@ public final class CondaForge {
               Rattler.Task.SOLVE,
               on(side, limit.apply(items)),
               spec.isHermetic() ? today() : "",
-              refresh,
+              cachePolicy,
               checkedBy(CondaPackage::parseAll)));
     }
     return usable(() -> new PinnedToolchain(spec, CondaPackage.parseAll(found)));
@@ -168,7 +169,7 @@ public final class CondaForge {
   /// Chooses all packages of one hermetic build, with the Python and glibc that all builds share.
   /// Libraries get security fixes, so a choice holds for a day.
   public Solution resolve(
-      PinnedToolchain shared, Collection<CondaRequest> requests, boolean refresh) {
+      PinnedToolchain shared, Collection<CondaRequest> requests, CachePolicy cachePolicy) {
     BuildMethod method = shared.spec().method();
     List<String> found = new ArrayList<>();
     for (Platform side : method.platforms()) {
@@ -191,7 +192,7 @@ public final class CondaForge {
               Rattler.Task.CHOOSE,
               on(side, withCutoff(items, shared.on(side))),
               today(),
-              refresh,
+              cachePolicy,
               checkedBy(Solution::parse)));
     }
     Solution solution = Solution.parse(found);
@@ -238,7 +239,7 @@ public final class CondaForge {
                 Rattler.Task.UPGRADE,
                 on(side, withCutoff(items, root.on(side))),
                 today(),
-                true,
+                CachePolicy.REFRESH,
                 checkedBy(Solution::parse)));
       }
     }
@@ -312,24 +313,24 @@ public final class CondaForge {
         Rattler.Task.LIBRARIES,
         List.of(release.name().value(), release.version().toString()),
         today(),
-        false,
+        CachePolicy.USE,
         lines -> lines);
   }
 
   /// The libraries that any of conda-forge's builds of a project needs. The cache keeps the answer
-  /// until a `refresh`.
-  public List<String> librariesOfAnyRelease(ProjectName project, boolean refresh) {
-    return ask(Rattler.Task.LIBRARIES, List.of(project.value()), "", refresh, lines -> lines);
+  /// until a refresh.
+  public List<String> librariesOfAnyRelease(ProjectName project, CachePolicy cachePolicy) {
+    return ask(Rattler.Task.LIBRARIES, List.of(project.value()), "", cachePolicy, lines -> lines);
   }
 
   /// The packages of a toolchain that neither its spec nor these requests lead to. conda-forge
   /// corrects the dependencies of published builds, so those of any build of a package count.
   public List<CondaPackage> unneeded(
-      PinnedToolchain toolchain, Collection<CondaRequest> requests, boolean refresh) {
+      PinnedToolchain toolchain, Collection<CondaRequest> requests, CachePolicy cachePolicy) {
     List<CondaPackage> left = new ArrayList<>(toolchain.packages());
     for (Platform side : toolchain.spec().method().platforms()) {
       Set<String> needed =
-          needed(toolchain, side, shared(toolchain.spec(), side).toList(), requests, refresh);
+          needed(toolchain, side, shared(toolchain.spec(), side).toList(), requests, cachePolicy);
       left.removeIf(one -> one.runsOn(side) && needed.contains(one.name()));
     }
     return left;
@@ -343,7 +344,7 @@ public final class CondaForge {
       List<String> bounds = bounds(requests, side, method).toList();
       if (!bounds.isEmpty()) {
         List<String> items = Stream.concat(bounds.stream(), pins(toolchain, side)).toList();
-        unmet.addAll(ask(Rattler.Task.UNMET, items, "", false, lines -> lines));
+        unmet.addAll(ask(Rattler.Task.UNMET, items, "", CachePolicy.USE, lines -> lines));
       }
     }
     return unmet;
@@ -358,7 +359,7 @@ public final class CondaForge {
               Rattler.Task.TOO_RECENT,
               on(side, cutoffItems(moment, toolchain.on(side)).toList()),
               today(),
-              false,
+              CachePolicy.USE,
               lines -> lines);
       toolchain.on(side).stream()
           .filter(pin -> builds.contains(pin.requirement()))
@@ -401,7 +402,7 @@ public final class CondaForge {
         Rattler.Task.UNMET,
         List.of("bound " + requirement, "pin " + pin.requirement()),
         "",
-        false,
+        CachePolicy.USE,
         List::isEmpty);
   }
 
@@ -419,7 +420,7 @@ public final class CondaForge {
 
   /// The names of the packages that these libraries lead to, and that a wheel may therefore bundle.
   public Set<String> linkedBy(PinnedToolchain toolchain, Collection<CondaRequest> libraries) {
-    return needed(toolchain, toolchain.spec().platform(), List.of(), libraries, false);
+    return needed(toolchain, toolchain.spec().platform(), List.of(), libraries, CachePolicy.USE);
   }
 
   private Set<String> needed(
@@ -427,13 +428,13 @@ public final class CondaForge {
       Platform side,
       List<String> shared,
       Collection<CondaRequest> requests,
-      boolean refresh) {
+      CachePolicy cachePolicy) {
     Map<String, List<String>> dependencies =
         ask(
             Rattler.Task.DEPENDENCIES,
             on(side, toolchain.on(side).stream().map(CondaPackage::name).toList()),
             "",
-            refresh,
+            cachePolicy,
             lines ->
                 lines.stream()
                     .map(line -> line.split(" ", 2))
@@ -525,7 +526,7 @@ public final class CondaForge {
       Rattler.Task task,
       List<String> items,
       String day,
-      boolean refresh,
+      CachePolicy cachePolicy,
       Function<List<String>, T> reader) {
     Digest key =
         Digest.ofLines(
@@ -540,7 +541,7 @@ public final class CondaForge {
         () ->
             store
                 .cachedText(key)
-                .filter(_ -> !refresh)
+                .filter(_ -> cachePolicy == CachePolicy.USE)
                 .map(text -> reader.apply(text.lines().toList()))
                 .orElseGet(() -> askClient(key, task, items, reader)));
   }

@@ -215,7 +215,8 @@ public final class BaselineReader {
         selection.withAll(
             settings.isOn(VerifySwitch.ALL_GROUPS), settings.isOn(VerifySwitch.ALL_EXTRAS));
     RequirementsInput input =
-        new InputFiles(baseline.environment(), chosen).select(file, true, python.markers());
+        new InputFiles(baseline.environment(), chosen)
+            .selectAllowingUnhashed(file, python.markers());
     lines.addAll(input.lines());
     return !behindMarkers.isEmpty()
         ? new RequirementsInput(

@@ -7,12 +7,13 @@ import org.asaman.engine.event.Listener;
 import org.asaman.engine.exec.SandboxChoice;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.BuildService;
+import org.asaman.engine.store.CachePolicy;
 
 /// Builds, and builds again.
 ///
 /// @param naked whether what a build fixes is lifted too
-/// @param fresh rebuilds also what was rebuilt before
-public record Stress(Set<Variation> vary, boolean naked, boolean fresh) {
+/// @param cachePolicy whether the results of earlier rebuilds are reused
+public record Stress(Set<Variation> vary, boolean naked, CachePolicy cachePolicy) {
 
   /// Gives a verdict for each wheel. With `place`, the wheels go into the output folder too.
   public List<Verdict> run(
@@ -23,7 +24,7 @@ public record Stress(Set<Variation> vary, boolean naked, boolean fresh) {
         .rebuild(
             request,
             place,
-            fresh,
+            cachePolicy,
             (rebuilds, servers) ->
                 new Rebuilder(rebuilds, vary, naked, sandbox, Map.of(), servers, listener),
             listener)

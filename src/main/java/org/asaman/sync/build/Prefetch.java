@@ -22,6 +22,7 @@ import org.asaman.engine.plan.Indexes;
 import org.asaman.engine.plan.Planner;
 import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.CondaForge;
 import org.asaman.engine.toolchain.PackagePins;
@@ -206,7 +207,13 @@ final class Prefetch implements AutoCloseable {
 
     private PackagePins choosePins(SourcePackage source) {
       return new PinChooser(
-              store, channel, shared.get(), indexes.sdists(), target.markers(), false, _ -> {})
+              store,
+              channel,
+              shared.get(),
+              indexes.sdists(),
+              target.markers(),
+              CachePolicy.USE,
+              _ -> {})
           .of(source.withDefaults(shared.get().spec().defaults()));
     }
 

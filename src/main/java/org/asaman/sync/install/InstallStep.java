@@ -78,7 +78,7 @@ public final class InstallStep {
     this.planned = plan.files();
     this.project = plan.project();
     target.part().requireNoConflict(project.input(), request.build().packages().selection());
-    this.input = planner.files().select(request.input(), true, python.markers());
+    this.input = planner.files().selectAllowingUnhashed(request.input(), python.markers());
     this.wanted =
         WheelsToInstall.of(
             target.select(input.lines()),

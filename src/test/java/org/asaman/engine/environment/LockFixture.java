@@ -26,6 +26,7 @@ import org.asaman.engine.index.Keyring;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.index.UsualIndex;
 import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.requirements.Requirement;
@@ -149,7 +150,7 @@ final class LockFixture {
   /// A resolver with an index client of its own.
   static Resolver resolver(UvTool uv, InstantSource clock) {
     PackageIndex index = new PackageIndex(UsualIndex.OPTIONS, uv.indexes(), uv.environment());
-    return new Resolver(uv, index, PYTHON, clock, false);
+    return new Resolver(uv, index, PYTHON, clock, CachePolicy.USE);
   }
 
   static final ToolLimits NO_LIMITS =

@@ -19,6 +19,7 @@ import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.index.UsualIndex;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.testing.FakeIndex;
@@ -72,7 +73,7 @@ class PlainResolverTest {
                 PackageIndex.none("here"),
                 LockFixture.PYTHON,
                 InstantSource.system(),
-                true);
+                CachePolicy.REFRESH);
         for (int i = 0; i < 4; i++) {
           List<Requirement> asked =
               Stream.generate(() -> Requirement.parse(requirement(random, "")))
@@ -114,7 +115,7 @@ class PlainResolverTest {
               index,
               LockFixture.PYTHON,
               InstantSource.system(),
-              false);
+              CachePolicy.USE);
 
       for (String asked : List.of("back", "back>=1")) {
         var resolved =

@@ -29,6 +29,7 @@ import org.asaman.engine.plan.Indexes;
 import org.asaman.engine.plan.Planner;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.engine.store.Owners;
 import org.asaman.engine.store.Permissions;
 import org.asaman.engine.store.Store;
@@ -178,7 +179,7 @@ final class PinChooserTest {
                   shared,
                   index,
                   PYTHON.markers(),
-                  false,
+                  CachePolicy.USE,
                   event -> said.add(event.toString()))
               .of(source);
       new PinCheck(store, channel, PYTHON.markers())
@@ -218,7 +219,7 @@ final class PinChooserTest {
     return new PinnedToolchain(
         shared.spec(),
         channel
-            .resolve(shared, List.of(CondaRequest.Kind.NAMED.of("libxml=1.0")), false)
+            .resolve(shared, List.of(CondaRequest.Kind.NAMED.of("libxml=1.0")), CachePolicy.USE)
             .packages());
   }
 
@@ -232,7 +233,7 @@ final class PinChooserTest {
       RootFolder root =
           channel.root(
               new PinnedToolchain(
-                  shared.spec(), channel.resolve(shared, libraries, false).packages()));
+                  shared.spec(), channel.resolve(shared, libraries, CachePolicy.USE).packages()));
       assertThat(store.has(Digest.ofUtf8("2"))).as("the library is a blob").isFalse();
       return root.at("usr/lib/libxml.so");
     }
@@ -288,7 +289,8 @@ final class PinChooserTest {
               .map(CondaRequest.Kind.NAMED::of)
               .toList();
       PinnedToolchain root =
-          new PinnedToolchain(shared.spec(), channel.resolve(shared, requests, false).packages());
+          new PinnedToolchain(
+              shared.spec(), channel.resolve(shared, requests, CachePolicy.USE).packages());
       assertThat(channel.publishedAfter(Instant.ofEpochSecond(1_650_000_000), root))
           .map(CondaPackage::name)
           .containsExactly("libstore", "python", "sysroot_linux-64");
@@ -336,7 +338,7 @@ final class PinChooserTest {
               channel.resolve(
                   shared,
                   Stream.of(names.split(" ")).map(CondaRequest.Kind.NAMED::of).toList(),
-                  false);
+                  CachePolicy.USE);
       Solution old = choose.apply("libtext=1.0 libone=1.0");
       PinnedToolchain root = new PinnedToolchain(shared.spec(), old.packages());
       Function<String, Solution> upgrade =
@@ -351,7 +353,9 @@ final class PinChooserTest {
       assertThat(files(choose.apply("libtext icu"))).contains("libtext-1.1-0_cp311.tar.bz2");
       PinnedToolchain second = channel.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
       assertThat(
-              files(channel.resolve(second, List.of(CondaRequest.Kind.NAMED.of("libtext")), false)))
+              files(
+                  channel.resolve(
+                      second, List.of(CondaRequest.Kind.NAMED.of("libtext")), CachePolicy.USE)))
           .contains("libtext-1.1-0_cp311.tar.bz2");
       assertThat(files(upgrade.apply("libone"))).containsExactly("libone-1.1-0_cp311.tar.bz2");
       assertThat(files(upgrade.apply("libtext")))

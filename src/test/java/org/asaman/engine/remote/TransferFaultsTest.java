@@ -20,6 +20,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.asaman.engine.exec.Action;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.FakeCas;
 import org.asaman.testing.FakeServer;
@@ -55,7 +56,9 @@ final class TransferFaultsTest {
   void aServerWithoutRoomIsSaidInOneLine() throws Exception {
     fake.fail("BatchUpdateBlobs", Status.RESOURCE_EXHAUSTED.withDescription("disk full"));
     Server server = world.server();
-    assertThat(world.refusal(() -> world.executor(server, false).execute(world.action(), _ -> {})))
+    assertThat(
+            world.refusal(
+                () -> world.executor(server, CachePolicy.USE).execute(world.action(), _ -> {})))
         .contains("has no room for more", "(disk full)", "try later");
     assertThat(fake.count("BatchUpdateBlobs")).isEqualTo(5);
     assertThat(fake.count("Execute")).isZero();

@@ -25,6 +25,7 @@ import org.asaman.engine.exec.Conditions;
 import org.asaman.engine.exec.Directory;
 import org.asaman.engine.exec.Executor;
 import org.asaman.engine.exec.Tree;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -150,11 +151,11 @@ final class World implements AutoCloseable {
   }
 
   Executor executor(Patience patience) throws InterruptedException {
-    return executor(server(patience), false);
+    return executor(server(patience), CachePolicy.USE);
   }
 
-  Executor executor(Server server, boolean anew) {
-    return new RemoteExecutor(server, Optional.empty(), requiredResults(server), anew, 1);
+  Executor executor(Server server, CachePolicy cachePolicy) {
+    return new RemoteExecutor(server, Optional.empty(), requiredResults(server), cachePolicy, 1);
   }
 
   RemoteResults requiredResults(Server server) {
@@ -176,7 +177,7 @@ final class World implements AutoCloseable {
   private Cluster connect(Access access, boolean executes) throws InterruptedException {
     return new Cluster(
         server(connection(access, QUICK), executes),
-        new Cluster.Use(executes, false, 2),
+        new Cluster.Use(executes, CachePolicy.USE, 2),
         warnings::add);
   }
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.remote.Access;
 import org.asaman.engine.request.ServerChoice;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.system.BuildHost;
 import org.asaman.testing.FakeServer;
@@ -32,7 +33,7 @@ class ServersTest {
         new ServerChoice.Server(access, /* executes= */ false, /* jobs= */ 1, /* from= */ "");
     try (Store store = Store.open(folder.resolve("store"));
         Servers servers =
-            Servers.open(List.of(wanted), false, host(store, environment), events::add)) {
+            Servers.open(List.of(wanted), CachePolicy.USE, host(store, environment), events::add)) {
       return servers.one().isPresent();
     }
   }

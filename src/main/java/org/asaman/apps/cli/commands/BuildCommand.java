@@ -16,6 +16,7 @@ import org.asaman.engine.output.BuildResult;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.OutputLayout;
 import org.asaman.engine.run.Outcome;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.proof.evidence.Author;
@@ -118,7 +119,7 @@ public final class BuildCommand extends ProgramCommand {
         "--check and --sign cannot be combined",
         "run asaman stress --sign");
     if (check) {
-      Stress twice = new Stress(Variation.DECIDING, false, false);
+      Stress twice = new Stress(Variation.DECIDING, /* naked= */ false, CachePolicy.USE);
       List<Verdict> verdicts =
           engine(common, (service, progress) -> twice.run(service, request, true, progress));
 

@@ -17,6 +17,7 @@ import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.OutputLayout;
 import org.asaman.engine.request.ServerChoice;
 import org.asaman.engine.source.BuildSystem;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.SigningKey;
@@ -99,7 +100,7 @@ public final class StressCommand extends ProgramCommand {
         "--vary and --without-asaman are for rebuilds here",
         "leave out these or --remote");
     BuildRequest request = request();
-    Stress stress = new Stress(variations(), naked, fresh);
+    Stress stress = new Stress(variations(), naked, fresh ? CachePolicy.REFRESH : CachePolicy.USE);
     Optional<SigningKey> key = evidence.key(console);
     List<Verdict> verdicts =
         engine(

@@ -8,6 +8,7 @@ import org.asaman.engine.frontend.BuildVariant;
 import org.asaman.engine.hermetic.SourceNeeds;
 import org.asaman.engine.rebuild.RecipeBuilds;
 import org.asaman.engine.source.SdistListing;
+import org.asaman.engine.store.CachePolicy;
 import org.asaman.engine.toolchain.CondaPackage;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.engine.toolchain.PinnedToolchain;
@@ -65,7 +66,8 @@ record RecipeLimits(SourcePackage source, SdistListing listing, HostedWheel whee
       throw file.refuse("runs mypyc for a wheel without machine code");
     }
     for (PinnedToolchain compilers : recipe.toolchain().stream().toList()) {
-      List<CondaPackage> extra = builds.condaForge().unneeded(compilers, List.of(), false);
+      List<CondaPackage> extra =
+          builds.condaForge().unneeded(compilers, List.of(), CachePolicy.USE);
       if (!extra.isEmpty()) {
         throw file.refuse("its compilers do not need conda-forge's " + extra.getFirst().subject());
       }
