@@ -154,17 +154,23 @@ public final class BuildTools {
         offered);
   }
 
-  /// Exactly the tools of a recipe. If it is a stranger's, the index must confirm each file.
-  public RequirementSource.Locked ofRecipe(
-      Path recipe, List<BuildPin> pins, List<String> allowed, boolean foreign) {
+  /// Exactly the tools of a recipe, without asking the index to confirm their files.
+  public RequirementSource.Locked ofTrustedRecipe(
+      Path recipe, List<BuildPin> pins, List<String> allowed) {
+    return ofRecipe(new PinFile(recipe, PinFile.Kind.RECORD_OR_RECIPE), pins, allowed, offered);
+  }
+
+  /// Exactly the tools of a third party's recipe. The index must confirm each file.
+  public RequirementSource.Locked ofUntrustedRecipe(
+      Path recipe, List<BuildPin> pins, List<String> allowed) {
     PinFile file = new PinFile(recipe, PinFile.Kind.RECORD_OR_RECIPE);
+    return ofRecipe(file, pins, allowed, offered.checkedBy(listed, file));
+  }
+
+  private static RequirementSource.Locked ofRecipe(
+      PinFile file, List<BuildPin> pins, List<String> allowed, ToolWheels wheels) {
     return new RequirementSource.Locked(
-        BuildRequirements.of(pins),
-        List.of(),
-        allowed,
-        file,
-        Optional.empty(),
-        foreign ? offered.checkedBy(listed, file) : offered);
+        BuildRequirements.of(pins), List.of(), allowed, file, Optional.empty(), wheels);
   }
 
   private RequirementSource resolved(

@@ -212,7 +212,7 @@ public record RecipeBuilds(
       throws InterruptedException {
     frontend.check(
         source,
-        buildTools.ofRecipe(tools.from(), tools.pins(), List.copyOf(allowed), true),
+        buildTools.ofUntrustedRecipe(tools.from(), tools.pins(), List.copyOf(allowed)),
         new BuildVariant(
             variant.folder(), variant.variables(), new TreeMap<>(), variant.conditions()));
   }
@@ -273,8 +273,8 @@ public record RecipeBuilds(
     return switch (tools) {
       case Tools.Resolved resolved -> buildTools.asOf(source, resolved.asOf());
       case Tools.Exact(List<BuildPin> pins, Path from) ->
-          buildTools.ofRecipe(
-              from, pins, pins.stream().map(pin -> pin.name().value()).toList(), false);
+          buildTools.ofTrustedRecipe(
+              from, pins, pins.stream().map(pin -> pin.name().value()).toList());
     };
   }
 

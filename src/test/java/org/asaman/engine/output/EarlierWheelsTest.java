@@ -3,14 +3,12 @@ package org.asaman.engine.output;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.run.Outcome;
-import org.asaman.engine.run.WheelChecks;
 import org.asaman.engine.source.BuildSystem;
 import org.asaman.engine.source.CargoFiles;
 import org.asaman.engine.toolchain.PackagePins;
@@ -43,15 +41,12 @@ final class EarlierWheelsTest {
   }
 
   private static Outcome.Wheel wheel(String tags) {
-    return new Outcome.Wheel(
+    return Outcome.Wheel.unchecked(
         "demo",
         "1.0",
         Path.of("wheels/demo-1.0-" + tags + ".whl"),
         Digest.ofUtf8(tags),
-        Digest.ofUtf8(tags),
-        false,
-        Duration.ZERO,
-        WheelChecks.NONE);
+        Digest.ofUtf8(tags));
   }
 
   private static Supplier<Set<Tag>> tags(String... tags) {
