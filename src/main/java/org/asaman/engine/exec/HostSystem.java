@@ -167,7 +167,7 @@ record HostSystem(
     if (box.conditions().network()) {
       shown.addAll(network);
     }
-    shown.addAll(box.conditions().binds(folder, fakeTime));
+    shown.addAll(new SimulatedMachine(box.conditions()).binds(folder, fakeTime));
     shown.addAll(box.system());
     return new HostSystem(shown, List.of(), symlinks, fakeTime);
   }

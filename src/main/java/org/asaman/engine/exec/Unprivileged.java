@@ -115,7 +115,7 @@ record Unprivileged(HostSystem host, Sandbox sandbox, BoxLimits limits, boolean 
     Path filter = Files.write(folder.resolve("system-calls"), SystemCalls.filter());
     List<String> line = new ArrayList<>(List.of("setsid", "setpriv", "--pdeathsig=KILL", "--"));
     line.addAll(limits.outside());
-    line.addAll(box.conditions().words());
+    line.addAll(new SimulatedMachine(box.conditions()).words());
     if (!root || !sandbox.hasNamespaces()) {
       List<String> words = sandbox.commandLine(shown, box, scratch, UnaryOperator.identity());
       line.addAll(List.of("sh", "-c", start(filter) + "exec " + Unshare.quote(words) + "\n"));

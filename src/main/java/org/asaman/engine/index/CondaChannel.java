@@ -135,7 +135,7 @@ public final class CondaChannel {
           }
 
           @Override
-          public Optional<Cached> read(Transport.Answer answer) throws IOException {
+          public Optional<Cached> read(HttpResponse answer) throws IOException {
             return answer.status() == 200
                 ? Optional.of(keep(answer))
                 : known.filter(_ -> answer.status() == 304);
@@ -143,7 +143,7 @@ public final class CondaChannel {
         });
   }
 
-  private Cached keep(Transport.Answer answer) throws IOException {
+  private Cached keep(HttpResponse answer) throws IOException {
     try (ScratchFolder folder = store.scratchFolder("download")) {
       Path file = folder.resolve("file");
       if (Files.copy(
@@ -153,8 +153,7 @@ public final class CondaChannel {
                   .get(),
               file)
           == LARGEST_FILE) {
-        throw Transport.failed(
-            answer.url(), "has more than 1 GiB", "use another --toolchain-mirror");
+        throw Faults.failed(answer.url(), "has more than 1 GiB", "use another --toolchain-mirror");
       }
       Digest content = Digest.ofFile(file);
       store.moveIn(file, content);
@@ -215,7 +214,7 @@ public final class CondaChannel {
             .orElseThrow(() ->
                 ofChannel(
                     page,
-                    Transport.failed(
+                    Faults.failed(
                         page,
                         "has its shards at an address that asaman does not follow",
                         "use another --toolchain-mirror"))));

@@ -51,7 +51,7 @@ final class Connections {
   private final Duration timeout;
   private final CloseableHttpClient client;
 
-  Connections(IndexConfiguration configuration, Map<String, String> environment) {
+  Connections(ConnectionSettings configuration, Map<String, String> environment) {
     proxies = new HttpProxy(configuration.proxy(), environment);
     timeout = configuration.timeout();
     TlsSocketStrategy checked =
@@ -127,7 +127,7 @@ final class Connections {
   }
 
   /// The caller must close the answer's body.
-  Transport.Answer get(URI url, Map<String, String> headers, ServerStream.Pace pace)
+  HttpResponse get(URI url, Map<String, String> headers, ServerStream.Pace pace)
       throws IOException {
     try {
       return send(url, headers, pace);
@@ -136,7 +136,7 @@ final class Connections {
     }
   }
 
-  private Transport.Answer send(URI url, Map<String, String> headers, ServerStream.Pace pace)
+  private HttpResponse send(URI url, Map<String, String> headers, ServerStream.Pace pace)
       throws IOException {
     HttpGet request = new HttpGet(Urls.withoutFragment(Urls.withoutUserInfo(url)));
     headers.forEach(request::setHeader);
@@ -158,7 +158,7 @@ final class Connections {
         response.getEntity() == null
             ? InputStream.nullInputStream()
             : response.getEntity().getContent();
-    return new Transport.Answer(
+    return new HttpResponse(
         url,
         response.getCode(),
         stated,

@@ -27,21 +27,17 @@ final class Credentials {
   /// The origins that have refused a request. As with uv, only they get its stored logins.
   private final Set<String> refusing = ConcurrentHashMap.newKeySet();
 
-  Credentials(IndexConfiguration configuration, Map<String, String> environment) {
+  /// @param configuredUrls the indexes and find-links pages that the user configured
+  Credentials(
+      List<URI> configuredUrls,
+      IndexRoutes routes,
+      Keyring keyring,
+      Map<String, String> environment) {
     this.netrc = Netrc.of(environment);
-    this.keyring = configuration.keyring();
-    this.routes = configuration.routes();
+    this.keyring = keyring;
+    this.routes = routes;
     this.ofUv = new Lazy<>(() -> new UvLogins(environment));
-    Stream<URI> indexes =
-        Stream.concat(
-                configuration.indexes().stream(),
-                configuration.routes().indexes(_ -> true).stream())
-            .map(Index::url);
-    this.named =
-        Stream.concat(indexes, configuration.findLinks().stream())
-            .filter(Urls::isWeb)
-            .map(netrc::into)
-            .toList();
+    this.named = configuredUrls.stream().filter(Urls::isWeb).map(netrc::into).toList();
   }
 
   /// The `Authorization` of a request that is a first one or was redirected from `first`. An
@@ -67,7 +63,7 @@ final class Credentials {
   /// A fault of the login ends the run. It says nothing about a package.
   static SetupException fault(URI url, String what) {
     return new SetupException(
-        Transport.failed(
+        Faults.failed(
             url,
             what,
             "check the credentials: in your installer's settings, uv auth login, the netrc file or keyring"));

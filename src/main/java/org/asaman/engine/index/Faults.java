@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
+import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.file.FileSystemException;
 import java.security.cert.CertPathBuilderException;
@@ -14,6 +15,8 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.apache.hc.client5.http.ConnectTimeoutException;
 import org.asaman.engine.process.Backoff;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
 
 /// What goes wrong between here and a server: which faults may pass, and their words.
 final class Faults {
@@ -24,7 +27,7 @@ final class Faults {
     private static final long serialVersionUID = 1L;
     private final transient Optional<Duration> retryAfter;
 
-    BusyException(Transport.Answer answer) {
+    BusyException(HttpResponse answer) {
       super("answers with status " + answer.status());
       this.retryAfter = answer.header("Retry-After").flatMap(Backoff::asked);
     }
@@ -63,5 +66,9 @@ final class Faults {
     return Stream.<Throwable>iterate(fault, t -> t != null, Throwable::getCause)
         .limit(20)
         .anyMatch(type::isInstance);
+  }
+
+  static AsamanException failed(URI url, String what, String hint) {
+    return new AsamanException(new Problem.IndexFailed(Urls.shown(url), what, hint));
   }
 }

@@ -97,7 +97,7 @@ final class FileDownload implements Transport.Exchange<Void>, AutoCloseable {
   }
 
   @Override
-  public Void read(Transport.Answer answer) throws IOException {
+  public Void read(HttpResponse answer) throws IOException {
     if (answer.missing()) {
       throw missing(file, answer.url());
     }
@@ -120,7 +120,7 @@ final class FileDownload implements Transport.Exchange<Void>, AutoCloseable {
         "the index lists it but does not have it; try again later, or use another --index-url");
   }
 
-  private boolean goesOn(Transport.Answer answer) {
+  private boolean goesOn(HttpResponse answer) {
     return written > 0
         && answer.header("Content-Range").orElse("").startsWith("bytes " + written + "-")
         && strongTag.equals(answer.header("ETag"));
@@ -134,7 +134,7 @@ final class FileDownload implements Transport.Exchange<Void>, AutoCloseable {
         () -> out = hashes.watch(new BufferedOutputStream(Files.newOutputStream(target), 1 << 16)));
   }
 
-  private void append(Transport.Answer answer) throws IOException {
+  private void append(HttpResponse answer) throws IOException {
     long most = file.size().orElse(limit);
     byte[] buffer = new byte[1 << 14];
     size =
@@ -149,7 +149,7 @@ final class FileDownload implements Transport.Exchange<Void>, AutoCloseable {
     for (int count; (count = answer.body().read(buffer)) >= 0; ) {
       if (written + count > most) {
         tooLong = true;
-        throw Transport.failed(
+        throw Faults.failed(
             answer.url(), "sends more than the " + most + " bytes that are expected", "");
       }
       if (size >= MEGABYTE && (written == 0 || written / MEGABYTE < (written + count) / MEGABYTE)) {

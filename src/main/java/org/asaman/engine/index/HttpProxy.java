@@ -53,8 +53,7 @@ record HttpProxy(Optional<URI> configured, Map<String, String> environment) {
 
   static SetupException refusal(URI url) {
     return new SetupException(
-        Transport.failed(
-            url, "the proxy refuses the request (status 407)", "check its credentials"));
+        Faults.failed(url, "the proxy refuses the request (status 407)", "check its credentials"));
   }
 
   static String basic(String userAndPassword) {

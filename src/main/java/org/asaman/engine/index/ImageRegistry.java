@@ -133,7 +133,7 @@ public record ImageRegistry(Transport transport, URI registry, String name, Stri
     } catch (JacksonException _) {
       // It is no answer either.
     }
-    throw Transport.failed(realm, "gives no token for " + name, "");
+    throw Faults.failed(realm, "gives no token for " + name, "");
   }
 
   private URI realm(String address) {
@@ -150,7 +150,7 @@ public record ImageRegistry(Transport transport, URI registry, String name, Stri
     } catch (IllegalArgumentException _) {
       // It is none.
     }
-    throw Transport.failed(registry, "asks for a login at no safe address", "");
+    throw Faults.failed(registry, "asks for a login at no safe address", "");
   }
 
   /// Asks a registry how to log in; empty where nobody has to.
@@ -161,7 +161,7 @@ public record ImageRegistry(Transport transport, URI registry, String name, Stri
     }
 
     @Override
-    public Optional<String> read(Transport.Answer answer) {
+    public Optional<String> read(HttpResponse answer) {
       return answer
           .header("WWW-Authenticate")
           .filter(
@@ -170,13 +170,13 @@ public record ImageRegistry(Transport transport, URI registry, String name, Stri
   }
 
   /// A short answer as it is.
-  private static byte[] json(Transport.Answer answer) throws IOException {
+  private static byte[] json(HttpResponse answer) throws IOException {
     if (answer.missing()) {
-      throw Transport.failed(answer.url(), "has no such image", "check its name");
+      throw Faults.failed(answer.url(), "has no such image", "check its name");
     }
     byte[] body = answer.body().readNBytes(MOST_JSON + 1);
     if (body.length > MOST_JSON) {
-      throw Transport.failed(answer.url(), "sends more than any manifest has", "");
+      throw Faults.failed(answer.url(), "sends more than any manifest has", "");
     }
     return body;
   }

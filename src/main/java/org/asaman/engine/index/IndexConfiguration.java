@@ -27,7 +27,8 @@ public record IndexConfiguration(
     List<URI> findLinks,
     List<String> notTaken,
     IndexRoutes routes,
-    Keyring keyring) {
+    Keyring keyring)
+    implements ConnectionSettings {
   /// pip's own defaults.
   static final Duration TIMEOUT = Duration.ofSeconds(15);
 
@@ -156,5 +157,12 @@ public record IndexConfiguration(
                 .filter(file -> Files.isRegularFile(file) && !file.toString().matches(".*\\.html?"))
                 .isEmpty())
         .toList();
+  }
+
+  Credentials credentials(Map<String, String> environment) {
+    Stream<URI> indexUrls =
+        Stream.concat(indexes.stream(), routes.indexes(_ -> true).stream()).map(Index::url);
+    return new Credentials(
+        Stream.concat(indexUrls, findLinks.stream()).toList(), routes, keyring, environment);
   }
 }

@@ -61,7 +61,7 @@ final class LinkedFiles {
         .get()
         .page(location)
         .map(SimplePage.Listing::files)
-        .orElseThrow(() -> Transport.failed(location, "not found", "correct --find-links"));
+        .orElseThrow(() -> Faults.failed(location, "not found", "correct --find-links"));
   }
 
   static List<DistributionFile> folder(Path folder) {

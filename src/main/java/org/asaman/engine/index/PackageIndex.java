@@ -395,7 +395,7 @@ public final class PackageIndex {
                 }
 
                 @Override
-                public Void read(Transport.Answer answer) throws IOException {
+                public Void read(HttpResponse answer) throws IOException {
                   if (answer.missing()) {
                     throw FileDownload.missing(file, answer.url());
                   }
@@ -447,7 +447,7 @@ public final class PackageIndex {
               }
 
               @Override
-              public Optional<byte[]> read(Transport.Answer answer) throws IOException {
+              public Optional<byte[]> read(HttpResponse answer) throws IOException {
                 return answer.missing() || answer.status() == 403
                     ? Optional.empty()
                     : Optional.of(answer.body().readNBytes(limit + 1));

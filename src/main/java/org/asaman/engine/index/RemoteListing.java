@@ -56,7 +56,7 @@ record RemoteListing(DistributionFile file, Path copy, long tail)
 
   /// Returns whether the archive has more than what came.
   @Override
-  public Boolean read(Transport.Answer answer) throws IOException {
+  public Boolean read(HttpResponse answer) throws IOException {
     Matcher range = RANGE.matcher(answer.header("Content-Range").orElse(""));
     long start = answer.status() == 206 && range.matches() ? Long.parseLong(range.group(1)) : 0;
     Files.deleteIfExists(copy);

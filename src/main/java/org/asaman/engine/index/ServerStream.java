@@ -44,7 +44,7 @@ final class ServerStream extends BulkInput {
     bytes += Math.max(0, count);
     Duration passed = Duration.ofNanos(System.nanoTime() - begin);
     if (!pace.isKept(passed, bytes)) {
-      throw Transport.failed(
+      throw Faults.failed(
           url,
           "sends too slowly: " + bytes + " bytes in " + passed.toMinutes() + " minutes",
           "try again later");

@@ -22,7 +22,7 @@ final class SignInPage {
 
   /// Such a page links to no package. It asks for a password, or a redirect has led away from what
   /// was asked for. The body stays unread.
-  static boolean is(Transport.Answer answer, URI asked) throws IOException {
+  static boolean is(HttpResponse answer, URI asked) throws IOException {
     if (answer.status() >= 300
         || !answer.header("Content-Type").orElse("").startsWith("text/html")) {
       return false;
@@ -36,7 +36,7 @@ final class SignInPage {
                 .contains(ProjectName.normalise(name)));
   }
 
-  private static String start(Transport.Answer answer) throws IOException {
+  private static String start(HttpResponse answer) throws IOException {
     answer.body().mark(MOST_BYTES);
     byte[] start = answer.body().readNBytes(MOST_BYTES);
     answer.body().reset();

@@ -77,7 +77,7 @@ record SimplePage(ReleaseFilter wanted, Map<String, String> conditions, int most
     return status == 304 && !conditions.isEmpty();
   }
 
-  private static Listing validated(Listing listing, Transport.Answer answer) {
+  private static Listing validated(Listing listing, HttpResponse answer) {
     Map<String, String> validators = new HashMap<>();
     Map.of("ETag", "If-None-Match", "Last-Modified", "If-Modified-Since")
         .forEach((stated, asked) ->
@@ -97,7 +97,7 @@ record SimplePage(ReleaseFilter wanted, Map<String, String> conditions, int most
   }
 
   @Override
-  public Optional<Listing> read(Transport.Answer answer) throws IOException {
+  public Optional<Listing> read(HttpResponse answer) throws IOException {
     if (answer.missing()) {
       return Optional.empty();
     }
@@ -107,7 +107,7 @@ record SimplePage(ReleaseFilter wanted, Map<String, String> conditions, int most
     }
     byte[] body = decoded(answer).readNBytes(mostBytes + 1);
     if (body.length > mostBytes) {
-      throw Transport.failed(
+      throw Faults.failed(
           answer.url(), "the page is larger than " + (mostBytes >> 20) + " MiB", "");
     }
     try {
@@ -128,7 +128,7 @@ record SimplePage(ReleaseFilter wanted, Map<String, String> conditions, int most
               answer));
     } catch (IllegalArgumentException | JacksonException e) {
       String why = e instanceof JacksonException ? "not JSON" : e.getMessage();
-      throw Transport.failed(
+      throw Faults.failed(
           answer.url(), "is not a page of a package index: " + why, "check the index url");
     }
   }
@@ -140,13 +140,13 @@ record SimplePage(ReleaseFilter wanted, Map<String, String> conditions, int most
         : html(page, body, charset(header), wanted);
   }
 
-  private static InputStream decoded(Transport.Answer answer) throws IOException {
+  private static InputStream decoded(HttpResponse answer) throws IOException {
     String coding = answer.header("Content-Encoding").orElse("identity");
     return switch (coding.toLowerCase(Locale.ROOT)) {
       case "gzip", "x-gzip" -> new GZIPInputStream(answer.body());
       case "identity", "" -> answer.body();
       default ->
-          throw Transport.failed(answer.url(), "sends an unknown encoding '" + coding + "'", "");
+          throw Faults.failed(answer.url(), "sends an unknown encoding '" + coding + "'", "");
     };
   }
 

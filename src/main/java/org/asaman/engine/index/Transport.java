@@ -24,18 +24,6 @@ import org.asaman.formats.snapshot.FileSnapshot;
 final class Transport {
   private static final int MOST_REDIRECTS = 10;
 
-  /// What a server sent; only statuses that the reader has to tell apart come this far.
-  record Answer(URI url, int status, Map<String, String> headers, InputStream body) {
-
-    boolean missing() {
-      return status == 404 || status == 410;
-    }
-
-    Optional<String> header(String name) {
-      return Optional.ofNullable(headers.get(name));
-    }
-  }
-
   /// One thing to get: may be tried several times, so it starts anew, or goes on, with each try.
   @FunctionalInterface
   interface Exchange<T> {
@@ -60,7 +48,7 @@ final class Transport {
     /// Takes what it needs of the answer.
     ///
     /// @throws IOException if another try may help
-    T read(Answer answer) throws IOException;
+    T read(HttpResponse answer) throws IOException;
   }
 
   private final IndexConfiguration configuration;
@@ -87,7 +75,7 @@ final class Transport {
       Map<String, String> headers,
       UnaryOperator<URI> addToken) {
     this.configuration = configuration;
-    this.credentials = new Credentials(configuration, environment);
+    this.credentials = configuration.credentials(environment);
     this.pause = pause;
     this.headers = headers;
     this.addToken = addToken;
@@ -108,7 +96,7 @@ final class Transport {
   /// @param login the `Authorization` for an address that this one leads to
   private <T> T get(URI url, Exchange<T> exchange, Function<URI, Optional<String>> login) {
     if (!Urls.isFile(url) && !Urls.isWeb(url)) {
-      throw failed(url, "is not an http, https or file address", "");
+      throw Faults.failed(url, "is not an http, https or file address", "");
     }
     for (int failed = 0; ; failed++) {
       try {
@@ -141,7 +129,7 @@ final class Transport {
   /// @param forbiddenIsMissing decides whether status 403 means that there is no such page
   Optional<SimplePage.Listing> page(URI url, SimplePage page, BooleanSupplier forbiddenIsMissing) {
     if (!configuration.isSecure(url)) {
-      throw failed(
+      throw Faults.failed(
           url,
           "is not secure, and the host is not trusted",
           "use https, or --trusted-host " + url.getHost());
@@ -178,7 +166,7 @@ final class Transport {
           }
 
           @Override
-          public Optional<SimplePage.Listing> read(Answer answer) throws IOException {
+          public Optional<SimplePage.Listing> read(HttpResponse answer) throws IOException {
             return answer.status() == 403 || ignored.contains(answer.status())
                 ? Optional.empty()
                 : page.read(answer);
@@ -199,12 +187,12 @@ final class Transport {
     Path named = Urls.path(url);
     Path file = Files.isDirectory(named) ? named.resolve("index.html") : named;
     if (Files.exists(file) && !Files.isRegularFile(file)) {
-      throw failed(url, "is not a regular file", "");
+      throw Faults.failed(url, "is not a regular file", "");
     }
     try (InputStream body = Files.newInputStream(FileSnapshot.track(file))) {
-      return exchange.read(new Answer(url, 200, Map.of(), body));
+      return exchange.read(new HttpResponse(url, 200, Map.of(), body));
     } catch (NoSuchFileException _) {
-      return exchange.read(new Answer(url, 404, Map.of(), InputStream.nullInputStream()));
+      return exchange.read(new HttpResponse(url, 404, Map.of(), InputStream.nullInputStream()));
     }
   }
 
@@ -218,7 +206,7 @@ final class Transport {
       Map<String, String> all = new HashMap<>(headers);
       all.putAll(exchange.requestHeaders());
       sent.ifPresent(value -> all.put("Authorization", value));
-      Answer answer = connections.get().get(addToken.apply(url), all, exchange.pace());
+      HttpResponse answer = connections.get().get(addToken.apply(url), all, exchange.pace());
       try (InputStream _ = answer.body()) {
         int status = answer.status();
         Optional<String> location = answer.header("Location");
@@ -254,14 +242,14 @@ final class Transport {
         return exchange.read(answer);
       }
     }
-    throw failed(first, "redirects more than " + MOST_REDIRECTS + " times", "");
+    throw Faults.failed(first, "redirects more than " + MOST_REDIRECTS + " times", "");
   }
 
   /// If not, the index blocks one project. Only a readable front page shows that a login works.
   private boolean forbidsFrontPage(URI page) {
     URI front = credentials.indexOf(page);
     try {
-      Answer answer =
+      HttpResponse answer =
           connections
               .get()
               .get(
@@ -288,16 +276,16 @@ final class Transport {
     try {
       to = from.resolve(Urls.parse(location));
     } catch (IllegalArgumentException e) {
-      throw failed(from, "redirects to something that is not an address", "");
+      throw Faults.failed(from, "redirects to something that is not an address", "");
     }
     if (!Urls.isWeb(to)) {
-      throw failed(from, "redirects to something that is no web address", "");
+      throw Faults.failed(from, "redirects to something that is no web address", "");
     }
     if (!Urls.mayLead(from, to)) {
-      throw failed(from, "redirects to this machine", "");
+      throw Faults.failed(from, "redirects to this machine", "");
     }
     if (Urls.isHttps(from) && !Urls.isHttps(to) && !isTrusted(to)) {
-      throw failed(
+      throw Faults.failed(
           from,
           "redirects from https to http, to " + Urls.shown(to),
           "pass --trusted-host " + to.getHost() + " only if that host may be trusted");
@@ -306,7 +294,7 @@ final class Transport {
   }
 
   /// Ends the exchange for every status that no reader can use.
-  private static void refuse(Answer answer) throws IOException {
+  private static void refuse(HttpResponse answer) throws IOException {
     URI url = answer.url();
     int status = answer.status();
     switch (status) {
@@ -314,7 +302,7 @@ final class Transport {
         // The reader's.
       }
       case 401, 403 ->
-          throw failed(
+          throw Faults.failed(
               url,
               "refuses the request (status " + status + ")",
               "check the credentials: in the index's address, in the netrc file, or in pip's configuration");
@@ -324,12 +312,8 @@ final class Transport {
         if (Backoff.mayHelp(status)) {
           throw new Faults.BusyException(answer);
         }
-        throw failed(url, "answers with status " + status, "");
+        throw Faults.failed(url, "answers with status " + status, "");
       }
     }
-  }
-
-  static AsamanException failed(URI url, String what, String hint) {
-    return new AsamanException(new Problem.IndexFailed(Urls.shown(url), what, hint));
   }
 }

@@ -24,7 +24,7 @@ final class TrustedHosts extends X509ExtendedTrustManager {
 
   /// How servers are checked, and what this client shows to them.
   static SSLContext sslContext(
-      IndexConfiguration configuration, Optional<X509ExtendedTrustManager> checker) {
+      ConnectionSettings configuration, Optional<X509ExtendedTrustManager> checker) {
     KeyManager[] identity =
         configuration.clientCert().map(Certificates::identity).orElseGet(() -> new KeyManager[0]);
     TrustManager trust = new TrustedHosts(checker);

@@ -197,7 +197,7 @@ public final class Wheelhouse {
   private List<DistributionFile> links() {
     Optional<Path> folder = IndexOptions.path(address).filter(path -> !Files.isRegularFile(path));
     if (folder.filter(path -> !Files.isDirectory(path)).isPresent()) {
-      throw Transport.failed(address, "is no folder", "");
+      throw Faults.failed(address, "is no folder", "");
     }
     return folder.map(LinkedFiles::folder).orElseGet(() -> page(address, SimplePage.MOST_BYTES));
   }

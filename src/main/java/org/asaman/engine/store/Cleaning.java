@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.store.Usage.Facts;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.project.FolderListing;
 
 /// Measures a store, removes what was not used for longest, and what is damaged. Others may work
 /// with the store meanwhile: what they use stays.
@@ -249,7 +250,7 @@ public final class Cleaning {
   }
 
   private static void collect(Path folder, int depth, List<Thing> things) throws IOException {
-    for (Path entry : Workspace.entries(folder, "*")) {
+    for (Path entry : FolderListing.untrackedMatching(folder, "*")) {
       try {
         if (depth > 1) {
           collect(entry, depth - 1, things);
@@ -267,7 +268,7 @@ public final class Cleaning {
 
   private static long size(Path folder) throws IOException {
     long size = 0;
-    for (Path entry : Workspace.entries(folder, "*")) {
+    for (Path entry : FolderListing.untrackedMatching(folder, "*")) {
       if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
         size += size(entry);
       } else {

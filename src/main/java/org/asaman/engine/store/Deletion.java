@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.project.FolderListing;
 
 /// Deletes folders with all that is in them, whoever may write there meanwhile.
 ///
@@ -63,7 +64,7 @@ public final class Deletion {
       boolean _ = path.toFile().setWritable(true);
     }
     if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-      for (Path entry : Workspace.entries(path, "*")) {
+      for (Path entry : FolderListing.untrackedMatching(path, "*")) {
         deleteByPath(entry);
       }
     }

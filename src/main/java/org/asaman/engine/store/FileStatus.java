@@ -6,6 +6,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
@@ -13,6 +14,9 @@ import java.util.concurrent.TimeUnit;
 
 /// The result of `lstat`, with times in nanoseconds. On Windows, the inode and times are 0.
 public record FileStatus(int mode, long inode, long size, long mtime, long ctime) {
+  /// A file that was changed just now could change again within the same tick of the clock.
+  static final Duration TICK = Duration.ofSeconds(2);
+
   private static final int TYPE = 0170000;
   private static final int DIRECTORY = 0040000;
   private static final int REGULAR = 0100000;
@@ -72,7 +76,6 @@ public record FileStatus(int mode, long inode, long size, long mtime, long ctime
   /// Whether a later change gives another ctime. Some file systems count only whole seconds.
   boolean revealsChanges() {
     Instant changed = Instant.EPOCH.plusNanos(ctime);
-    return ctime != 0
-        && (ctime % 1_000_000_000 != 0 || changed.plus(HostFiles.TICK).isBefore(Instant.now()));
+    return ctime != 0 && (ctime % 1_000_000_000 != 0 || changed.plus(TICK).isBefore(Instant.now()));
   }
 }

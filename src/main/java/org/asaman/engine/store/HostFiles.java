@@ -9,7 +9,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.security.MessageDigest;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -29,9 +28,6 @@ import org.asaman.formats.problem.AsamanException;
 public record HostFiles(Optional<Store> memory) {
   /// What tells that a file is another one; no program can set the last three.
   private static final String FACTS = "unix:size,lastModifiedTime,ctime,ino,dev";
-
-  /// A file that was changed just now could change again within the same tick of the clock.
-  static final Duration TICK = Duration.ofSeconds(2);
 
   /// What a program answered.
   ///
@@ -122,7 +118,7 @@ public record HostFiles(Optional<Store> memory) {
       return Optional.of(Digest.ofUtf8(Files.isSymbolicLink(top) ? "broken link" : "not there"));
     }
     MessageDigest state = Digest.sha256();
-    Instant recently = Instant.now().minus(TICK);
+    Instant recently = Instant.now().minus(FileStatus.TICK);
     try (Stream<Path> files = Files.walk(top.toRealPath())) {
       for (Path file : files.toList()) {
         Instant changed = ((FileTime) Files.getAttribute(file, "unix:ctime")).toInstant();
@@ -145,7 +141,7 @@ public record HostFiles(Optional<Store> memory) {
     }
     Map<String, Object> facts = new TreeMap<>(Files.readAttributes(file, FACTS));
     return facts.get("ctime") instanceof FileTime changed
-            && changed.toInstant().plus(TICK).isBefore(Instant.now())
+            && changed.toInstant().plus(FileStatus.TICK).isBefore(Instant.now())
         ? Optional.of(Digest.ofUtf8("host file 2\n" + file.toAbsolutePath() + "\n" + facts))
         : Optional.empty();
   }

@@ -5,8 +5,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -26,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.project.FolderListing;
 
 /// The temporary folder of one run, with a file beside it that is locked while the run lives: so
 /// the next one knows what a killed run left.
@@ -75,7 +74,7 @@ final class Workspace implements AutoCloseable {
   /// What resists stays: that is no reason not to work.
   private static void sweep(Path parent) throws IOException {
     Instant yesterday = Instant.now().minus(Duration.ofDays(1));
-    for (Path file : entries(parent, "*" + LOCK)) {
+    for (Path file : FolderListing.untrackedMatching(parent, "*" + LOCK)) {
       String name = String.valueOf(file.getFileName());
       boolean elsewhere = name.contains("@") && !name.endsWith(MACHINE + LOCK);
       if (!OWN.contains(name)
@@ -111,7 +110,8 @@ final class Workspace implements AutoCloseable {
   /// @param others whether this run does not count
   Optional<Instant> oldest(boolean others) throws IOException {
     List<Instant> began = new ArrayList<>();
-    for (Path file : entries(lockFile(folder).resolveSibling("."), "*" + LOCK)) {
+    for (Path file :
+        FolderListing.untrackedMatching(lockFile(folder).resolveSibling("."), "*" + LOCK)) {
       try {
         if (!others || !file.getFileName().equals(lockFile(folder).getFileName())) {
           began.add(Files.getLastModifiedTime(file).toInstant());
@@ -126,16 +126,6 @@ final class Workspace implements AutoCloseable {
   /// From now on this run counts as one that begins now.
   void renew() throws IOException {
     int _ = lock.write(ByteBuffer.wrap(new byte[1]), 0);
-  }
-
-  static List<Path> entries(Path folder, String pattern) throws IOException {
-    List<Path> entries = new ArrayList<>();
-    try (DirectoryStream<Path> stream = Files.newDirectoryStream(folder, pattern)) {
-      stream.forEach(entries::add);
-    } catch (DirectoryIteratorException e) {
-      throw e.getCause();
-    }
-    return entries;
   }
 
   Path newFolder(String prefix) throws IOException {

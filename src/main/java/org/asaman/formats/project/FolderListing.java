@@ -1,9 +1,11 @@
 package org.asaman.formats.project;
 
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -38,5 +40,16 @@ public final class FolderListing {
         Files.newDirectoryStream(FileSnapshot.trackListing(folder, glob), glob)) {
       return StreamSupport.stream(entries.spliterator(), false).toList();
     }
+  }
+
+  /// Like [#matching], for a folder that no later run depends on.
+  public static List<Path> untrackedMatching(Path folder, String glob) throws IOException {
+    List<Path> entries = new ArrayList<>();
+    try (DirectoryStream<Path> stream = Files.newDirectoryStream(folder, glob)) {
+      stream.forEach(entries::add);
+    } catch (DirectoryIteratorException e) {
+      throw e.getCause();
+    }
+    return entries;
   }
 }

@@ -48,7 +48,8 @@ class CredentialsTest {
                     URI.create("https://own:4@links.example/"), folder.toUri()));
 
     assertThat(
-            new Credentials(configuration, Map.of("NETRC", netrc.toString()))
+            configuration
+                .credentials(Map.of("NETRC", netrc.toString()))
                 .authorization(URI.create(url), URI.create(url)))
         .isEqualTo(Optional.ofNullable(login).map(HttpProxy::basic));
   }

@@ -14,7 +14,7 @@ public final class PageFuzz {
     var _ =
         new SimplePage(ReleaseFilter.ALL, Map.of())
             .read(
-                new Transport.Answer(
+                new HttpResponse(
                     URI.create("https://index.example/simple/tool/"),
                     200,
                     headers,

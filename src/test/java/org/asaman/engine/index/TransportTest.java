@@ -102,7 +102,7 @@ class TransportTest {
     }
 
     @Override
-    public byte[] read(Transport.Answer answer) throws IOException {
+    public byte[] read(HttpResponse answer) throws IOException {
       return answer.body().readAllBytes();
     }
   }

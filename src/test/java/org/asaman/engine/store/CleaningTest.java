@@ -13,6 +13,7 @@ import java.util.List;
 import org.asaman.engine.store.Cleaning.Repaired;
 import org.asaman.engine.store.Cleaning.Size;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.project.FolderListing;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -78,7 +79,7 @@ final class CleaningTest {
     try (Store running = Store.open(folder);
         Store store = Store.open(folder)) {
       Digest used = put(running, "used");
-      for (Path lock : Workspace.entries(folder.resolve("tmp"), "*.lock")) {
+      for (Path lock : FolderListing.untrackedMatching(folder.resolve("tmp"), "*.lock")) {
         Process _ =
             new ProcessBuilder("touch", "-d", "tomorrow", lock.toString()).start().onExit().get();
       }
