@@ -33,18 +33,18 @@ public final class Page {
   }
 
   public static String style() {
-    return PageStyle.css() + Resource.text(Page.class, "page.css");
+    return PageStyle.css() + Resource.text("apps/report/page.css");
   }
 
   private static String page(String json, String formAction) {
     String style = style();
     String script =
         SCRIPTS.stream()
-            .map(name -> Resource.text(Page.class, name))
+            .map(name -> Resource.text("apps/report/" + name))
             .collect(
                 Collectors.joining(
                     "\n", "\"use strict\";\nconst RULES = " + RuleGuide.json() + ";\n", ""));
-    return Resource.text(Page.class, "page.html")
+    return Resource.text("apps/report/page.html")
         .formatted(
             hash(style), hash(script), formAction, style, ReportJson.escaped(json, UNSAFE), script);
   }

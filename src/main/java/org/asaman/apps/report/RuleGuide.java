@@ -17,7 +17,7 @@ record RuleGuide(String group, String meaning, String example, String advice) {
   }
 
   static String json() {
-    return Resource.text(RuleGuide.class, "rules.json");
+    return Resource.text("apps/report/rules.json");
   }
 
   static Optional<RuleGuide> of(String id) {

@@ -36,7 +36,7 @@ record Api(Wheels wheels, Catalogue catalogue) {
     IndexServer.get(
         rules,
         "/openapi.json",
-        (_, answer) -> send(answer, Resource.text(Api.class, "openapi.json")));
+        (_, answer) -> send(answer, Resource.text("apps/serve/openapi.json")));
     IndexServer.get(rules, "/api/state", (_, answer) -> state(answer));
     IndexServer.get(rules, "/api/queue", (_, answer) -> send(answer, json(wheels.queue(MOST))));
     IndexServer.get(rules, "/api/wheels", this::list);

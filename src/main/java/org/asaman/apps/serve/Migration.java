@@ -30,7 +30,7 @@ record Migration(int number, String name) implements JavaMigration {
   }
 
   private String text() {
-    return Resource.text(Migration.class, "db/%d-%s.sql".formatted(number, name));
+    return Resource.text("apps/serve/db/%d-%s.sql".formatted(number, name));
   }
 
   @Override

@@ -74,13 +74,12 @@ record Pages(
         rules,
         "/style.css",
         (_, answer) ->
-            Answers.send(
-                answer, "text/css", Page.style() + Resource.text(Pages.class, "serve.css")));
+            Answers.send(answer, "text/css", Page.style() + Resource.text("apps/serve/serve.css")));
     IndexServer.get(
         rules,
         "/live.js",
         (_, answer) ->
-            Answers.send(answer, "text/javascript", Resource.text(Pages.class, "live.js")));
+            Answers.send(answer, "text/javascript", Resource.text("apps/serve/live.js")));
   }
 
   private static void page(ServerResponse answer, Consumer<HtmlTemplateOutput> template) {

@@ -70,7 +70,7 @@ record CrateFetch(
       throws InterruptedException {
     Tree root = new Tree();
     root.directory(WORK + "/input", new BareSource(store).of(subject, source));
-    String script = Resource.text(CrateFetch.class, "fetch.py");
+    String script = Resource.text("engine/crates/fetch.py");
     root.file(WORK + "/fetch.py", store.putText(script));
     byte[] request =
         JSON.writeValueAsBytes(

@@ -33,7 +33,7 @@ record CrossPrefix(Folders folders, Platform target) {
   private static final String OF_RUST = "librustc_driver-.*|libLLVM.*rust.*|libstd-.*";
 
   static String text(String name) {
-    return Resource.text(CrossPrefix.class, name);
+    return Resource.text("engine/cross/" + name);
   }
 
   /// A free-threaded Python has a `t` in the names of its folder and its configuration.

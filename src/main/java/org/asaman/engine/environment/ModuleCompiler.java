@@ -57,7 +57,7 @@ final class ModuleCompiler {
             "-I",
             "-S",
             "-c",
-            Resource.text(ModuleCompiler.class, "compile.py"));
+            Resource.text("engine/environment/compile.py"));
     return new ChildProcess(
             command, interpreter.libraryPath().addTo(VARIABLES), Path.of("/"), input, LIMIT)
         .limited();

@@ -17,7 +17,7 @@ public final class PythonReleases {
 
   private static SequencedMap<String, Instant> read() {
     SequencedMap<String, Instant> first = new LinkedHashMap<>();
-    for (String line : Resource.lines(PythonReleases.class, "python-releases.txt").toList()) {
+    for (String line : Resource.lines("engine/environment/python-releases.txt").toList()) {
       String[] words = line.split(" ");
       first.put(
           words[0], LocalDate.parse(words[1]).plusDays(1).atStartOfDay().toInstant(ZoneOffset.UTC));

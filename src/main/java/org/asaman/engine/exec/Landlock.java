@@ -85,7 +85,7 @@ record Landlock(
       Attempt.write(
           program,
           "",
-          () -> Files.writeString(program.resolve(file), Resource.text(Landlock.class, file)));
+          () -> Files.writeString(program.resolve(file), Resource.text("engine/exec/" + file)));
     }
   }
 
@@ -192,7 +192,7 @@ record Landlock(
       if (Files.isDirectory(packages) && packages.toRealPath().startsWith(folder.toRealPath())) {
         write(
             packages.resolve("_asaman_stand_ins.py"),
-            RootFolder.listings() + Resource.text(Landlock.class, "stand_ins.py"));
+            RootFolder.listings() + Resource.text("engine/exec/stand_ins.py"));
         write(packages.resolve("_asaman_stand_ins.pth"), "import _asaman_stand_ins\n");
       }
     }

@@ -51,7 +51,7 @@ public record RootFolder(Path folder, Digest digest) {
 
   /// A Python module that makes the order of listings independent of the disk.
   public static String listings() {
-    return Resource.text(RootFolder.class, "listings.py");
+    return Resource.text("engine/exec/listings.py");
   }
 
   /// The variables that its programs need beside the usual ones.

@@ -35,7 +35,7 @@ record Advisor(
 
   /// The project of each module that build scripts often import.
   private static final Map<String, ProjectName> MODULES =
-      Resource.lines(Advisor.class, "build-modules.tsv")
+      Resource.lines("engine/frontend/build-modules.tsv")
           .map(line -> line.split("\t", -1))
           .collect(Collectors.toMap(row -> row[0], row -> ProjectName.of(row[1])));
 

@@ -214,7 +214,7 @@ public final class BuildActions {
   /// The program that builds. It checks that the sandbox has the right interpreter. Other systems
   /// have neither a sandbox nor /proc, and Homebrew's Python changes its prefix as it starts.
   static String runner(String platform) {
-    String runner = Resource.text(BuildActions.class, "runner.py");
+    String runner = Resource.text("engine/frontend/runner.py");
     return platform.startsWith("linux")
         ? runner
         : runner
@@ -223,6 +223,6 @@ public final class BuildActions {
   }
 
   private void addScript(Tree root, String work, String name) {
-    root.file(work + "/" + name, store.putText(Resource.text(BuildActions.class, name)));
+    root.file(work + "/" + name, store.putText(Resource.text("engine/frontend/" + name)));
   }
 }

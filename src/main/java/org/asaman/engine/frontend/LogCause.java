@@ -18,7 +18,7 @@ import org.asaman.formats.resource.Resource;
 /// wrapped them. `log-causes.tsv` lists them and tells what they are made of.
 record LogCause(String kind, Pattern line, String names) {
   static final List<LogCause> ALL =
-      Resource.lines(LogCause.class, "log-causes.tsv")
+      Resource.lines("engine/frontend/log-causes.tsv")
           .map(line -> line.split("\t", -1))
           .map(row -> new LogCause(row[0], Pattern.compile(row[1]), row[2]))
           .toList();

@@ -15,7 +15,7 @@ enum KnownNeeds {
   WORD;
 
   private static final List<List<String>> ROWS =
-      Resource.lines(KnownNeeds.class, "needs.tsv")
+      Resource.lines("engine/hermetic/needs.tsv")
           .map(line -> line.replace("PLATFORM", Platform.BUILDER.condaFolder()))
           .map(line -> List.of(line.split("\t", -1)))
           .toList();

@@ -102,7 +102,7 @@ public record LoadAction(Store store, TargetSystem system, BuildActions actions)
     Tree root = new Tree();
     root.file(work + "/request.json", store.put(JsonMapper.shared().writeValueAsBytes(request)));
     for (String script : List.of("load.py", "imports.py")) {
-      root.file(work + "/" + script, store.putText(Resource.text(LoadAction.class, script)));
+      root.file(work + "/" + script, store.putText(Resource.text("engine/load/" + script)));
     }
     root.file(work + "/own.whl", wheel.digest());
     dependencies.present().forEach((name, file) -> root.file(work + "/dependencies/" + name, file));

@@ -176,7 +176,7 @@ public record SystemPackages(Optional<Distribution> distribution) {
 
   /// The rows of the table, each of as many columns.
   static List<List<String>> rows() {
-    return Resource.lines(SystemPackages.class, "system-packages.tsv")
+    return Resource.lines("engine/platform/system-packages.tsv")
         .map(line -> List.of(line.split("\t", -1)))
         .toList();
   }

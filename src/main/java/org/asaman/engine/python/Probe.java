@@ -56,7 +56,7 @@ record Probe(String asked, Map<String, String> environment, Site site, LibraryPa
     String question =
         String.join(
             "\n",
-            Resource.text(Probe.class, "describe.py"),
+            Resource.text("engine/python/describe.py"),
             site.identity(),
             program.toString(),
             Path.of("").toAbsolutePath().toString(),
@@ -214,7 +214,11 @@ record Probe(String asked, Map<String, String> environment, Site site, LibraryPa
     try {
       return site.run(
           new ChildProcess(
-              command, cleanEnvironment(), Path.of(""), Resource.text(Probe.class, script), LIMIT),
+              command,
+              cleanEnvironment(),
+              Path.of(""),
+              Resource.text("engine/python/" + script),
+              LIMIT),
           List.of());
     } catch (IOException e) {
       throw bad("cannot be started (" + e.getMessage() + ")");

@@ -95,7 +95,7 @@ record Workers(Server server, Executor executor, Consumer<String> warnings) {
     Map<String, Object> request = new TreeMap<>();
     request.put("files", files.keySet());
     request.put("questions", expected.root().isPresent() ? List.of() : Toolchains.QUESTIONS);
-    String script = Resource.text(Workers.class, "look.py");
+    String script = Resource.text("engine/remote/look.py");
     Tree root = new Tree();
     root.file(WORK + "/look.py", server.store.putText(script));
     root.symlink(WORK + "/python", expected.interpreter()); // as a build environment has it

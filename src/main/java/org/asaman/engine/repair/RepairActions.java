@@ -105,7 +105,7 @@ public record RepairActions(
                 ? List.of("repair.py", "portable.py")
                 : List.of("repair.py");
     scripts.forEach(name ->
-        root.file(work + "/" + name, store.putText(Resource.text(RepairActions.class, name))));
+        root.file(work + "/" + name, store.putText(Resource.text("engine/repair/" + name))));
     root.file(work + "/request.json", store.putText(JSON.writeValueAsString(request)));
     root.directory(work + "/env", environment.directory());
     SortedMap<String, String> variables = actions.fixed().usual(source.release(), variant);

@@ -21,7 +21,7 @@ public record RepairTools(
   private record Tool(BuildPin pin, String fileName) {}
 
   private static final List<Tool> TOOLS =
-      Resource.lines(RepairTools.class, "repair-tools.txt")
+      Resource.lines("engine/repair/repair-tools.txt")
           .map(line -> line.split(" # ", 2))
           .map(parts -> new Tool(BuildPin.parse(parts[0]), parts[1]))
           .toList();

@@ -34,7 +34,7 @@ public enum BuildRules {
           platform,
           new Lazy<>(() ->
               new PackageDefaults(
-                  Stream.of(files).map(file -> Resource.text(BuildRules.class, file)).toList(),
+                  Stream.of(files).map(file -> Resource.text("engine/toolchain/" + file)).toList(),
                   platform.toString())));
     }
   }

@@ -258,7 +258,7 @@ public final class Rattler {
         "-I",
         "-S",
         "-c",
-        Resource.text(Rattler.class, "client.py"),
+        Resource.text("engine/toolchain/client.py"),
         library.path().toString(),
         Platform.BUILDER.condaFolder());
   }

@@ -55,7 +55,7 @@ record RootLayout(Store store, PackageFiles packageFiles) {
   }
 
   private static String text(ToolchainSpec spec, String name) {
-    return spec.method().rootFile(name, Resource.text(RootLayout.class, name));
+    return spec.method().rootFile(name, Resource.text("engine/toolchain/" + name));
   }
 
   /// @param unpacked the files of each package, in the order in which they cover each other

@@ -37,7 +37,7 @@ record ToolchainLayout(Store store) {
     }
     Digest script =
         store.putText(
-            Resource.text(ToolchainLayout.class, "compiler.sh")
+            Resource.text("engine/toolchain/compiler.sh")
                 .replace("@TRIPLE@", Platform.BUILDER.triple("conda"))
                 .replace("@MULTIARCH@", Platform.BUILDER.multiarch()));
     PREFIXES.forEach(prefix ->

@@ -11,9 +11,10 @@ import java.util.stream.Stream;
 public final class Resource {
   private Resource() {}
 
-  /// The text of a file that lies beside a class.
-  public static String text(Class<?> beside, String name) {
-    try (InputStream in = Objects.requireNonNull(beside.getResourceAsStream(name), name)) {
+  /// Returns the text of a file below `src/main/resources/org/asaman`.
+  public static String text(String path) {
+    try (InputStream in =
+        Objects.requireNonNull(Resource.class.getResourceAsStream("/org/asaman/" + path), path)) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -21,7 +22,7 @@ public final class Resource {
   }
 
   /// The lines of a resource, without those that are comments.
-  public static Stream<String> lines(Class<?> beside, String name) {
-    return text(beside, name).lines().filter(line -> !line.startsWith("#"));
+  public static Stream<String> lines(String path) {
+    return text(path).lines().filter(line -> !line.startsWith("#"));
   }
 }

@@ -18,7 +18,7 @@ import org.asaman.formats.wheel.BundledLibrary;
 public record UpstreamProject(
     String name, List<String> products, List<String> packages, List<String> files) {
   private static final List<UpstreamProject> ALL =
-      Resource.lines(UpstreamProject.class, "libraries.tsv")
+      Resource.lines("formats/sbom/libraries.tsv")
           .map(line -> line.split("\t", -1))
           .map(row -> new UpstreamProject(row[0], list(row[1]), list(row[2]), list(row[3])))
           .toList();

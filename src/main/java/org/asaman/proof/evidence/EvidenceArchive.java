@@ -99,7 +99,7 @@ public final class EvidenceArchive {
               .text(author.version(), Optional.of(author.time())));
       add(
           "README.txt",
-          Resource.text(EvidenceArchive.class, "readme.txt")
+          Resource.text("proof/evidence/readme.txt")
               .formatted(
                   results.stream().map(line -> "    " + line).collect(Collectors.joining("\n")),
                   author.key().isPresent()

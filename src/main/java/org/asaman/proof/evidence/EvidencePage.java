@@ -43,7 +43,7 @@ record EvidencePage(Path folder, List<String> parts, Optional<VerifyingKey> key)
                 .filter(name -> name.endsWith(Statement.SUFFIX))
                 .map(this::check)
                 .collect(Collectors.joining());
-    return Resource.text(EvidencePage.class, "evidence.html")
+    return Resource.text("proof/evidence/evidence.html")
         .formatted(
             escaped(title),
             PageStyle.css(),

@@ -7,6 +7,6 @@ public final class PageStyle {
   private PageStyle() {}
 
   public static String css() {
-    return Resource.text(PageStyle.class, "base.css");
+    return Resource.text("proof/evidence/base.css");
   }
 }

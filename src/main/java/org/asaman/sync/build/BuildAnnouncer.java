@@ -29,7 +29,7 @@ import org.asaman.sync.read.WheelFile;
 final class BuildAnnouncer implements Listener {
   /// The projects that take long, some with their minutes of processor time.
   private static final Map<ProjectName, Optional<Duration>> KNOWN_AS_LONG =
-      Resource.lines(BuildAnnouncer.class, "long-builds.txt")
+      Resource.lines("sync/build/long-builds.txt")
           .map(line -> line.split(" ", 2))
           .collect(
               Collectors.toMap(

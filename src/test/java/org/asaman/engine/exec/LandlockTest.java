@@ -86,8 +86,7 @@ final class LandlockTest {
     Path work = Files.createDirectory(folder.resolve("work"));
     Files.writeString(outside.resolve("secret"), "secret");
     Files.writeString(shown.resolve("file"), "shown");
-    Files.writeString(
-        work.resolve("attempts.py"), Resource.text(LandlockTest.class, "attempts.py"));
+    Files.writeString(work.resolve("attempts.py"), Resource.text("engine/exec/attempts.py"));
     Process other = new ProcessBuilder(asUser(root, List.of("setsid", "sleep", "60"))).start();
     try (ServerSocket port = new ServerSocket(0, 5, InetAddress.getByName("127.0.0.1"));
         ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {

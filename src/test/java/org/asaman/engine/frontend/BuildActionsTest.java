@@ -10,7 +10,7 @@ class BuildActionsTest {
   @Test
   void theRunnerLooksIntoProcWhereThereIsOne() {
     assertThat(BuildActions.runner("linux-x86_64"))
-        .isEqualTo(Resource.text(BuildActions.class, "runner.py"))
+        .isEqualTo(Resource.text("engine/frontend/runner.py"))
         .contains("/proc/");
     assertThat(BuildActions.runner("macosx-14.0-arm64")).doesNotContain("/proc/");
   }

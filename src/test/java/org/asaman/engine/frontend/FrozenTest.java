@@ -18,7 +18,7 @@ class FrozenTest {
 
   @Test
   void theProgramThatBuildsIsTheSameForEver() {
-    assertThat(Digest.ofUtf8(Resource.text(BuildActions.class, "runner.py")).hash())
+    assertThat(Digest.ofUtf8(Resource.text("engine/frontend/runner.py")).hash())
         .as(WHY)
         .isEqualTo("9445ec903d66211c846f611caeb081af2f6c1cf7252f5c31e0b8c773a325ca6b");
   }

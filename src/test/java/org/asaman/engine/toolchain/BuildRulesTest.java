@@ -38,7 +38,7 @@ final class BuildRulesTest {
   @ParameterizedTest
   @CsvSource({"defaults.toml, 9bad719e8d6a7d96", "defaults-3.toml, b3da51b4e194ad3a"})
   void theDefaultsOfARevisionNeverChange(String file, String hash) throws IOException {
-    String values = Resource.text(BuildRules.class, file).replaceAll("(?m)^(#.*|)\n", "");
+    String values = Resource.text("engine/toolchain/" + file).replaceAll("(?m)^(#.*|)\n", "");
     assertThat(Digest.ofUtf8(values).hash())
         .as("users' locks rely on these; add a revision")
         .startsWith(hash);

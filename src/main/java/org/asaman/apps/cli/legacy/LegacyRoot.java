@@ -100,7 +100,7 @@ final class LegacyRoot extends ProgramCommand {
             minimal ? "minimal" : "",
             debs,
             epoch.map(String::valueOf).orElse(""));
-    String script = Resource.text(LegacyRoot.class, "legacy_root.py");
+    String script = Resource.text("apps/cli/legacy/legacy_root.py");
     try (Interruption _ = new Interruption(console)) {
       ChildProcess.Ended ended =
           new ChildProcess(

@@ -12,7 +12,7 @@ public final class Version {
   }
 
   public static String number() {
-    return Resource.text(Version.class, "version.properties")
+    return Resource.text("apps/cli/terminal/version.properties")
         .strip()
         .substring("version=".length());
   }

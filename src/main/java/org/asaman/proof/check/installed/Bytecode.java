@@ -53,7 +53,7 @@ record Bytecode(VirtualEnvironment environment) {
         compiled.stream()
             .map(path -> path + "\0" + source(path).orElseThrow() + "\0")
             .collect(Collectors.joining());
-    String script = Resource.text(Bytecode.class, "other_bytecode.py");
+    String script = Resource.text("proof/check/installed/other_bytecode.py");
     List<String> command =
         List.of(python.binary().toString(), "-I", "-S", "-Wignore", "-c", script);
     try {
