@@ -57,12 +57,12 @@ def select(shared, project, queries):
     """An answer for each pair of a lock and options, such as "--group dev --extra fast" or "--all"."""
     app, _, jdk = (CHECKOUT / ".tools/current").read_text().splitlines()[:3]
     jars = f"{CHECKOUT}/.tools/{app}/asaman.jar:{CHECKOUT}/.tools/{app}/lib/*"
-    source = CHECKOUT / "src/test/java/org/asaman/formats/otherlocks/LockSelection.java"
+    source = CHECKOUT / "src/test/java/org/asaman/formats/applock/LockSelection.java"
     classes = shared.once("lock-selection", [f"{jdk}/bin/javac", "-J-XX:TieredStopAtLevel=1", "-cp", jars, "-d", ".", source])
     markers, lines = json.loads(with_markers(project, "print(json.dumps(default_environment()))")), []
     for lock, options in queries:
         groups, extras = re.findall(r"--group (\w+)", options), re.findall(r"--extra (\w+)", options)
         lines.append(json.dumps({"lock": str(lock), "markers": markers, "groups": groups, "extras": extras, "all": options == "--all"}))
     java = [f"{jdk}/bin/java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx512m", "-cp", f"{classes}:{jars}"]
-    printed = project.run([*java, "org.asaman.formats.otherlocks.LockSelection"], input="\n".join(lines))
+    printed = project.run([*java, "org.asaman.formats.applock.LockSelection"], input="\n".join(lines))
     return [json.loads(line) for line in printed.splitlines() if line.startswith("{")]

@@ -27,16 +27,16 @@ import java.util.zip.DeflaterOutputStream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipOutputStream;
 import org.asaman.apps.cli.Main;
-import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lock.file.LockFile;
 import org.asaman.engine.plan.InputFiles;
 import org.asaman.engine.plan.Planner;
 import org.asaman.engine.service.BuildService;
-import org.asaman.engine.store.Store;
-import org.asaman.engine.system.TargetSystem;
+import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.ResultWord;
 import org.asaman.formats.config.VerifyConfig;
-import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.applock.InputReader;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
@@ -51,19 +51,7 @@ class ArchitectureTest {
   private static final String ROOT = "org.asaman";
 
   /// The packages that carry out a plan.
-  private static final String[] EXECUTION =
-      Stream.of(
-              "frontend",
-              "repair",
-              "builder",
-              "load",
-              "project",
-              "run",
-              "output",
-              "lock",
-              "rebuild")
-          .map(name -> "..engine." + name)
-          .toArray(String[]::new);
+  private static final String[] EXECUTION = {"..engine.build..", "..engine.lock"};
 
   /// The program's own classes; the messages of protocols are generated.
   private static final JavaClasses CLASSES =
@@ -142,7 +130,7 @@ class ArchitectureTest {
     noClasses()
         .that()
         .resideInAnyPackage(
-            "..engine.platform", "..engine.system", "..engine.request", "..engine.plan")
+            "..engine.toolchain..", "..engine.service.request", "..engine.plan..")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(EXECUTION)

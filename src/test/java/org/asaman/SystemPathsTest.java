@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /// class files are looked through for paths that only Unix systems have.
 class SystemPathsTest {
   /// What runs on Linux alone.
-  private static final Set<String> LINUX_ONLY = Set.of("exec", "root");
+  private static final Set<String> LINUX_ONLY = Set.of("sandbox", "rootfs");
 
   /// The classes elsewhere that name such a path, and why they may.
   private static final Map<String, String> REASONS =
@@ -34,34 +34,34 @@ class SystemPathsTest {
               Map.entry("frontend.BuildActions", "what stands for /proc where there is none"),
               Map.entry("frontend.BuildVariables", "where a build sees its files: in the box"),
               Map.entry("install.EnvironmentInstaller", "uv's PATH on Linux and macOS"),
-              Map.entry("system.RootFacts", "files of a root"),
+              Map.entry("toolchain.RootFacts", "files of a root"),
               Map.entry("platform.SystemPackages", "tells distributions apart, if it is there"),
               Map.entry("crates.CrateFetch", "where Cargo sees its files: in the box"),
               Map.entry(
-                  "index.CaCertificates", "the files of several systems, the first that is there"),
+                  "http.CaCertificates", "the files of several systems, the first that is there"),
               Map.entry(
-                  "environment.UvEnvironment", "where a caller has no PATH, on Linux and macOS"),
-              Map.entry("index.PipSettings", "where pip has its files on each system"),
+                  "resolver.UvEnvironment", "where a caller has no PATH, on Linux and macOS"),
+              Map.entry("settings.PipSettings", "where pip has its files on each system"),
               Map.entry(
                   "verify.SeedWheels",
                   "where Debian has the pip for new environments, if it is there"),
-              Map.entry("index.UvFiles", "where uv has its system settings, if they are there"),
+              Map.entry("packagemanager.UvFiles", "where uv has its system settings, if they are there"),
               Map.entry("process.HardLimit", "tells the limits on Linux, if it is there"),
               Map.entry("project.RealPath", "where links differ for each process, if it is there"),
               Map.entry("platform.Platform", "files of a root"),
               Map.entry("remote.Workers", "files of a worker"),
               Map.entry("plan.OtherPythons", "where a root has more of them"),
-              Map.entry("source.TreeEdit", "what stands in patches for no file"),
-              Map.entry("source.UnifiedDiff", "what stands in patches for no file"),
-              Map.entry("store.Workspace", "tells machines apart that share a folder"),
-              Map.entry("store.Permissions", "tells on Linux who runs this, if it is there"),
+              Map.entry("sdist.TreeEdit", "what stands in patches for no file"),
+              Map.entry("sdist.UnifiedDiff", "what stands in patches for no file"),
+              Map.entry("cache.Workspace", "tells machines apart that share a folder"),
+              Map.entry("files.Permissions", "tells on Linux who runs this, if it is there"),
               Map.entry(
-                  "toolchain.Relocation",
+                  "conda.Relocation",
                   "files of a root, and of the system that runs its libraries"),
               Map.entry("cross.CrossBuild", "files of a root"),
-              Map.entry("toolchain.RootLayout", "files of a root"),
-              Map.entry("toolchain.Rattler", "where Linux has its own Python"),
-              Map.entry("toolchain.ToolchainLayout", "where Debian has a header of Python"),
+              Map.entry("conda.RootLayout", "files of a root"),
+              Map.entry("conda.Rattler", "where Linux has its own Python"),
+              Map.entry("conda.ToolchainLayout", "where Debian has a header of Python"),
               Map.entry("stress.Variation", "where a build sees its files: in the box"),
               Map.entry("compare.BuildTraces", "where publishers keep crates"),
               Map.entry("compare.MachineCode", "what published code may name")));
@@ -91,10 +91,10 @@ class SystemPathsTest {
         .isEqualTo(REASONS.keySet());
   }
 
-  /// The path of a class below the folder of its part.
+  /// Returns the file name of a class, with the last part of its package.
   private static Path within(Path classes, Path file) {
     Path path = classes.relativize(file);
-    return path.subpath(1, path.getNameCount());
+    return path.subpath(path.getNameCount() - 2, path.getNameCount());
   }
 
   @Test

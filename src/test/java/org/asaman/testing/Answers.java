@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.asaman.engine.plan.InstalledPythons;
-import org.asaman.engine.process.Site;
-import org.asaman.engine.python.Interpreter;
-import org.asaman.engine.store.Deletion;
-import org.asaman.engine.store.HostFiles;
-import org.asaman.engine.store.Store;
+import org.asaman.engine.host.process.Site;
+import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.host.files.Deletion;
+import org.asaman.engine.host.cache.HostFiles;
+import org.asaman.engine.host.cache.Store;
 
 /// What this machine's Pythons say of themselves. Tests share the answers: asking again took a
 /// third of their time.

@@ -30,7 +30,7 @@ import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPOutputStream;
 import javax.net.ssl.SSLContext;
-import org.asaman.engine.index.Index;
+import org.asaman.engine.index.settings.Index;
 import org.asaman.formats.requirements.ProjectName;
 
 /// A package index on this machine: a real HTTP(S) server on the loopback address, which serves

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.host.process.ChildProcess;
 
 /// A small root file system made of this machine's own files: Python with its pip, a shell, and
 /// what runs commands in a sandbox.

@@ -8,11 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.environment.PublicIndex;
+import org.asaman.engine.buildenv.resolver.PublicIndex;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.PipConfiguration;
 import org.asaman.engine.index.UsualIndex;
-import org.asaman.engine.store.HostFiles;
+import org.asaman.engine.host.cache.HostFiles;
 
 /// What tests need of the machine.
 public final class Needed {

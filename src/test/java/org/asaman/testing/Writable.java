@@ -3,7 +3,7 @@ package org.asaman.testing;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.asaman.engine.store.Permissions;
+import org.asaman.engine.host.files.Permissions;
 
 /// Files and folders that every user may write to.
 public final class Writable {

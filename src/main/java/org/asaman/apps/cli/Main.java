@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
-import org.asaman.engine.process.OperatingSystem;
+import org.asaman.engine.host.process.OperatingSystem;
 
 /// The entry point of `asaman` and `asaman-generate`: the system property `asaman.program` says
 /// which.

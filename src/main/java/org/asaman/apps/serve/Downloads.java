@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.store.Store;
+import org.asaman.engine.host.cache.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;

@@ -1,5 +1,6 @@
 package org.asaman.engine.index;
 
+import org.asaman.engine.index.http.Urls;
 import java.net.URI;
 import java.time.Instant;
 import java.util.List;

@@ -1,5 +1,9 @@
 package org.asaman.engine.index;
 
+import org.asaman.engine.index.http.Faults;
+import org.asaman.engine.index.http.HttpResponse;
+import org.asaman.engine.index.http.ServerStream;
+import org.asaman.engine.index.http.Urls;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -15,8 +19,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.commons.io.IOUtils;
 import org.apache.commons.io.function.IORunnable;
-import org.asaman.engine.event.Event;
-import org.asaman.engine.event.Listener;
+import org.asaman.engine.service.event.Event;
+import org.asaman.engine.service.event.Listener;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Attempt;
@@ -24,7 +28,7 @@ import org.asaman.formats.requirements.Hash;
 
 /// One file on its way to disk, taken up where it broke off if the server can do that. Closing
 /// removes it unless all was right.
-final class FileDownload implements Transport.Exchange<Void>, AutoCloseable {
+public final class FileDownload implements Transport.Exchange<Void>, AutoCloseable {
   /// Far more than any index takes; a server that never ends is cut off here.
   static final long MOST_BYTES = 8L << 30;
 
@@ -44,7 +48,7 @@ final class FileDownload implements Transport.Exchange<Void>, AutoCloseable {
   private OutputStream out = OutputStream.nullOutputStream();
 
   /// The most bytes of a file whose size the index does not state.
-  long limit = MOST_BYTES;
+  public long limit = MOST_BYTES;
 
   private boolean tooLong;
   private int status;
@@ -53,7 +57,7 @@ final class FileDownload implements Transport.Exchange<Void>, AutoCloseable {
   private Optional<String> strongTag = Optional.empty();
   private Optional<Digest> right = Optional.empty();
 
-  FileDownload(DistributionFile file, List<Hash> expected, Path target, Listener listener) {
+  public FileDownload(DistributionFile file, List<Hash> expected, Path target, Listener listener) {
     this.listener = listener;
     this.file = file;
     this.expected = expected;
@@ -181,7 +185,7 @@ final class FileDownload implements Transport.Exchange<Void>, AutoCloseable {
   }
 
   /// Call it once the file has arrived.
-  Digest digest() {
+  public Digest digest() {
     return right.orElseThrow();
   }
 

@@ -1,5 +1,17 @@
 package org.asaman.engine.index;
 
+import org.asaman.engine.index.auth.Credentials;
+import org.asaman.engine.index.auth.Keyring;
+import org.asaman.engine.index.auth.Netrc;
+import org.asaman.engine.index.auth.UvLogins;
+import org.asaman.engine.index.http.CaCertificates;
+import org.asaman.engine.index.http.ConnectionSettings;
+import org.asaman.engine.index.http.TrustedHosts;
+import org.asaman.engine.index.http.Urls;
+import org.asaman.engine.index.settings.Index;
+import org.asaman.engine.index.settings.IndexAccess;
+import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.index.settings.IndexRoutes;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -125,7 +137,7 @@ public record IndexConfiguration(
   }
 
   /// The same for one more place that the user named. It gets their login, as an index does.
-  IndexConfiguration alsoAt(URI place) {
+  public IndexConfiguration alsoAt(URI place) {
     return routed(
         Stream.concat(Stream.of(place).filter(Urls::isWeb).map(Index::new), indexes.stream())
             .toList(),
@@ -159,7 +171,7 @@ public record IndexConfiguration(
         .toList();
   }
 
-  Credentials credentials(Map<String, String> environment) {
+  public Credentials credentials(Map<String, String> environment) {
     Stream<URI> indexUrls =
         Stream.concat(indexes.stream(), routes.indexes(_ -> true).stream()).map(Index::url);
     return new Credentials(

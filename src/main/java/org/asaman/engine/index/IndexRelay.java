@@ -1,10 +1,11 @@
 package org.asaman.engine.index;
 
+import org.asaman.engine.index.http.Urls;
 import com.sun.net.httpserver.HttpExchange;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.store.Store;
+import org.asaman.engine.host.cache.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 import tools.jackson.databind.json.JsonMapper;

@@ -1,12 +1,15 @@
 package org.asaman.engine.index;
 
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.index.http.Faults;
+import org.asaman.engine.index.http.Urls;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
-import org.asaman.engine.store.Owners;
+import org.asaman.engine.host.files.Owners;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.project.FolderListing;

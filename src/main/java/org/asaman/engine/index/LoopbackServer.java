@@ -1,5 +1,6 @@
 package org.asaman.engine.index;
 
+import org.asaman.engine.index.settings.Index;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -23,11 +24,11 @@ public final class LoopbackServer implements AutoCloseable {
       new AtomicReference<>(Optional.empty());
   private final HttpServer server;
 
-  interface Handler {
+  public interface Handler {
     void answer(String path, HttpExchange exchange) throws IOException;
   }
 
-  LoopbackServer(String resolver, Handler handler) {
+  public LoopbackServer(String resolver, Handler handler) {
     try {
       this.server =
           HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
@@ -64,7 +65,7 @@ public final class LoopbackServer implements AutoCloseable {
     return fault.get();
   }
 
-  static void send(Path file, HttpExchange exchange) throws IOException {
+  public static void send(Path file, HttpExchange exchange) throws IOException {
     exchange.sendResponseHeaders(200, Files.size(file));
     Files.copy(file, exchange.getResponseBody());
   }

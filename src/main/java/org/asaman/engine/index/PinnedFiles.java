@@ -1,5 +1,7 @@
 package org.asaman.engine.index;
 
+import org.asaman.engine.host.concurrent.Once;
+import org.asaman.engine.index.http.Urls;
 import java.net.URI;
 import java.time.Instant;
 import java.util.Comparator;
@@ -7,9 +9,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
-import org.asaman.engine.event.Event;
-import org.asaman.engine.event.Listener;
-import org.asaman.engine.store.Store;
+import org.asaman.engine.service.event.Event;
+import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.host.cache.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;

@@ -1,5 +1,14 @@
 package org.asaman.engine.index;
 
+import org.asaman.engine.index.auth.Keyring;
+import org.asaman.engine.index.http.CaCertificates;
+import org.asaman.engine.index.http.HttpProxy;
+import org.asaman.engine.index.settings.Index;
+import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.index.settings.IndexRoutes;
+import org.asaman.engine.index.settings.IndexSource;
+import org.asaman.engine.index.settings.PipSettings;
+import org.asaman.engine.index.settings.ToolSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -8,9 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.process.Site;
-import org.asaman.engine.python.Interpreter;
-import org.asaman.engine.store.HostFiles;
+import org.asaman.engine.host.process.Site;
+import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.host.cache.HostFiles;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.problem.Problem;

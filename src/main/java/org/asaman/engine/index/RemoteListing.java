@@ -1,5 +1,7 @@
 package org.asaman.engine.index;
 
+import org.asaman.engine.index.http.HttpResponse;
+import org.asaman.engine.index.http.ServerStream;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;

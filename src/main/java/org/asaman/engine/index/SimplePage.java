@@ -1,5 +1,8 @@
 package org.asaman.engine.index;
 
+import org.asaman.engine.index.http.Faults;
+import org.asaman.engine.index.http.HttpResponse;
+import org.asaman.engine.index.http.Urls;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

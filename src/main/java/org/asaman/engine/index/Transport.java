@@ -1,5 +1,15 @@
 package org.asaman.engine.index;
 
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.index.auth.Credentials;
+import org.asaman.engine.index.auth.SignInPage;
+import org.asaman.engine.index.http.Connections;
+import org.asaman.engine.index.http.Faults;
+import org.asaman.engine.index.http.HttpProxy;
+import org.asaman.engine.index.http.HttpResponse;
+import org.asaman.engine.index.http.ServerStream;
+import org.asaman.engine.index.http.TrustedHosts;
+import org.asaman.engine.index.http.Urls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -14,19 +24,19 @@ import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import org.asaman.engine.process.Backoff;
+import org.asaman.engine.host.concurrent.Backoff;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.snapshot.FileSnapshot;
 
 /// Gets what an address holds: with credentials for their own origin only, redirects followed by
 /// hand, and another try after a fault that may pass.
-final class Transport {
+public final class Transport {
   private static final int MOST_REDIRECTS = 10;
 
   /// One thing to get: may be tried several times, so it starts anew, or goes on, with each try.
   @FunctionalInterface
-  interface Exchange<T> {
+  public interface Exchange<T> {
     default Map<String, String> requestHeaders() {
       return Map.of();
     }
@@ -59,7 +69,7 @@ final class Transport {
   private final Lazy<Connections> connections;
 
   /// @param headers of every request, beside those of its exchange
-  Transport(
+  public Transport(
       IndexConfiguration configuration,
       Map<String, String> environment,
       Backoff pause,
@@ -83,12 +93,12 @@ final class Transport {
   }
 
   /// With the login that the user has for the address.
-  <T> T get(URI url, Exchange<T> exchange) {
+  public <T> T get(URI url, Exchange<T> exchange) {
     return get(url, exchange, at -> credentials.authorization(at, url));
   }
 
   /// With a login for this one server, or none.
-  <T> T get(URI url, Exchange<T> exchange, Optional<String> authorization) {
+  public <T> T get(URI url, Exchange<T> exchange, Optional<String> authorization) {
     return get(
         url, exchange, at -> authorization.filter(_ -> Urls.origin(at).equals(Urls.origin(url))));
   }
@@ -179,7 +189,7 @@ final class Transport {
   }
 
   /// What the user has for an address, as a header has it.
-  Optional<String> login(URI url) {
+  public Optional<String> login(URI url) {
     return credentials.authorization(url, url);
   }
 

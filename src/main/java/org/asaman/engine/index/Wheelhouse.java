@@ -1,5 +1,10 @@
 package org.asaman.engine.index;
 
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.host.concurrent.Once;
+import org.asaman.engine.index.http.Faults;
+import org.asaman.engine.index.http.Urls;
+import org.asaman.engine.index.settings.IndexOptions;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
@@ -9,9 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.asaman.engine.event.Listener;
-import org.asaman.engine.process.Backoff;
-import org.asaman.engine.store.Store;
+import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.host.concurrent.Backoff;
+import org.asaman.engine.host.cache.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;

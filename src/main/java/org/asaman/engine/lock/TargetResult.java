@@ -2,8 +2,8 @@ package org.asaman.engine.lock;
 
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.lockfile.BuildLock;
-import org.asaman.engine.run.Outcome;
+import org.asaman.engine.lock.file.BuildLock;
+import org.asaman.engine.build.scheduler.Outcome;
 import org.asaman.formats.problem.AsamanException;
 
 /// The pins and the wheels of one Python on one platform.

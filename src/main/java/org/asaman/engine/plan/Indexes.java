@@ -2,16 +2,16 @@ package org.asaman.engine.plan;
 
 import java.util.Optional;
 import java.util.function.Function;
-import org.asaman.engine.environment.PublicIndex;
-import org.asaman.engine.environment.UvTool;
-import org.asaman.engine.event.Listener;
+import org.asaman.engine.buildenv.resolver.PublicIndex;
+import org.asaman.engine.buildenv.resolver.UvTool;
+import org.asaman.engine.service.event.Listener;
 import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.IndexOptions;
-import org.asaman.engine.index.Lazy;
+import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.index.PipConfiguration;
-import org.asaman.engine.python.Interpreter;
-import org.asaman.engine.system.BuildHost;
+import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.BuildHost;
 
 /// The clients for the indexes of a run. They read pip's configuration on first use.
 ///

@@ -3,15 +3,15 @@ package org.asaman.engine.plan;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.crates.LockedCrates;
-import org.asaman.engine.environment.AsOf;
-import org.asaman.engine.environment.BuildPin;
-import org.asaman.engine.lockfile.BuildLock;
-import org.asaman.engine.lockfile.LockedInterpreter;
-import org.asaman.engine.lockfile.LockedPackage;
-import org.asaman.engine.python.Interpreter;
-import org.asaman.engine.toolchain.PackagePins;
-import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.engine.source.crates.LockedCrates;
+import org.asaman.engine.buildenv.resolver.AsOf;
+import org.asaman.engine.buildenv.resolver.BuildPin;
+import org.asaman.engine.lock.file.BuildLock;
+import org.asaman.engine.lock.file.LockedInterpreter;
+import org.asaman.engine.lock.file.LockedPackage;
+import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.conda.PackagePins;
+import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.problem.PinFile;
 
 /// What decides the build tools, compilers and libraries of one package.

@@ -9,14 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import org.asaman.engine.environment.PublicIndex;
-import org.asaman.engine.index.Index;
-import org.asaman.engine.index.IndexSource;
-import org.asaman.engine.index.LockedPins;
-import org.asaman.engine.installer.ManagerSettings;
-import org.asaman.engine.request.BuildRequest;
-import org.asaman.engine.system.BuildHost;
-import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.engine.buildenv.resolver.PublicIndex;
+import org.asaman.engine.index.settings.Index;
+import org.asaman.engine.index.settings.IndexSource;
+import org.asaman.engine.index.settings.LockedPins;
+import org.asaman.engine.plan.packagemanager.ManagerSettings;
+import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.engine.toolchain.BuildHost;
+import org.asaman.formats.applock.InputReader;
 import org.asaman.formats.requirements.RequirementLine;
 
 /// Collects the indexes that the projects of a run have configured.

@@ -2,11 +2,11 @@ package org.asaman.engine.plan;
 
 import java.nio.file.Path;
 import java.util.Optional;
-import org.asaman.engine.environment.AsOf;
-import org.asaman.engine.fetch.SourcePackage;
-import org.asaman.engine.installer.InstallerConfig;
-import org.asaman.engine.lockfile.BuildLock;
-import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.buildenv.resolver.AsOf;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.lock.file.BuildLock;
+import org.asaman.engine.lock.file.LockFile;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.project.LocalProjects;

@@ -5,12 +5,12 @@ import static org.asaman.formats.problem.AsamanException.refuseIf;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
-import org.asaman.engine.environment.AsOf;
-import org.asaman.engine.event.Listener;
-import org.asaman.engine.installer.InstallerConfig;
-import org.asaman.engine.lockfile.BuildLock;
-import org.asaman.engine.python.Interpreter;
-import org.asaman.engine.request.Settings;
+import org.asaman.engine.buildenv.resolver.AsOf;
+import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.lock.file.BuildLock;
+import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.service.request.Settings;
 import org.asaman.formats.problem.AsamanException;
 
 /// Decides what the lock of a project folder means for a run.

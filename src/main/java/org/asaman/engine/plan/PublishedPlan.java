@@ -1,7 +1,7 @@
 package org.asaman.engine.plan;
 
 import java.util.Optional;
-import org.asaman.engine.fetch.SdistRequest;
+import org.asaman.engine.source.fetch.SdistRequest;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.PinFile;

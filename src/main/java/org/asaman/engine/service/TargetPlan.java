@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.asaman.engine.output.EarlierWheels;
+import org.asaman.engine.build.output.EarlierWheels;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.LockPlan;
-import org.asaman.engine.project.ProjectSdist;
-import org.asaman.engine.rebuild.Rebuilds;
-import org.asaman.engine.run.Outcome;
-import org.asaman.engine.run.WheelHandler;
+import org.asaman.engine.build.project.ProjectSdist;
+import org.asaman.engine.build.rebuild.Rebuilds;
+import org.asaman.engine.build.scheduler.Outcome;
+import org.asaman.engine.build.scheduler.WheelHandler;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
-import org.asaman.formats.otherlocks.Selection;
+import org.asaman.formats.applock.Selection;
 import org.asaman.formats.toml.Table;
 
 /// What a project has chosen for one lock or requirements file, in `[tool.asaman.sync."FILE"]`.

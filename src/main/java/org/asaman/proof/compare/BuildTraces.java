@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.engine.crates.Crate;
+import org.asaman.engine.source.crates.Crate;
 import org.asaman.formats.requirements.Version;
 
 /// What an ELF file says of its own build. A publisher can forge all of it.

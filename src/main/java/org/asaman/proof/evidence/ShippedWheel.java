@@ -2,12 +2,12 @@ package org.asaman.proof.evidence;
 
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.crates.Crate;
+import org.asaman.engine.source.crates.Crate;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexOptions;
+import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.toolchain.CondaPackage;
-import org.asaman.engine.toolchain.WrapFile;
+import org.asaman.engine.toolchain.conda.CondaPackage;
+import org.asaman.engine.toolchain.conda.WrapFile;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.proof.recipe.Recipe;
 

@@ -21,3 +21,4 @@
 ///
 /// Whatever the checker does not know fails the proof, such as x87, MMX and AVX.
 package org.asaman.proof.function;
+

@@ -2,7 +2,7 @@ package org.asaman.proof.input;
 
 import java.util.List;
 import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Prereleases;
 import org.asaman.formats.requirements.ProjectName;

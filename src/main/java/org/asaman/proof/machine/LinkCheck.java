@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.engine.platform.Platform;
+import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.proof.machine.Structure.Block;
 import org.asaman.proof.machine.Symbols.Symbol;
 import org.asaman.proof.machine.Unwind.Frame;

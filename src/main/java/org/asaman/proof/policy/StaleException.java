@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.config.ResultWord;
 import org.asaman.formats.config.VerifyConfig;
-import org.asaman.formats.otherlocks.PackageManager;
+import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;

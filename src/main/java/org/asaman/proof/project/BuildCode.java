@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.index.Lazy;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.python.Node;
 import org.asaman.formats.python.PythonParser;
 import org.asaman.proof.tree.FilePaths;

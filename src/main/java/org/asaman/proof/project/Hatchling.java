@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.index.Lazy;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.toml.Table;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.tree.FilePaths;

@@ -13,7 +13,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.asaman.engine.index.Lazy;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.FileTree;
 import org.asaman.proof.tree.MappedTree;

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.otherlocks.PoetryConstraint;
+import org.asaman.formats.applock.PoetryConstraint;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.Table;
 import org.asaman.formats.wheel.EntryPoints;

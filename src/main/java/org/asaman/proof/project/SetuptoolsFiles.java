@@ -12,7 +12,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.index.Lazy;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.python.Node;
 import org.asaman.proof.project.Plan.Need;
 import org.asaman.proof.tree.CommitFiles;

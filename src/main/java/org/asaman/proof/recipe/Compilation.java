@@ -11,13 +11,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.crates.Crate;
-import org.asaman.engine.crates.WantedCrates;
-import org.asaman.engine.frontend.BuildVariant;
-import org.asaman.engine.platform.Platform;
-import org.asaman.engine.rebuild.RecipeBuilds;
-import org.asaman.engine.source.CargoFiles;
-import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.engine.source.crates.Crate;
+import org.asaman.engine.source.crates.WantedCrates;
+import org.asaman.engine.build.frontend.BuildVariant;
+import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.build.rebuild.RecipeBuilds;
+import org.asaman.engine.source.sdist.CargoFiles;
+import org.asaman.engine.toolchain.conda.PinnedToolchain;
 
 /// How a rebuild imitates the publisher's compiler. The values come from a published file or a
 /// recipe, so each is checked.

@@ -3,13 +3,13 @@ package org.asaman.proof.recipe;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.asaman.engine.fetch.SourcePackage;
-import org.asaman.engine.rebuild.RecipeBuilds;
-import org.asaman.engine.request.Settings;
-import org.asaman.engine.system.Repair;
-import org.asaman.engine.toolchain.CondaPackage;
-import org.asaman.engine.toolchain.PackagePins;
-import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.build.rebuild.RecipeBuilds;
+import org.asaman.engine.service.request.Settings;
+import org.asaman.engine.toolchain.Repair;
+import org.asaman.engine.toolchain.conda.CondaPackage;
+import org.asaman.engine.toolchain.conda.PackagePins;
+import org.asaman.engine.toolchain.conda.PinnedToolchain;
 
 /// How `asaman build --release --hermetic` made a wheel. The values come from a published source or
 /// a recipe, so each is checked.

@@ -12,12 +12,12 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.asaman.engine.fetch.SourcePackage;
-import org.asaman.engine.frontend.BuildVariant;
-import org.asaman.engine.rebuild.RecipeBuilds;
-import org.asaman.engine.request.Settings;
-import org.asaman.engine.source.SdistListing;
-import org.asaman.engine.toolchain.PackagePins;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.build.frontend.BuildVariant;
+import org.asaman.engine.build.rebuild.RecipeBuilds;
+import org.asaman.engine.service.request.Settings;
+import org.asaman.engine.source.sdist.SdistListing;
+import org.asaman.engine.toolchain.conda.PackagePins;
 
 /// How somebody else's build went about its work, as far as it shows in the wheel.
 ///

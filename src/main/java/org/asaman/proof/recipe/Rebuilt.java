@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import java.util.List;
-import org.asaman.engine.rebuild.RecipeBuilds;
+import org.asaman.engine.build.rebuild.RecipeBuilds;
 import org.asaman.formats.buildrecord.BuildRecord;
 
 /// The wheel that was built to compare a published one with.

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.engine.git.CommitTree;
+import org.asaman.engine.source.git.CommitTree;
 
 /// Checks what `git archive` writes for `$Format:...$`. Most values follow from the commit. The
 /// others depend on the publisher's tags and branches, and may hold nothing but their names.

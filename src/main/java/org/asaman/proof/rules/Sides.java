@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.index.Lazy;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.archive.FileNames;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;

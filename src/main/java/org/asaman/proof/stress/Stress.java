@@ -3,11 +3,11 @@ package org.asaman.proof.stress;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.asaman.engine.event.Listener;
-import org.asaman.engine.exec.SandboxChoice;
-import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.execution.sandbox.SandboxChoice;
+import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.BuildService;
-import org.asaman.engine.store.CachePolicy;
+import org.asaman.engine.host.cache.CachePolicy;
 
 /// Builds, and builds again.
 ///

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
-import org.asaman.engine.exec.Conditions;
-import org.asaman.engine.frontend.BuildVariant;
+import org.asaman.engine.execution.action.Conditions;
+import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.proof.compare.Influence;
 
 /// One thing that a rebuild has otherwise than the build, and that must not change a wheel.

@@ -1,11 +1,11 @@
 package org.asaman.proof.stress;
 
 import java.util.Collection;
-import org.asaman.engine.builder.BuiltWheel;
-import org.asaman.engine.exec.Conditions;
-import org.asaman.engine.frontend.BuildVariant;
-import org.asaman.engine.rebuild.Rebuilds;
-import org.asaman.engine.rebuild.Rebuilds.Rebuilt;
+import org.asaman.engine.build.wheel.BuiltWheel;
+import org.asaman.engine.execution.action.Conditions;
+import org.asaman.engine.build.frontend.BuildVariant;
+import org.asaman.engine.build.rebuild.Rebuilds;
+import org.asaman.engine.build.rebuild.Rebuilds.Rebuilt;
 
 /// Rebuilds one wheel with variations.
 ///

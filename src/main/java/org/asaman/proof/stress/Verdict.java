@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import org.asaman.engine.run.Outcome;
+import org.asaman.engine.build.scheduler.Outcome;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.Problem;
 

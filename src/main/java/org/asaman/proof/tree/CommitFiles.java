@@ -17,9 +17,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.asaman.engine.git.CommitTree;
-import org.asaman.engine.git.CommitTree.Entry;
-import org.asaman.engine.git.CommitTree.Mode;
+import org.asaman.engine.source.git.CommitTree;
+import org.asaman.engine.source.git.CommitTree.Entry;
+import org.asaman.engine.source.git.CommitTree.Mode;
 import org.asaman.formats.problem.AsamanException;
 
 /// The files of a project's folder in a commit. Links are followed inside the repository.

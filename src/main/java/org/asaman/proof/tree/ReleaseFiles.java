@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.apache.commons.io.function.Uncheck;
-import org.asaman.engine.git.BlobId;
-import org.asaman.engine.store.Store;
+import org.asaman.engine.source.git.BlobId;
+import org.asaman.engine.host.cache.Store;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.MetadataHeaders;
 

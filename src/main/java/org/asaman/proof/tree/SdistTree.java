@@ -23,7 +23,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.asaman.engine.store.Store;
+import org.asaman.engine.host.cache.Store;
 import org.asaman.formats.archive.Limits;
 import org.asaman.formats.archive.MemberSink;
 import org.asaman.formats.archive.SourceArchive;

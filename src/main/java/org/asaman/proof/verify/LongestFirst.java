@@ -4,8 +4,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.asaman.engine.process.Parallel;
-import org.asaman.engine.store.Store;
+import org.asaman.engine.host.concurrent.Parallel;
+import org.asaman.engine.host.cache.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.proof.input.Original;
 

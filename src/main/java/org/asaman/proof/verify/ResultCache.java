@@ -5,7 +5,7 @@ import java.time.ZoneOffset;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.store.Store;
+import org.asaman.engine.host.cache.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.proof.input.Original;
 import org.asaman.proof.model.Cause;

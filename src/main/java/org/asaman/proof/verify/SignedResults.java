@@ -2,8 +2,8 @@ package org.asaman.proof.verify;
 
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.records.RecordedWheel;
-import org.asaman.engine.store.Store;
+import org.asaman.engine.plan.buildrecord.RecordedWheel;
+import org.asaman.engine.host.cache.Store;
 import org.asaman.formats.problem.Printable;
 import org.asaman.proof.evidence.EvidenceFolder;
 import org.asaman.proof.evidence.Provenance;

@@ -3,7 +3,7 @@ package org.asaman.proof.verify;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.index.Hashes;
-import org.asaman.engine.records.ExpectedInputs;
+import org.asaman.engine.plan.buildrecord.ExpectedInputs;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.proof.input.Original;

@@ -2,11 +2,11 @@ package org.asaman.sync.build;
 
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.lockfile.BuildLock;
-import org.asaman.engine.lockfile.LockedInterpreter;
+import org.asaman.engine.lock.file.BuildLock;
+import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.plan.Planner;
-import org.asaman.engine.python.Interpreter;
-import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.TargetPlan;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;

@@ -1,7 +1,7 @@
 package org.asaman.sync.build;
 
-import org.asaman.engine.python.Interpreter;
-import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.TargetPlan;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;

@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.event.Event;
+import org.asaman.engine.service.event.Event;
 import org.asaman.engine.lock.TargetResult;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.PackagePlan;

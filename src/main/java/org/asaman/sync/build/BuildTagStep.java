@@ -1,10 +1,10 @@
 package org.asaman.sync.build;
 
 import java.util.List;
-import org.asaman.engine.builder.CanonicalForms;
-import org.asaman.engine.frontend.Backend;
-import org.asaman.engine.process.Parallel;
-import org.asaman.engine.store.Store;
+import org.asaman.engine.build.wheel.CanonicalForms;
+import org.asaman.engine.build.frontend.Backend;
+import org.asaman.engine.host.concurrent.Parallel;
+import org.asaman.engine.host.cache.Store;
 import org.asaman.formats.project.RealPath;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;

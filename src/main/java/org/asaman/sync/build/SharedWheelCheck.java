@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.Planner;
-import org.asaman.engine.run.Outcome;
+import org.asaman.engine.build.scheduler.Outcome;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.TargetPlan;
 import org.asaman.formats.archive.ZipArchive;

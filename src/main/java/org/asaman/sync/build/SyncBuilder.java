@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.plan.Planner;
-import org.asaman.engine.run.Outcome;
+import org.asaman.engine.build.scheduler.Outcome;
 import org.asaman.engine.service.BuildService;
 import org.asaman.formats.config.Config;
 import org.asaman.sync.log.SyncLog;

@@ -2,9 +2,9 @@ package org.asaman.sync.generate;
 
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.output.WheelFolder;
-import org.asaman.formats.otherlocks.InputReader;
-import org.asaman.formats.otherlocks.Selection;
+import org.asaman.engine.build.output.WheelFolder;
+import org.asaman.formats.applock.InputReader;
+import org.asaman.formats.applock.Selection;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.proof.evidence.Witnesses;

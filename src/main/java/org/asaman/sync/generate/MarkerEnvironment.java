@@ -3,9 +3,9 @@ package org.asaman.sync.generate;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.asaman.engine.output.WheelFolder;
-import org.asaman.engine.platform.PythonTarget;
-import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.build.output.WheelFolder;
+import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.sync.verified.VerifiedFileCheck;
 
 /// A Python that `asaman-generate` selects requirements for.

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.asaman.engine.store.WholeFile;
+import org.asaman.engine.host.files.WholeFile;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.project.ProjectFiles;

@@ -3,7 +3,7 @@ package org.asaman.sync.install;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.host.process.ChildProcess;
 
 /// The virtual environment of a Pipenv project.
 final class PipenvEnvironmentAdapter implements EnvironmentAdapter {

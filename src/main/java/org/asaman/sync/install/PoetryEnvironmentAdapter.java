@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.index.ToolSettings;
-import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.index.settings.ToolSettings;
+import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.toml.Table;
 
 /// The virtual environment of a Poetry project.

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.lockfile.LockChanges;
+import org.asaman.engine.lock.file.LockChanges;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlEdit;
 

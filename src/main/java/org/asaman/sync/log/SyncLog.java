@@ -4,9 +4,9 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import org.asaman.engine.event.Event;
-import org.asaman.engine.event.Listener;
-import org.asaman.engine.output.RunMemory;
+import org.asaman.engine.service.event.Event;
+import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.build.output.RunMemory;
 import org.asaman.engine.service.BuildService;
 import org.asaman.formats.requirements.Release;
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.event.Event;
+import org.asaman.engine.service.event.Event;
 import org.asaman.engine.plan.OutputInputs;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Printable;

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.asaman.engine.git.Git;
+import org.asaman.engine.source.git.Git;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.project.RealPath;

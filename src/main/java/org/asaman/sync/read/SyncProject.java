@@ -5,13 +5,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.asaman.engine.lockfile.LockTargets;
-import org.asaman.engine.lockfile.PackageChoice;
+import org.asaman.engine.lock.file.LockTargets;
+import org.asaman.engine.lock.file.PackageChoice;
 import org.asaman.engine.plan.Indexes;
 import org.asaman.engine.plan.InputFiles;
 import org.asaman.engine.plan.LockStatus;
 import org.asaman.engine.plan.Planner;
-import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.applock.InputReader;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 

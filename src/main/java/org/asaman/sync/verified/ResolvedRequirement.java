@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.engine.index.Sdist;
-import org.asaman.engine.output.WheelFolder;
+import org.asaman.engine.build.output.WheelFolder;
 import org.asaman.formats.requirements.ArchiveName;
 import org.asaman.formats.requirements.Prereleases;
 import org.asaman.formats.requirements.ProjectName;

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.asaman.engine.event.Listener;
+import org.asaman.engine.service.event.Listener;
 import org.asaman.engine.plan.OutputInputs;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;

@@ -3,7 +3,7 @@ package org.asaman.sync.verify;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.asaman.engine.records.RecordedWheel;
+import org.asaman.engine.plan.buildrecord.RecordedWheel;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;

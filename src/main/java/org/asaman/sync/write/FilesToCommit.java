@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.output.WheelFolder;
+import org.asaman.engine.build.output.WheelFolder;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.read.ProjectGit;
 import org.asaman.sync.read.SyncRequest;

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.commands.AcceptedFiles;
-import org.asaman.engine.git.Repositories;
+import org.asaman.engine.source.git.Repositories;
 import org.asaman.formats.config.Accepted;
 import org.asaman.formats.config.AcceptedFile;
 import org.asaman.formats.evidence.SigningKey;

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
-import org.asaman.engine.request.Settings;
+import org.asaman.engine.service.request.Settings;
 import org.asaman.formats.archive.CanonicalZip;
 import org.asaman.sync.verified.TestWheels;
 import org.asaman.testing.Commands;

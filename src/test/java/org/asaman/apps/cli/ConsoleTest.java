@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.Progress;
-import org.asaman.engine.event.Event;
+import org.asaman.engine.service.event.Event;
 import org.asaman.formats.problem.Problem;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -53,9 +53,9 @@ class HintsTest {
           entry("ToolchainPlanner|Systems|ToolchainOption", "build stress lock"),
           entry("LockRun|LockPlan|Wording", "lock"),
           entry(
-              "RequirementsInput|RequirementLine|InputFiles|Planner|engine/installer/\\w+",
+              "RequirementsInput|RequirementLine|InputFiles|Planner|plan/packagemanager/\\w+",
               "build stress lock bundle"),
-          entry("engine/remote/\\w+|ServerChoice|ActionRunner", "build stress lock serve"),
+          entry("execution/remote/\\w+|ServerChoice|ActionRunner", "build stress lock serve"),
           entry("SelectionOptions|Omissions", "build stress lock bundle verify generate"),
           entry("EvidenceOptions", "build stress verify"),
           entry("ResultFiles", "stress verify evidence diff"),

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import org.asaman.apps.cli.ReleaseWorld.Upload;
-import org.asaman.engine.git.Repositories;
+import org.asaman.engine.source.git.Repositories;
 import org.asaman.testing.Commands;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -11,7 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.testing.Commands;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.Needed;

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.Console;
-import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.testing.Commands;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.SdistBuilder;

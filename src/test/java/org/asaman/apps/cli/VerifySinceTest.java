@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.asaman.engine.git.Repositories;
+import org.asaman.engine.source.git.Repositories;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.testing.Commands;
 import org.asaman.testing.FakeIndex;

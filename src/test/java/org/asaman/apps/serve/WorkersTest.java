@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.store.Store;
+import org.asaman.engine.host.cache.Store;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.model.Dependency;
 import org.asaman.proof.model.Result;

@@ -1,5 +1,6 @@
 package org.asaman.engine.index;
 
+import org.asaman.engine.index.settings.Index;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;

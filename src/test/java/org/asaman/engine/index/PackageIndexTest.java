@@ -1,5 +1,7 @@
 package org.asaman.engine.index;
 
+import org.asaman.engine.index.settings.Index;
+import org.asaman.engine.index.settings.IndexOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

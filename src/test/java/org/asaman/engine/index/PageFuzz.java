@@ -1,5 +1,6 @@
 package org.asaman.engine.index;
 
+import org.asaman.engine.index.http.HttpResponse;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;

@@ -1,5 +1,7 @@
 package org.asaman.engine.index;
 
+import org.asaman.engine.index.settings.Index;
+import org.asaman.engine.index.settings.IndexOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,8 +15,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.environment.PublicIndex;
-import org.asaman.engine.store.HostFiles;
+import org.asaman.engine.buildenv.resolver.PublicIndex;
+import org.asaman.engine.host.cache.HostFiles;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.testing.Needed;

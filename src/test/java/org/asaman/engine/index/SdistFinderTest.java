@@ -1,5 +1,6 @@
 package org.asaman.engine.index;
 
+import org.asaman.engine.index.settings.IndexOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,8 +12,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.process.Backoff;
-import org.asaman.engine.store.Store;
+import org.asaman.engine.host.concurrent.Backoff;
+import org.asaman.engine.host.cache.Store;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;

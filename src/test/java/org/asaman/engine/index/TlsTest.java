@@ -1,5 +1,8 @@
 package org.asaman.engine.index;
 
+import org.asaman.engine.index.auth.Keyring;
+import org.asaman.engine.index.http.CaCertificates;
+import org.asaman.engine.index.settings.IndexRoutes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,7 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.process.Backoff;
+import org.asaman.engine.host.concurrent.Backoff;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;

@@ -1,5 +1,12 @@
 package org.asaman.engine.index;
 
+import org.asaman.engine.index.auth.Keyring;
+import org.asaman.engine.index.http.CaCertificates;
+import org.asaman.engine.index.http.HttpResponse;
+import org.asaman.engine.index.http.ServerStream;
+import org.asaman.engine.index.settings.Index;
+import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.index.settings.IndexRoutes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,7 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
-import org.asaman.engine.process.Backoff;
+import org.asaman.engine.host.concurrent.Backoff;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;

@@ -1,5 +1,6 @@
 package org.asaman.engine.index;
 
+import org.asaman.engine.index.settings.IndexOptions;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package org.asaman.engine.plan;
 
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.store.HostFiles;
+import org.asaman.engine.host.cache.HostFiles;
 
 /// Lets tests of other packages probe all Pythons of this machine.
 public final class InstalledPythons {

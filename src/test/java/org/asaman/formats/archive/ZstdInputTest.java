@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Random;
-import org.asaman.engine.process.SearchPath;
+import org.asaman.engine.host.process.SearchPath;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.Test;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.asaman.engine.store.Owners;
+import org.asaman.engine.host.files.Owners;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.testing.OtherUser;
 import org.junit.jupiter.api.BeforeEach;

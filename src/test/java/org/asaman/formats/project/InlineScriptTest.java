@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.config.VerifySwitch;
-import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.applock.InputReader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeoutException;
-import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.testing.Needed;
 
 /// Runs the machine's real tools, and spoils what they made.

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.host.process.ChildProcess;
 
 /// Assembles many functions in one run of GNU as. Their text has Intel's syntax, with `;` between
 /// instructions, `@` before a label, and the names of [TestFunction#DISTANCES].

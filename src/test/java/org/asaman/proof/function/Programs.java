@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.host.process.ChildProcess;
 
 /// Runs the compiler, the assembler and the emulator.
 final class Programs {

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.asaman.engine.process.SearchPath;
+import org.asaman.engine.host.process.SearchPath;
 import org.asaman.proof.machine.CodeComparison.Cause;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.BeforeAll;

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.store.Owners;
+import org.asaman.engine.host.files.Owners;
 import org.asaman.formats.config.ResultWord;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.proof.model.Artifact;

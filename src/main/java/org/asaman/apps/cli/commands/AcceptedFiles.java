@@ -9,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.asaman.engine.store.WholeFile;
+import org.asaman.engine.host.files.WholeFile;
 import org.asaman.formats.config.Accepted;
 import org.asaman.formats.config.AcceptedFile;
 import org.asaman.formats.problem.Attempt;

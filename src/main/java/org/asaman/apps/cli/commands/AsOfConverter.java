@@ -1,7 +1,7 @@
 package org.asaman.apps.cli.commands;
 
 import java.time.Instant;
-import org.asaman.engine.environment.AsOf;
+import org.asaman.engine.buildenv.resolver.AsOf;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 

@@ -1,7 +1,7 @@
 package org.asaman.apps.cli.commands;
 
-import org.asaman.engine.environment.AsOf;
-import org.asaman.engine.request.Settings;
+import org.asaman.engine.buildenv.resolver.AsOf;
+import org.asaman.engine.service.request.Settings;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 

@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Optional;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
-import org.asaman.engine.store.Permissions;
+import org.asaman.engine.host.files.Permissions;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.problem.AsamanException;

@@ -2,7 +2,7 @@ package org.asaman.apps.cli.commands;
 
 import java.util.List;
 import java.util.TreeSet;
-import org.asaman.formats.otherlocks.Selection;
+import org.asaman.formats.applock.Selection;
 import picocli.CommandLine.Option;
 
 /// The options that select everything in a lock file.

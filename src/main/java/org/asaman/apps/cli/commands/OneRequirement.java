@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.formats.otherlocks.InputDiscovery;
+import org.asaman.formats.applock.InputDiscovery;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.sync.read.ProjectFinder;
 import org.asaman.sync.read.ProjectLayout;

@@ -10,7 +10,7 @@ import org.asaman.apps.cli.terminal.Interruption;
 import org.asaman.apps.cli.terminal.Progress;
 import org.asaman.apps.cli.terminal.Version;
 import org.asaman.engine.service.BuildService;
-import org.asaman.engine.store.Owners;
+import org.asaman.engine.host.files.Owners;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 

@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.asaman.apps.cli.terminal.Help;
-import org.asaman.engine.request.ServerChoice;
+import org.asaman.engine.service.request.ServerChoice;
 import org.asaman.formats.config.RemoteConfig;
 import picocli.CommandLine.Option;
 

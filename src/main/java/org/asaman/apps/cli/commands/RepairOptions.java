@@ -4,8 +4,8 @@ import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import java.util.Optional;
 import org.asaman.apps.cli.terminal.Help;
-import org.asaman.engine.process.OperatingSystem;
-import org.asaman.engine.system.Repair;
+import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.toolchain.Repair;
 import picocli.CommandLine.Option;
 
 /// What is done to platform wheels after their build: the options of `asaman build` and `asaman

@@ -4,7 +4,7 @@ import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import java.nio.file.Path;
 import java.util.List;
-import org.asaman.formats.otherlocks.Selection;
+import org.asaman.formats.applock.Selection;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 

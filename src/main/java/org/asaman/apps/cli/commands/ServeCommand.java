@@ -17,7 +17,7 @@ import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.serve.ServePolicy;
 import org.asaman.apps.serve.Wheels;
-import org.asaman.engine.store.Owners;
+import org.asaman.engine.host.files.Owners;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;

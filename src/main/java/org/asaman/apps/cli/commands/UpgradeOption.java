@@ -5,9 +5,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.lockfile.BundledLibraries;
-import org.asaman.engine.request.BuildDeps;
-import org.asaman.engine.request.LockChoice;
+import org.asaman.engine.lock.file.BundledLibraries;
+import org.asaman.engine.service.request.BuildDeps;
+import org.asaman.engine.service.request.LockChoice;
 import picocli.CommandLine.Option;
 
 /// `--upgrade [NAME]`, for `asaman lock` and `asaman sync`.

@@ -12,7 +12,7 @@ import org.asaman.apps.cli.commands.EpochConverter;
 import org.asaman.apps.cli.commands.ProgramCommand;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.Interruption;
-import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.resource.Resource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.asaman.apps.report.ReportJson;
-import org.asaman.engine.process.OperatingSystem;
+import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.asaman.engine.event.Event;
+import org.asaman.engine.service.event.Event;
 
 /// Progress where there is no terminal: a line for each thing that is done, and one each minute for
 /// each long build. With `verbose`, each phase gets a line too.

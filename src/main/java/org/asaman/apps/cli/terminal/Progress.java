@@ -1,7 +1,7 @@
 package org.asaman.apps.cli.terminal;
 
-import org.asaman.engine.event.Event;
-import org.asaman.engine.event.Listener;
+import org.asaman.engine.service.event.Event;
+import org.asaman.engine.service.event.Listener;
 import org.asaman.formats.problem.Wording;
 
 /// Shows events while a command runs; closing it leaves the screen as lines only.

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.asaman.apps.report.Page;
-import org.asaman.engine.store.WholeFile;
+import org.asaman.engine.host.files.WholeFile;
 import org.asaman.formats.problem.Attempt;
 import picocli.CommandLine.Option;
 

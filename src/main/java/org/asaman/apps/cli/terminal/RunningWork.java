@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
-import org.asaman.engine.event.Event;
+import org.asaman.engine.service.event.Event;
 import org.asaman.formats.problem.Wording;
 
 /// The builds and downloads that are running, each with its phase, its step and its time.

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.asaman.engine.index.Lazy;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Fact;
 import org.asaman.proof.model.FileOrigin;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.problem.Attempt;
 import org.asaman.formats.project.RealPath;
 import org.asaman.proof.rules.Ledger;

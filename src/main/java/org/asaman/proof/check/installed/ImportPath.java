@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import org.asaman.engine.process.OperatingSystem;
+import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.proof.tree.FilePaths;
 
 /// The places from which an environment loads code. Every file there needs an origin.

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.process.OperatingSystem;
+import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.rules.Ledger;

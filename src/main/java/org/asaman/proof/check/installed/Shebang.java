@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.process.OperatingSystem;
+import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.project.RealPath;
 import org.asaman.proof.tree.Content;
 

@@ -9,10 +9,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.environment.ReleaseDates;
+import org.asaman.engine.buildenv.resolver.ReleaseDates;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.request.Settings;
-import org.asaman.engine.source.SdistListing;
+import org.asaman.engine.service.request.Settings;
+import org.asaman.engine.source.sdist.SdistListing;
 
 /// When a wheel was built, which decides the versions of its build tools.
 record BuildDate(Instant moment, Basis basis) {

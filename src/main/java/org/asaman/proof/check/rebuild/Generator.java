@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.asaman.engine.source.BuildSystem;
+import org.asaman.engine.source.sdist.BuildSystem;
 import org.asaman.formats.requirements.Version;
 
 /// The backend that wrote a wheel, and its version, which may be empty.

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.asaman.engine.store.Store;
+import org.asaman.engine.host.cache.Store;
 import org.asaman.formats.archive.Limits;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;

@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.asaman.engine.source.SdistListing;
+import org.asaman.engine.source.sdist.SdistListing;
 import org.asaman.proof.recipe.Imitation;
 import org.asaman.proof.recipe.Imitation.SourceFiles;
 

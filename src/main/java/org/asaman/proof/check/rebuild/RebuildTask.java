@@ -1,9 +1,9 @@
 package org.asaman.proof.check.rebuild;
 
 import java.util.Optional;
-import org.asaman.engine.fetch.SourcePackage;
-import org.asaman.engine.rebuild.RecipeBuilds;
-import org.asaman.engine.source.SdistListing;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.build.rebuild.RecipeBuilds;
+import org.asaman.engine.source.sdist.SdistListing;
 import org.asaman.proof.check.rebuild.Guesses.Guess;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.Original;

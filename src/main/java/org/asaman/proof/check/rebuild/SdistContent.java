@@ -6,7 +6,7 @@ import static java.util.stream.Collectors.toSet;
 
 import java.util.Map;
 import java.util.Set;
-import org.asaman.engine.source.SdistListing;
+import org.asaman.engine.source.sdist.SdistListing;
 
 /// What the files of an sdist hold.
 ///

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.asaman.engine.source.SdistListing;
+import org.asaman.engine.source.sdist.SdistListing;
 import org.asaman.formats.digest.Digest;
 
 /// The builds of one release so far, which its other wheels may match too.

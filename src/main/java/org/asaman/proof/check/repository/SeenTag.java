@@ -3,10 +3,10 @@ package org.asaman.proof.check.repository;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Optional;
-import org.asaman.engine.git.Refs;
-import org.asaman.engine.git.Refs.Ref;
-import org.asaman.engine.git.Remote;
-import org.asaman.engine.store.Store;
+import org.asaman.engine.source.git.Refs;
+import org.asaman.engine.source.git.Refs.Ref;
+import org.asaman.engine.source.git.Remote;
+import org.asaman.engine.host.cache.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.RepositoryOutcome.Obstacle;

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.git.CommitTree;
+import org.asaman.engine.source.git.CommitTree;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Identity;
 import org.asaman.proof.model.RepositoryOutcome;

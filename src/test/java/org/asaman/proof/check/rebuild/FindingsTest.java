@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
-import org.asaman.engine.store.Store;
+import org.asaman.engine.host.cache.Store;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.compare.Comparer;

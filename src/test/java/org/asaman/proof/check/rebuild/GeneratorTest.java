@@ -3,7 +3,7 @@ package org.asaman.proof.check.rebuild;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.asaman.engine.source.BuildSystem;
+import org.asaman.engine.source.sdist.BuildSystem;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

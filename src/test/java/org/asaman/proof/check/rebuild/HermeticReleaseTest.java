@@ -3,8 +3,8 @@ package org.asaman.proof.check.rebuild;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Optional;
-import org.asaman.engine.lockfile.HermeticLockTest;
-import org.asaman.engine.platform.Platform;
+import org.asaman.engine.lock.file.HermeticLockTest;
+import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.asaman.engine.source.SdistListing;
+import org.asaman.engine.source.sdist.SdistListing;
 import org.asaman.proof.recipe.Imitation;
 import org.asaman.proof.recipe.Imitation.SourceFiles;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,7 @@
 package org.asaman.proof.check.source;
 
 import java.util.List;
-import org.asaman.engine.git.CommitTree;
+import org.asaman.engine.source.git.CommitTree;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.tree.ReleaseFiles;

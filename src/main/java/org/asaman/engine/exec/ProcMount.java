@@ -1,9 +1,0 @@
-package org.asaman.engine.exec;
-
-/// Which `/proc` a sandbox mounts.
-enum ProcMount {
-  /// A new one, which lists only the processes of the sandbox.
-  PRIVATE,
-  /// That of the host, for containers that forbid mounting a new one.
-  HOST
-}

@@ -1,0 +1,21 @@
+package org.asaman.engine.index.http;
+
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/// The proxy, timeout and TLS settings of HTTP connections.
+public interface ConnectionSettings {
+  CaCertificates trust();
+
+  Optional<Path> clientCert();
+
+  Optional<URI> proxy();
+
+  /// Returns the hosts whose certificates are not verified, each as `host` or `host:port`.
+  List<String> trustedHosts();
+
+  Duration timeout();
+}

@@ -1,0 +1,84 @@
+package org.asaman.engine.plan.packagemanager;
+
+import org.asaman.engine.index.settings.Index;
+import org.asaman.engine.index.settings.IndexSource;
+import org.asaman.engine.index.settings.ToolSettings;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.asaman.engine.index.settings.IndexSource.Role;
+import org.asaman.formats.toml.Table;
+
+/// Reads Poetry's sources and their logins.
+public record PoetryIndexes(ToolSettings settings) {
+  private static final List<String> PRIORITIES =
+      List.of("default", "primary", "secondary", "supplemental", "explicit");
+
+  public List<IndexSource> read() {
+    Table poetry = ToolSettings.tool(settings.folder(), "poetry");
+    List<Table> groups =
+        new ArrayList<>(
+            List.of(poetry.tableOrEmpty("dependencies"), poetry.tableOrEmpty("dev-dependencies")));
+    Table named = poetry.tableOrEmpty("group");
+    named.keys().forEach(name -> groups.add(named.table(name).tableOrEmpty("dependencies")));
+    List<IndexSource> sources = new ArrayList<>();
+    for (Table entry :
+        poetry.tables("source").stream()
+            .sorted(Comparator.comparingInt(source -> PRIORITIES.indexOf(priority(source))))
+            .toList()) {
+      String name = entry.text("name");
+      Role role =
+          switch (priority(entry)) {
+            case "default", "primary" -> Role.MAIN;
+            case "explicit" -> Role.EXPLICIT;
+            default -> Role.EXTRA;
+          };
+      Optional<Index> index =
+          entry
+              .textIfAny("url")
+              .map(url ->
+                  ToolSettings.index(url, settings.folder(), entry.file())
+                      .withLogin(login(name, "username"), login(name, "password")));
+      sources.add(new IndexSource(name, index, role));
+    }
+    if (sources.stream()
+        .noneMatch(source -> source.role() == Role.MAIN || source.index().isEmpty())) {
+      sources.addFirst(IndexSource.FALLBACK);
+    }
+    return sources.stream()
+        .map(source -> source.pinning(settings.pinned(groups, "source", source.name())))
+        .toList();
+  }
+
+  private static String priority(Table source) {
+    return source
+        .textIfAny("priority")
+        .orElse(
+            source.isTrue("default")
+                ? "default"
+                : source.isTrue("secondary") ? "secondary" : "primary")
+        .toLowerCase(Locale.ROOT);
+  }
+
+  private Optional<String> login(String name, String key) {
+    List<Path> files = new ArrayList<>(List.of(settings.folder().resolve("poetry.toml")));
+    settings
+        .variable("POETRY_CONFIG_DIR")
+        .map(Path::of)
+        .or(() -> settings.userFolder("pypoetry"))
+        .ifPresent(folder ->
+            files.addAll(List.of(folder.resolve("auth.toml"), folder.resolve("config.toml"))));
+    return settings
+        .variable("POETRY_HTTP_BASIC_" + name + "_" + key)
+        .or(() ->
+            ToolSettings.first(
+                files.stream()
+                    .flatMap(file -> ToolSettings.file(file).stream())
+                    .map(file -> file.tableOrEmpty("http-basic").tableOrEmpty(name))
+                    .toList(),
+                key));
+  }
+}

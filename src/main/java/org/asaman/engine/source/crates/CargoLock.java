@@ -1,0 +1,55 @@
+package org.asaman.engine.source.crates;
+
+import java.util.List;
+import java.util.Optional;
+import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.toml.Table;
+
+/// Reads the crates that a `Cargo.lock` takes from a registry or from git; those of the source
+/// itself are left out.
+final class CargoLock {
+  private static final String HINT = "tell the maintainers of the package";
+
+  private CargoLock() {}
+
+  static List<Crate> read(String shown, String text) {
+    Table root = Table.parse(shown, text, HINT);
+    Optional<Table> metadata = root.tableIfAny("metadata");
+    return root.tables("package").stream()
+        .flatMap(entry ->
+            entry
+                .textIfAny("source")
+                .filter(source -> !source.startsWith("git+"))
+                .map(source -> crate(entry, source, metadata))
+                .stream())
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  static List<GitCrate> fromGit(String shown, String text) {
+    return !text.contains("git+")
+        ? List.of()
+        : Table.parse(shown, text, HINT).tables("package").stream()
+            .filter(entry -> entry.textIfAny("source").orElse("").startsWith("git+"))
+            .map(entry -> entry.parsed("source", source -> GitCrate.of(entry.text("name"), source)))
+            .toList();
+  }
+
+  private static Crate crate(Table entry, String source, Optional<Table> metadata) {
+    String name = entry.text("name");
+    String version = entry.text("version");
+
+    // Until 2020 checksums stood in a table of their own.
+    String key = "checksum " + name + " " + version + " (" + source + ")";
+    String checksum =
+        entry
+            .textIfAny("checksum")
+            .or(() -> metadata.flatMap(table -> table.textIfAny(key)))
+            .orElseThrow(() ->
+                entry.refuse(
+                    "name", "the crate " + name + " " + version + " has no checksum", HINT));
+    return Attempt.parse(
+        () -> new Crate(name, version, checksum), reason -> entry.refuse("name", reason, HINT));
+  }
+}

@@ -1,0 +1,55 @@
+package org.asaman.engine.toolchain.conda;
+
+import java.util.List;
+import org.asaman.engine.execution.action.Directory.Node;
+import org.asaman.engine.execution.action.Folders;
+import org.asaman.engine.execution.action.Tree;
+import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.host.cache.Store;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.resource.Resource;
+
+/// Merges unpacked packages into one folder, and gives their programs the usual names.
+record ToolchainLayout(Store store) {
+  /// The folder that builds have on their PATH.
+  static final String PROGRAMS = "path";
+
+  static final String TARGET = Platform.BUILDER.triple("conda");
+  private static final List<String> PREFIXES =
+      List.of("", Platform.BUILDER.multiarch() + "-", Platform.BUILDER.triple("pc") + "-");
+  private static final List<String> COMPILERS = List.of("cc", "gcc", "c++", "g++");
+  private static final List<String> RUST = List.of("cargo", "rustc", "rustdoc");
+
+  Digest of(List<Digest> packages) {
+    Folders folders = new Folders(store);
+    Digest merged = packages.stream().reduce(folders::merge).orElseThrow();
+    Tree added = new Tree();
+    if (folders.read(merged).get("bin") instanceof Node.Folder(Digest bin)) {
+      for (String name : folders.read(bin).keySet()) {
+        if (RUST.contains(name)) {
+          added.symlink(PROGRAMS + "/" + name, "../bin/" + name);
+        } else if (name.matches(TARGET + "-\\w.*")) {
+          PREFIXES.forEach(prefix ->
+              added.symlink(
+                  PROGRAMS + "/" + prefix + name.substring(TARGET.length() + 1), "../bin/" + name));
+        }
+      }
+    }
+    Digest script =
+        store.putText(
+            Resource.text("engine/toolchain/compiler.sh")
+                .replace("@TRIPLE@", Platform.BUILDER.triple("conda"))
+                .replace("@MULTIARCH@", Platform.BUILDER.multiarch()));
+    PREFIXES.forEach(prefix ->
+        COMPILERS.forEach(name -> added.executableFile(PROGRAMS + "/" + prefix + name, script)));
+    // Debian keeps one of Python's headers among those of the system, where this compiler does not
+    // look.
+    for (int minor = 8; minor < 30; minor++) {
+      String header =
+          "/usr/include/" + Platform.BUILDER.multiarch() + "/python3." + minor + "/pyconfig.h";
+      added.file(
+          Platform.BUILDER.sysroot() + header, store.putText("#include \"" + header + "\"\n"));
+    }
+    return folders.merge(merged, added.store(store));
+  }
+}

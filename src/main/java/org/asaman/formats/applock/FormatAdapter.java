@@ -1,0 +1,85 @@
+package org.asaman.formats.applock;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.asaman.formats.toml.Table;
+
+/// Describes a [PackageManager]'s files, and the commands that hints suggest for it.
+public interface FormatAdapter {
+  /// Decides which file asaman reads if a project has several. Earlier constants win.
+  enum Precedence {
+    BEFORE_PYLOCK,
+    PYLOCK,
+    BEFORE_REQUIREMENTS,
+    AFTER_REQUIREMENTS
+  }
+
+  /// Returns the usual file name of a project's lock.
+  String lockName();
+
+  /// Whether the file's name identifies it as a lock of this format.
+  default boolean recognizesName(Path file) {
+    return String.valueOf(file.getFileName()).equals(lockName());
+  }
+
+  /// Returns a pattern that identifies the content of a piped lock, which has no name.
+  Pattern lockSignature();
+
+  default Precedence precedence() {
+    return Precedence.AFTER_REQUIREMENTS;
+  }
+
+  LockContents readLock(Path file);
+
+  /// Returns the Python version that the manager selects for a lock, unless the user names another.
+  default Optional<String> preferredPython(Path lock) {
+    return Optional.empty();
+  }
+
+  /// Whether a `pylock.toml` that the manager wrote is its real lock, and not just an export.
+  default boolean ownsPylock() {
+    return false;
+  }
+
+  /// Compares a `pylock.toml` that the manager owns with the project's declared dependencies.
+  default void comparePylock(Path file, LockDrift drift) {
+    Pylock.compareWithProject(file, drift);
+  }
+
+  /// Whether the common build backends are known not to read the lock. Verification may then accept
+  /// an sdist whose lock differs from the repository's.
+  default boolean isLockIgnoredByBuilds() {
+    return false;
+  }
+
+  /// Returns what the manager's own tables in a `pyproject.toml` declare.
+  default ToolDeclarations declarations(Table pyproject) {
+    return new ToolDeclarations() {};
+  }
+
+  /// Returns the names of the manager's settings files in a project, except `pyproject.toml`.
+  List<String> settingsFiles();
+
+  /// Returns the keyring service under which the manager stores the credentials of a named index.
+  default Optional<String> keyringService(String indexName) {
+    return Optional.empty();
+  }
+
+  /// Returns the command that installs the lock with its default groups.
+  String installCommand();
+
+  /// Like [#installCommand], but the command removes no packages.
+  default String updateCommand() {
+    return installCommand();
+  }
+
+  /// Returns the commands that run pip, or its equivalent, in the project's environment.
+  ///
+  /// @param arguments pip's arguments, quoted for a shell and with a leading space
+  List<String> pipCommands(ShellContext shell, String arguments);
+
+  /// Returns a shell word that expands to the path of the project's environment.
+  String environmentExpression(ShellContext shell);
+}

@@ -1,0 +1,34 @@
+package org.asaman.formats.applock;
+
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.asaman.formats.toml.Table;
+
+/// The dependency groups and overrides in `[tool.pdm]`.
+record PdmDeclarations(Table pyproject) implements ToolDeclarations {
+
+  @Override
+  public boolean hasOverrides() {
+    return Stream.of("overrides", "excludes").anyMatch(pyproject.at("tool.pdm.resolution")::has);
+  }
+
+  @Override
+  public List<String> groups() {
+    return groupTable().keys();
+  }
+
+  @Override
+  public List<DependencyEdge> group(String name, Consumer<String> include) {
+    return DeclaredProject.listed(groupTable(), name);
+  }
+
+  @Override
+  public boolean precedesStandardGroups() {
+    return true;
+  }
+
+  private Table groupTable() {
+    return pyproject.at("tool.pdm.dev-dependencies");
+  }
+}

@@ -1,0 +1,69 @@
+package org.asaman.formats.applock;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.asaman.formats.requirements.ShellWords;
+import org.asaman.formats.toml.Table;
+
+/// The files and commands of PDM.
+final class PdmFormatAdapter implements FormatAdapter {
+  private static final Pattern SIGNATURE = Pattern.compile("(?m)^lock_version *= *[\"']");
+
+  @Override
+  public String lockName() {
+    return "pdm.lock";
+  }
+
+  @Override
+  public Pattern lockSignature() {
+    return SIGNATURE;
+  }
+
+  @Override
+  public LockContents readLock(Path file) {
+    return PdmLock.of(file, ParsedLock.readToml(file));
+  }
+
+  @Override
+  public List<String> settingsFiles() {
+    return List.of("pdm.toml");
+  }
+
+  @Override
+  public String installCommand() {
+    return "pdm sync";
+  }
+
+  @Override
+  public List<String> pipCommands(ShellContext shell, String arguments) {
+    String run = shell.withProjectOption("pdm run", "-p");
+    return List.of(run + " python -m ensurepip", run + " python -m pip" + arguments);
+  }
+
+  @Override
+  public String environmentExpression(ShellContext shell) {
+    return ShellWords.quote(shell.project().resolve(".venv"));
+  }
+
+  @Override
+  public boolean ownsPylock() {
+    return true;
+  }
+
+  @Override
+  public boolean isLockIgnoredByBuilds() {
+    return true;
+  }
+
+  @Override
+  public ToolDeclarations declarations(Table pyproject) {
+    return new PdmDeclarations(pyproject);
+  }
+
+  @Override
+  public Optional<String> keyringService(String indexName) {
+    return Optional.of("pdm-pypi-" + indexName);
+  }
+}

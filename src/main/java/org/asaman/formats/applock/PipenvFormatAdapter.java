@@ -1,0 +1,69 @@
+package org.asaman.formats.applock;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.asaman.formats.requirements.ShellWords;
+
+/// The files and commands of Pipenv.
+final class PipenvFormatAdapter implements FormatAdapter {
+  private static final Pattern SIGNATURE = Pattern.compile("\"pipfile-spec\" *:");
+
+  @Override
+  public String lockName() {
+    return "Pipfile.lock";
+  }
+
+  @Override
+  public Pattern lockSignature() {
+    return SIGNATURE;
+  }
+
+  @Override
+  public LockContents readLock(Path file) {
+    return PipfileLock.read(file);
+  }
+
+  @Override
+  public List<String> settingsFiles() {
+    return List.of("Pipfile");
+  }
+
+  @Override
+  public String installCommand() {
+    return "pipenv sync --dev";
+  }
+
+  @Override
+  public List<String> pipCommands(ShellContext shell, String arguments) {
+    return List.of(command(shell) + " run pip" + arguments);
+  }
+
+  @Override
+  public String environmentExpression(ShellContext shell) {
+    return "\"$(" + command(shell) + " --venv)\"";
+  }
+
+  @Override
+  public Optional<String> preferredPython(Path lock) {
+    return PipfileLock.read(lock).python();
+  }
+
+  @Override
+  public boolean ownsPylock() {
+    return true;
+  }
+
+  @Override
+  public void comparePylock(Path file, LockDrift drift) {
+    Pipfile.toCompare(file, drift)
+        .ifPresent(pipfile -> pipfile.dependencies().forEach(drift::require));
+  }
+
+  private static String command(ShellContext shell) {
+    return shell.isInProject()
+        ? "pipenv"
+        : "PIPENV_PIPFILE=" + ShellWords.quote(shell.project().resolve("Pipfile")) + " pipenv";
+  }
+}

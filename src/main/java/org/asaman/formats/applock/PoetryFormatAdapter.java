@@ -1,0 +1,71 @@
+package org.asaman.formats.applock;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.asaman.formats.toml.Table;
+
+/// The files and commands of Poetry.
+final class PoetryFormatAdapter implements FormatAdapter {
+  private static final Pattern SIGNATURE = Pattern.compile("(?m)^content-hash *= *[\"']");
+
+  @Override
+  public String lockName() {
+    return "poetry.lock";
+  }
+
+  @Override
+  public Pattern lockSignature() {
+    return SIGNATURE;
+  }
+
+  @Override
+  public LockContents readLock(Path file) {
+    return PoetryLock.of(file, ParsedLock.readToml(file));
+  }
+
+  @Override
+  public List<String> settingsFiles() {
+    return List.of("poetry.toml");
+  }
+
+  @Override
+  public String installCommand() {
+    return "poetry install";
+  }
+
+  @Override
+  public List<String> pipCommands(ShellContext shell, String arguments) {
+    return List.of(command(shell) + " run pip" + arguments);
+  }
+
+  @Override
+  public String environmentExpression(ShellContext shell) {
+    return "\"$(" + command(shell) + " env info --path)\"";
+  }
+
+  @Override
+  public Precedence precedence() {
+    return Precedence.BEFORE_REQUIREMENTS;
+  }
+
+  @Override
+  public boolean isLockIgnoredByBuilds() {
+    return true;
+  }
+
+  @Override
+  public ToolDeclarations declarations(Table pyproject) {
+    return new PoetryDeclarations(pyproject);
+  }
+
+  @Override
+  public Optional<String> keyringService(String indexName) {
+    return Optional.of("poetry-repository-" + indexName);
+  }
+
+  private static String command(ShellContext shell) {
+    return shell.withProjectOption("poetry", "-P");
+  }
+}

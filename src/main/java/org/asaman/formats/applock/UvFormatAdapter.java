@@ -1,0 +1,98 @@
+package org.asaman.formats.applock;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.asaman.formats.project.InlineScript;
+import org.asaman.formats.requirements.ShellWords;
+import org.asaman.formats.toml.Table;
+
+/// The files and commands of uv.
+final class UvFormatAdapter implements FormatAdapter {
+  private static final Pattern SIGNATURE = Pattern.compile("(?m)^version *= *\\d+$");
+
+  @Override
+  public String lockName() {
+    return "uv.lock";
+  }
+
+  @Override
+  public Pattern lockSignature() {
+    return SIGNATURE;
+  }
+
+  @Override
+  public LockContents readLock(Path file) {
+    return UvLock.of(ParsedLock.readToml(file));
+  }
+
+  @Override
+  public List<String> settingsFiles() {
+    return List.of("uv.toml");
+  }
+
+  @Override
+  public String installCommand() {
+    return "uv sync";
+  }
+
+  @Override
+  public List<String> pipCommands(ShellContext shell, String arguments) {
+    String venv = environmentExpression(shell);
+    // Ignore uv's settings, because `no-binary` would reject the wheels.
+    String install = "uv pip" + arguments + " --no-config --python " + venv;
+    return Files.exists(environment(shell))
+        ? List.of(install)
+        : List.of("uv venv --python " + shell.pythonVersion().get() + " " + venv, install);
+  }
+
+  @Override
+  public String environmentExpression(ShellContext shell) {
+    return ShellWords.quote(environment(shell));
+  }
+
+  @Override
+  public String updateCommand() {
+    return installCommand() + " --inexact";
+  }
+
+  @Override
+  public boolean recognizesName(Path file) {
+    String name = String.valueOf(file.getFileName());
+    return name.equals(lockName())
+        || name.endsWith(".py.lock")
+        || InlineScript.ofLock(file).isPresent();
+  }
+
+  @Override
+  public Precedence precedence() {
+    return Precedence.BEFORE_PYLOCK;
+  }
+
+  @Override
+  public boolean isLockIgnoredByBuilds() {
+    return true;
+  }
+
+  @Override
+  public ToolDeclarations declarations(Table pyproject) {
+    return new UvDeclarations(pyproject);
+  }
+
+  private static Path environment(ShellContext shell) {
+    return shell
+        .project()
+        .resolve(shell.environment().getOrDefault("UV_PROJECT_ENVIRONMENT", ".venv"));
+  }
+
+  private record UvDeclarations(Table pyproject) implements ToolDeclarations {
+
+    @Override
+    public boolean hasOverrides() {
+      return Stream.of("override-dependencies", "exclude-dependencies")
+          .anyMatch(pyproject.at("tool.uv")::has);
+    }
+  }
+}

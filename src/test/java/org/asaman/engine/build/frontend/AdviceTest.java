@@ -1,0 +1,187 @@
+package org.asaman.engine.build.frontend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.engine.toolchain.platform.SystemPackages;
+import org.asaman.formats.config.ConfigReader;
+import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.SettingsFile;
+import org.asaman.formats.problem.BuildAdvice;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.SpecifierSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What `asaman sync --fix` would write for the log of a hermetic build.
+final class AdviceTest {
+  private static final Path FILE = Path.of("asaman.toml");
+  private static final Release DEMO = Release.parse("demo==1.0");
+
+  private static Optional<BuildAdvice> advice(String log, String settings, String... declared) {
+    PackageConfig config = ConfigReader.parse(FILE, settings).of(DEMO.name(), DEMO.version());
+    Map<ProjectName, SpecifierSet> locked =
+        Map.of(
+            DEMO.name(),
+            SpecifierSet.ANY,
+            ProjectName.of("django"),
+            SpecifierSet.parse("==5.2"),
+            ProjectName.of("python-slugify"),
+            SpecifierSet.ANY);
+    Hint hint =
+        LogExplanation.of(
+                log,
+                new Advisor(
+                    DEMO,
+                    config,
+                    config.environment(),
+                    List.of(declared),
+                    Advisor.Tools.PACKAGE,
+                    SystemPackages.CONDA_FORGE,
+                    locked))
+            .hint();
+    assertThat(hint.text()).doesNotContain("...");
+    return hint.advice();
+  }
+
+  private static String followed(String log, String settings, String... declared) {
+    return SettingsFile.withTable(FILE.toString())
+        .edit(advice(log, settings, declared).orElseThrow())
+        .applyTo(FILE, settings);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '~',
+      textBlock =
+          """
+          a.c:1:10: fatal error: sasl/sasl.h: No such file or directory | libraries = ["cyrus-sasl"]
+          a.c:1:10: fatal error: libxml/parser.h: No such file or directory | CPPFLAGS = "-I/usr/include/libxml2"
+          Package 'libzstd', required by 'virtual:world', not found | libraries = ["zstd"]
+          The system library `libsodium` required by crate `sodium-sys` was not found. | libraries = ["libsodium"]
+          /bin/sh: line 1: curl-config: command not found | libraries = ["libcurl"]
+          FileNotFoundError: [Errno 2] No such file or directory: 'gsl-config' | libraries = ["gsl"]
+          Exception: Could not find icu-config | libraries = ["icu"]
+          ld: cannot find -lsnappy: No such file or directory | libraries = ["snappy"]
+          a.c:(.text+0x1d): undefined reference to `libiconv_open' | -liconv
+          demo.so has the undefined symbol libiconv | -liconv
+          a.c:3:5: error: implicit declaration of function 'f' [-Wimplicit-function-declaration] | CFLAGS = "-O3 -fwrapv -DNDEBUG -fpermissive"
+          ld: b.o:(.bss+0x0): multiple definition of `x'; a.o:(.bss+0x0): first defined here | -fcommon
+          ModuleNotFoundError: No module named 'django' | extra-build-requires = ["django==5.2"]
+          ModuleNotFoundError: No module named 'slugify' | extra-build-requires = ["python-slugify"]
+          ModuleNotFoundError: No module named 'Cython.Build' | extra-build-requires = ["cython"]
+          ModuleNotFoundError: No module named 'pkg_resources' | extra-build-requires = ["setuptools<81"]
+          error in demo setup command: use_2to3 is invalid. | [packages."demo==1.0"]
+          AttributeError: module 'pkgutil' has no attribute 'ImpImporter'. | extra-build-requires = ["setuptools>=66.1"]
+          wrap.c:4468:5: error: unknown type name '$function'; did you mean 'PyCFunction'? | libraries = ["swig<4.4"]
+          AttributeError: cython_sources | extra-build-requires = ["cython<3"]
+          Compatibility with CMake < 3.5 has been removed from CMake. | CMAKE_POLICY_VERSION_MINIMUM = "3.5"
+          LookupError: setuptools-scm was unable to detect version for /tmp | SETUPTOOLS_SCM_PRETEND_VERSION = "1.0"
+          """)
+  void eachKindHasSettingsWithAReasonAndIsNotAdvisedTwice(String line, String setting) {
+    String settings = followed(line, "");
+
+    assertThat(settings).contains(setting).containsPattern("(?m)^# [A-Z].*\\.$");
+    assertThat(advice(line, settings)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "ModuleNotFoundError: No module named 'marker'",
+        "ERROR: No matching distribution found for marker",
+        "fatal error: marker.h: No such file or directory",
+        "ld: cannot find -lmarker",
+        "No package 'marker' found",
+        "sh: marker-config: not found",
+        "curl: (6) Could not resolve host: example.org",
+        "undefined symbol: marker"
+      })
+  void aLogNamesNothing(String line) {
+    assertThat(advice(line, "")).isEmpty();
+  }
+
+  @Test
+  void noWordOfALogReachesTheSettings() {
+    assertThat(followed("fatal error: openssl/marker.h: No such file or directory", ""))
+        .contains("openssl")
+        .doesNotContain("marker");
+    LogCause.ALL.stream()
+        .filter(cause ->
+            Set.of("bound", "older", "link", "folder", "flag", "cflag").contains(cause.kind()))
+        .forEach(cause -> assertThat(cause.names()).doesNotContain("$"));
+  }
+
+  @Test
+  void adviceAddsToWhatTheUserWrote() {
+    String settings =
+        """
+        [packages.demo]
+        # Ours.
+        libraries = ["zlib"]  # stays
+        environment = { CFLAGS = "-O3" }
+        """;
+
+    assertThat(
+            followed(
+                "a.c: error: x [-Wint-conversion]", followed("ld: cannot find -lsnappy", settings)))
+        .isEqualTo(
+            """
+            [packages.demo]
+            # Ours.
+            # The build needs the library of snappy.
+            libraries = ["zlib", "snappy"]  # stays
+            # Since version 14, GCC refuses this old C code.
+            environment = { CFLAGS = "-O3 -fpermissive" }
+            """);
+  }
+
+  @Test
+  void aLibraryThatTheUserLeavesOutStaysOut() {
+    assertThat(advice("ld: cannot find -lsnappy", "packages.demo.libraries = ['!snappy']"))
+        .isEmpty();
+  }
+
+  @Test
+  void aBoundReplacesTheSourcesOwnOnlyIfTheyContradict() {
+    String log = "AttributeError: module 'pkgutil' has no attribute 'ImpImporter'.";
+
+    assertThat(followed(log, "", "setuptools>60")).contains("extra-build-requires");
+    assertThat(followed(log, "", "setuptools==58.*", "Cython<3"))
+        .contains("\nbuild-requires = [\"cython<3\", \"setuptools>=66.1\"]");
+    assertThat(advice(log, "", "setuptools<60", "marker")).isEmpty();
+  }
+
+  @Test
+  void aHarmlessLineHidesTheCauseOnlyOnce() {
+    String log =
+        "undefined reference to `libiconv_open'\nModuleNotFoundError: No module named 'six'";
+
+    assertThat(followed(log, followed(log, ""))).contains("[\"six\"]");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "[packages]\ndemo = { environment = { A = '1' } }\n",
+        "[packages.demo]\nenvironment.A = '1'\n",
+        "[packages.demo.environment]\nA = '1'\n"
+      })
+  void eachFormOfATableTakesAdvice(String settings) {
+    String changed = followed("undefined reference to `libiconv_open'", settings);
+
+    assertThat(changed)
+        .contains("A = '1'", "# The build calls libiconv")
+        .contains(settings.lines().findFirst().orElseThrow());
+    assertThat(ConfigReader.parse(FILE, changed).of(DEMO.name(), DEMO.version()).environment())
+        .containsOnlyKeys("A", "LDFLAGS");
+  }
+}

@@ -1,0 +1,56 @@
+package org.asaman.engine.execution.action;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.asaman.engine.execution.action.Directory.Node;
+import org.asaman.formats.digest.Digest;
+import org.junit.jupiter.api.Test;
+
+/// The bytes that name an action: any other would make every result that is remembered unknown.
+final class ActionTest {
+  private static final Digest X = Digest.ofUtf8("x");
+  private static final Digest EMPTY = Digest.ofUtf8("");
+
+  @Test
+  void aFolderHasTheDigestThatItAlwaysHad() {
+    Directory folder =
+        new Directory(
+            new TreeMap<>(
+                Map.of(
+                    "ü", new Node.File(X, /* executable= */ true),
+                    "a", new Node.File(EMPTY),
+                    "z", new Node.Folder(EMPTY),
+                    "b", new Node.Folder(X),
+                    "l", new Node.Link("../t"),
+                    "k", new Node.Link(""))));
+    assertThat(Digest.of(folder.toBytes()))
+        .hasToString("10c718038e3ba8548cf97b05dda5c8833cf1162447b6527fc14f5bb2314d5aea/317");
+  }
+
+  @Test
+  void aCommandHasTheDigestThatItAlwaysHad() {
+    Command command =
+        new Command(
+            List.of("a", "", "c\n"),
+            new TreeMap<>(Map.of("A", "", "B", "x y")),
+            "tmp/w",
+            List.of("out", "b"));
+    assertThat(Digest.of(command.toBytes()))
+        .hasToString("997f876c46d4ba5bab3ffb1d1c9fc932c3153ad2787ea2e9ba0ff871e22b17bf/41");
+  }
+
+  @Test
+  void anActionHasTheDigestThatItAlwaysHad() {
+    Action action = new Action(X, EMPTY, "salt\nü", Conditions.USUAL, Duration.ofSeconds(4));
+    assertThat(action.digest())
+        .hasToString("d7168c09585fe52a14802578f1841751358aa8e256d93a1172b057944fcb2f6f/147");
+    Conditions others = Conditions.USUAL.with("network", "").with("x", "true");
+    Action other = new Action(X, X, "", others, Duration.ofSeconds(4));
+    assertThat(other.digest())
+        .hasToString("32ee5dfa4cbce715e70a7a5af0e5d31d6525f82a192ef08eea12c6c4e54f0518/166");
+  }
+}

@@ -1,0 +1,74 @@
+package org.asaman.engine.execution.rootfs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.engine.host.cache.Store;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class DamagedRootTest {
+  private static final String DESCRIBE = "find . -printf '%p %M %l\\n' | sort; cat bin/gcc";
+  @TempDir Path folder;
+
+  @BeforeEach
+  void pack() throws Exception {
+    shell(
+        folder,
+        "mkdir -p root/bin root/empty; cd root; echo compiler > bin/gcc; chmod +x bin/gcc; ln -s gcc bin/cc; tar cf ../root.tar .");
+  }
+
+  private static String shell(Path directory, String script) throws Exception {
+    ChildProcess.Ended result =
+        new ChildProcess(
+                List.of("sh", "-ec", script), System.getenv(), directory, "", Duration.ofMinutes(1))
+            .run();
+    assertThat(result.exitCode()).as(result.errors()).isZero();
+    return result.output();
+  }
+
+  private Path open(String source) {
+    try (Store store = Store.open(folder.resolve("store"))) {
+      return new Roots(store).open(folder.resolve(source).toString(), Map.of()).folder();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        ": > bin/gcc",
+        "echo COMPILER > bin/gcc; touch -r bin bin/gcc",
+        "rm bin/gcc",
+        "touch bin/ld",
+        "mkdir include",
+        "rmdir empty",
+        "mkfifo pipe",
+        "chmod a-x bin/gcc",
+        "chmod o-r bin/gcc",
+        "chmod 700 bin",
+        "ln -sf ld bin/cc",
+        "rm bin/cc; cp bin/gcc bin/cc"
+      })
+  void theNextRunRepairsIt(String damage) throws Exception {
+    Path root = open("root");
+    String intact = shell(root, DESCRIBE);
+    for (String source : List.of("root", "root.tar")) {
+      shell(root, damage);
+      assertThat(shell(open(source), DESCRIBE)).isEqualTo(intact);
+    }
+  }
+
+  @Test
+  void anIntactRootStaysWithoutItsCachedDigests() throws Exception {
+    shell(open("root"), "ln bin/gcc ../../../gcc; rm -r ../../ac/*");
+    assertThat(Files.isSameFile(open("root").resolve("bin/gcc"), folder.resolve("gcc"))).isTrue();
+  }
+}

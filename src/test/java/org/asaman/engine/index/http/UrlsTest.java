@@ -1,0 +1,130 @@
+package org.asaman.engine.index.http;
+
+import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.settings.Index;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class UrlsTest {
+
+  @ParameterizedTest
+  @CsvSource({
+    "http://h/a b.tar.gz, http://h/a%20b.tar.gz",
+    "http://h/a%20b.tar.gz, http://h/a%20b.tar.gz",
+    "http://h/50%.zip, http://h/50%25.zip",
+    "http://h/é, http://h/%C3%A9",
+    "http://h/a|b^c`, http://h/a%7Cb%5Ec%60",
+    "http://h/x#sha256=00#11, http://h/x#sha256=00%2311",
+  })
+  void escapesWhatHasNoPlaceInAnAddress(String text, String url) {
+    assertThat(Urls.parse(text)).isEqualTo(URI.create(url));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "http://user:secret@host:81/simple/?token=secret#secret, http://host:81/simple/",
+    "https://secret@host/x@y/, https://host/x@y/",
+    "https://us%40er:se%3Acret@host/, https://host/",
+    "file:///a%20b/c, /a b/c",
+  })
+  void neverShowsCredentials(String url, String shown) {
+    assertThat(Urls.shown(URI.create(url))).isEqualTo(shown).doesNotContain("secret");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "http://user:secret@@host/",
+        "http://user:sec/ret@host/", // no password may hold a slash unescaped
+        "http://user:secret@bad_host!/",
+        "http://user:secret@[::/",
+        "ftp://user:secret@host/",
+        "svn+ssh://user:secret@host/",
+      })
+  void refusesWhatIsNoUsableAddressWithoutShowingCredentials(String text) {
+    assertThatThrownBy(() -> Urls.location(text))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageNotContaining("sec");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "http://files.example.org/a",
+        "https://localhost/a",
+        "https://a.localhost./a",
+        "https://127.0.0.1/a",
+        "https://127.1/a",
+        "https://2130706433/a",
+        "https://0x7f000001/a",
+        "https://0.0.0.0/a",
+        "https://[::1]/a",
+        "https://machine/a",
+        "https:///a",
+        "file:///dev/stdin",
+        "a"
+      })
+  void whatMayBeThisMachineIsNotAskedForOthers(String address) {
+    assertThat(PackageIndex.stated(Optional.of(URI.create(address))))
+        .isEqualTo(URI.create("file:///nowhere/"));
+  }
+
+  @Test
+  void otherMachinesAreAskedOverHttps() {
+    URI address = URI.create("https://files.example.org/a.tar.gz");
+    assertThat(PackageIndex.stated(Optional.of(address))).isEqualTo(address);
+  }
+
+  @Test
+  void takesAPathAsALocation() {
+    assertThat(Urls.location("/srv/simple index")).isEqualTo(Path.of("/srv/simple index").toUri());
+    assertThat(Urls.location("rel")).isEqualTo(Path.of("rel").toAbsolutePath().toUri());
+  }
+
+  @Test
+  void anOriginIsSchemeHostAndPort() {
+    assertThat(Urls.origin(URI.create("HTTPS://u@Host/x"))).isEqualTo("https://host:443");
+    assertThat(Urls.origin(URI.create("http://host:8080/"))).isEqualTo("http://host:8080");
+  }
+
+  @Test
+  void removesOnlyTheUserInfo() {
+    assertThat(Urls.withoutUserInfo(URI.create("http://u:p@h/u:p@x?q=u:p@")))
+        .isEqualTo(URI.create("http://h/u:p@x?q=u:p@"));
+  }
+
+  @Test
+  void whatMayBeToldHoldsNoCredentialsAndNoPathOfThisMachine() {
+    assertThat(PackageIndex.publicUrl(URI.create("https://u:secret@h/a/b.zip?token=secret#x")))
+        .contains(URI.create("https://h/a/b.zip"));
+    assertThat(PackageIndex.publicUrl(URI.create("file:///home/me/b.zip"))).isEmpty();
+  }
+
+  @Test
+  void anIndexEndsWithASlash() {
+    assertThat(Index.of("http://h/simple").url()).isEqualTo(URI.create("http://h/simple/"));
+    assertThat(Index.of("http://u:secret@h/simple")).hasToString("http://h/simple/");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "https://index.example/simple/a/, http://127.0.0.1:80/stop, false",
+    "https://index.example/simple/a/, https://localhost/a.zip, false",
+    "https://index.example/simple/a/, http://0.0.0.0/a.zip, false",
+    "https://index.example/simple/a/, https://files.example/a.zip, true",
+    "http://localhost:8080/simple/a/, http://127.0.0.1:80/a.zip, true",
+    "file:///wheels/index.html, http://127.0.0.1:80/a.zip, true"
+  })
+  void noPageFromElsewhereHasAServiceOfThisMachineCalled(String page, String link, boolean leads) {
+    assertThat(Urls.link(URI.create(page), link).isPresent()).isEqualTo(leads);
+    assertThat(Urls.mayLead(URI.create(page), URI.create(link))).isEqualTo(leads);
+  }
+}

@@ -1,0 +1,64 @@
+package org.asaman.engine.lock.file;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.formats.wheel.WheelName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class LockedInterpreterTest {
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          cp314-cp314-linux_x86_64,      3.14
+          cp314-cp314t-linux_x86_64,     3.14t
+          cp310-abi3-linux_x86_64,       3.14 3.15
+          cp315-abi3t-linux_x86_64,      3.15t
+          cp315-abi3.abi3t-linux_x86_64, 3.15 3.15t
+          py3-none-any,                  3.14 3.14t 3.15 3.15t
+          """)
+  void theTagsTellFreeThreadedWheelsFromOthers(String tags, String pythons) {
+    WheelName wheel = WheelName.parse("demo-1.0-" + tags + ".whl");
+
+    assertThat(
+            Stream.of("3.14", "3.14t", "3.15", "3.15t")
+                .filter(python ->
+                    LockedInterpreter.hermetic(new PythonTarget(python, Platform.BUILDER))
+                        .installs(wheel)))
+        .containsExactly(pythons.split(" "));
+  }
+
+  @Test
+  void anOlderLockThatIsNotHermeticStillServesAFreeThreadedPython() {
+    LockedInterpreter standard =
+        new LockedInterpreter("cpython", "3.14.2", "linux-x86_64", /* freeThreaded= */ false);
+    LockedInterpreter threaded =
+        new LockedInterpreter("cpython", "3.14.2", "linux-x86_64", /* freeThreaded= */ true);
+
+    assertThat(
+            new BuildLock(standard, /* fromSource= */ false, new TreeMap<>(), new TreeMap<>())
+                .isFor(threaded))
+        .isTrue();
+    assertThat(
+            new BuildLock(threaded, /* fromSource= */ false, new TreeMap<>(), new TreeMap<>())
+                .isFor(standard))
+        .isFalse();
+  }
+
+  @Test
+  void newPythonsComeLastWithTheOldestFirst() {
+    assertThat(
+            LockKind.PLAIN
+                .withPythons(List.of("3.15"))
+                .forMinors(List.of("3.14t", "3.15", "3.14", "3.9"))
+                .pythons())
+        .containsExactly("3.15", "3.9", "3.14", "3.14t");
+  }
+}

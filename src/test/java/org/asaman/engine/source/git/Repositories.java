@@ -1,0 +1,35 @@
+package org.asaman.engine.source.git;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeoutException;
+import org.asaman.engine.host.process.ChildProcess;
+
+/// Sets up real git repositories.
+public final class Repositories {
+  private Repositories() {}
+
+  public static void git(Path folder, String... arguments) throws IOException, TimeoutException {
+    List<String> command =
+        new ArrayList<>(
+            List.of("git", "-c", "user.name=test", "-c", "user.email=test@example.org"));
+    command.addAll(List.of(arguments));
+    ChildProcess.Ended ended =
+        new ChildProcess(
+                command, Map.of("PATH", System.getenv("PATH")), folder, "", Duration.ofMinutes(1))
+            .run();
+    assertThat(ended.exitCode()).as(ended.errors()).isZero();
+  }
+
+  public static void commit(Path folder) throws IOException, TimeoutException {
+    git(folder, "init", "-q");
+    git(folder, "add", "-A");
+    git(folder, "commit", "--allow-empty", "-qm", "state");
+  }
+}

@@ -1,0 +1,194 @@
+package org.asaman.formats.applock;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.LockedFile;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.Version;
+import org.asaman.testing.Requirements;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Entries that are no plain release. `./check lockfiles` compares selections with the real tools.
+final class LockEntriesTest {
+  private static final Selection INSTALLED = Selection.toInstall(Set.of(), Set.of());
+  private static final Map<String, String> LOCKS =
+      Map.of(
+          "uv.lock",
+              """
+              version = 1
+              package = [
+                {name='app', source={editable='.'}, dependencies=[{name='good'}, {name='odd'}, {name='repo'}, {name='win', marker='os_name == "nt"'}]},
+                {name='good', version='1', source={registry='https://i.example'}, sdist={url='good-1.tar.gz', hash='sha256:HASH', upload-time='2024-01-02T03:04:05Z'}},
+                {name='odd', version='x y', source=3},
+                {name='repo', version='2', source={git='x'}},
+                {name='win', version='3', source={registry='https://i.example'}},
+              ]
+              """,
+          "pylock.toml",
+              """
+              lock-version = '1.0'
+              packages = [
+                {name='app', directory={path='.'}},
+                {name='good', version='1', index='https://i.example', sdist={name='good-1.tar.gz', hashes={sha256='HASH'}, upload-time=2024-01-02T03:04:05Z}},
+                {name='odd', directory={path='.'}, vcs={}},
+                {name='repo', version='2', vcs={}},
+                {name='win', version='3', marker='os_name == "nt"', wheels=[{hashes={sha256='HASH'}}]},
+              ]
+              """,
+          "poetry.lock",
+              """
+              metadata = {lock-version='2.1'}
+              package = [
+                {name='app', develop=true, source={type='directory', url='libs/app'}},
+                {name='good', version='1', source={type='legacy', url='https://i.example'}, files=[{file='good-1.tar.gz', hash='sha256:HASH'}]},
+                {name='odd', groups=3},
+                {name='repo', version='2', develop=true, source={type='directory', url='../repo'}},
+                {name='win', version='3', markers='os_name == "nt"'},
+              ]
+              """,
+          "pdm.lock",
+              """
+              metadata = {lock_version='4.5.0'}
+              package = [
+                {name='app', path='.'},
+                {name='good', version='1', files=[{file='good-1.tar.gz', hash='sha256:HASH'}]},
+                {name='odd', marker='os_name ~= "x"'},
+                {name='repo', version='2', git='x', path='.'},
+                {name='win', version='3', marker='os_name == "nt"'},
+              ]
+              """,
+          "Pipfile.lock",
+              """
+              {"_meta": {"pipfile-spec": 6, "sources": [{"url": "https://me:secret@i.example"}], "requires": {"python_version": "3.9"}},
+               "default": {
+                "app": {"path": ".", "editable": true},
+                "good": {"version": "==1", "hashes": ["sha256:HASH"], "markers": "'dev' in dependency_groups"},
+                "odd": null,
+                "repo": {"version": "==2", "git": "x"},
+                "win": {"version": "==3", "markers": "os_name == 'nt'"}}}
+              """);
+
+  @TempDir Path folder;
+  private final List<Problem> problems = new ArrayList<>();
+
+  static Set<String> formats() {
+    return new TreeSet<>(LOCKS.keySet());
+  }
+
+  private Path write(String name, String text) throws IOException {
+    return Files.writeString(folder.resolve(name), text.replace("HASH", "ab".repeat(32)));
+  }
+
+  private List<RequirementLine> read(Path lock, Selection selection) {
+    return new InputReader(Map.of(), () -> Requirements.LINUX, selection)
+        .readWithOmissions(lock, problems)
+        .file()
+        .applying(Requirements.LINUX);
+  }
+
+  @ParameterizedTest
+  @MethodSource("formats")
+  void eachEntryGetsItsOwnLineAndTheProjectNone(String name) throws IOException {
+    Path lock = write(name, LOCKS.get(name));
+    List<RequirementLine> lines = read(lock, INSTALLED);
+    assertThat(problems).isEmpty();
+    assertThat(lines).map(Omissions::subject).containsExactly("good 1", "odd", "repo 2");
+    assertThat(lines).map(line -> line.origin().line()).containsExactly(4, 5, 6);
+    assertThat(lines.get(1).target()).isInstanceOf(Target.Odd.class);
+    assertThat(lines.get(2).target()).isInstanceOf(Target.Elsewhere.class);
+    assertThat(ParsedLock.packages(InputReader.allEntries(lock)))
+        .map(Omissions::subject)
+        .containsExactly("good 1", "odd", "repo 2", "win 3");
+  }
+
+  @ParameterizedTest
+  @MethodSource("formats")
+  void aBuildRefusesOnlyWhatThisSystemNeeds(String name) throws IOException {
+    assertThat(read(write(name, LOCKS.get(name)), Selection.TO_BUILD))
+        .map(Omissions::subject)
+        // In Poetry's lock, repo is a folder.
+        .isEqualTo(name.equals("poetry.lock") ? List.of("good 1") : List.of("good 1", "repo 2"));
+    assertThat(problems).singleElement().isInstanceOf(Problem.BadPlace.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "uv.lock,2024-01-02T03:04:05Z",
+    "pylock.toml,2024-01-02T03:04:05Z",
+    "poetry.lock,",
+    "Pipfile.lock,"
+  })
+  void linesKeepTheIndexAndUploadTime(String name, Instant time) throws IOException {
+    for (Selection selection : List.of(INSTALLED, Selection.TO_BUILD)) {
+      RequirementLine line = read(write(name, LOCKS.get(name)), selection).getFirst();
+      assertThat(line.index().orElseThrow()).hasToString("https://i.example");
+      assertThat(line.files().stream().findFirst().flatMap(LockedFile::uploaded))
+          .isEqualTo(Optional.ofNullable(time));
+    }
+  }
+
+  @Test
+  void aPipfileLockNamesItsPythonAndMustBeWhole() throws IOException {
+    String whole = LOCKS.get("Pipfile.lock").strip();
+    assertThat(InputReader.preferredPython(write("Pipfile.lock", whole))).contains("3.9");
+    for (int end = 0; end < whole.length(); end += 7) {
+      Path cut = write("Pipfile.lock", whole.substring(0, end));
+      assertThatThrownBy(() -> read(cut, INSTALLED)).isInstanceOf(AsamanException.class);
+    }
+  }
+
+  @Test
+  void managerFormatOneGivesEachVersionItsOwnFiles() throws IOException {
+    Path lock =
+        write(
+            "poetry.lock",
+            """
+            package = [{name='A', version='1'}, {name='A', version='2'}]
+            [metadata]
+            lock-version = '1.1'
+            files.a = [{file='A-1.tar.gz', hash='sha256:HASH'}, {file='A-2.tar.gz', hash='sha256:HASH'}]
+            """);
+    assertThat(read(lock, INSTALLED)).map(Omissions::subject).containsExactly("a 1", "a 2");
+    write(
+        "pyproject.toml",
+        "[tool.poetry.dependencies]\na = [{version='^1', platform='!=win32'}, {version='^2', platform='win32'}]");
+    assertThat(read(lock, INSTALLED))
+        .flatMap(RequirementLine::files)
+        .map(LockedFile::name)
+        .containsExactly("A-1.tar.gz");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "^1.2,1.9,2",
+    "^0.2.3,0.2.9,0.3",
+    "^0.0,0.0.5,0.1",
+    "~1.2.3,1.2.9,1.3",
+    "~1,1.9,2",
+    "1.2.*,1.2.7,1.3",
+    ">= 1 < 2 || 3,3,2",
+    "~=1.2,1.9,2"
+  })
+  void readsPoetryConstraints(String text, String inside, String outside) {
+    assertThat(PoetryConstraint.parse(text).allows(Version.parse(inside))).isTrue();
+    assertThat(PoetryConstraint.parse(text).allows(Version.parse(outside))).isFalse();
+  }
+}
