@@ -27,16 +27,16 @@ import java.util.zip.DeflaterOutputStream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipOutputStream;
 import org.asaman.apps.cli.Main;
-import org.asaman.engine.lock.file.LockFile;
-import org.asaman.engine.plan.InputFiles;
-import org.asaman.engine.plan.Planner;
+import org.asaman.engine.lock.file.BuildLockFile;
+import org.asaman.engine.plan.InputFileCache;
+import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.BuildService;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.config.Config;
-import org.asaman.formats.config.ResultWord;
+import org.asaman.formats.config.ResultLabel;
 import org.asaman.formats.config.VerifyConfig;
-import org.asaman.formats.applock.InputReader;
+import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
@@ -144,11 +144,11 @@ class ArchitectureTest {
         .resideInAnyPackage(EXECUTION)
         .should()
         .dependOnClassesThat()
-        .belongToAnyOf(Planner.class, InputFiles.class, InputReader.class)
+        .belongToAnyOf(BuildPlanner.class, InputFileCache.class, DependencyFileReader.class)
         .orShould()
-        .callMethod(LockFile.class, "read", Path.class)
+        .callMethod(BuildLockFile.class, "read", Path.class)
         .orShould()
-        .callMethod(LockFile.class, "readProject", Path.class)
+        .callMethod(BuildLockFile.class, "readProject", Path.class)
         .check(CLASSES);
   }
 
@@ -160,7 +160,7 @@ class ArchitectureTest {
             ".*\\.sync\\.(plan\\.(SyncPlan|PlannedWheel|WheelReuseCheck)|render\\.GeneratedFiles)")
         .should()
         .dependOnClassesThat()
-        .belongToAnyOf(Files.class, BuildService.class, Planner.class, Store.class)
+        .belongToAnyOf(Files.class, BuildService.class, BuildPlanner.class, CacheStore.class)
         .check(CLASSES);
   }
 
@@ -184,8 +184,8 @@ class ArchitectureTest {
 
   @Test
   void noClassGetsTheWiring() {
-    assertThat(CLASSES.get(ROOT + ".engine.service.Wiring").getDirectDependenciesToSelf())
-        .allMatch(use -> use.getOriginClass().getName().matches(".*\\.(BuildService|Wiring.*)"));
+    assertThat(CLASSES.get(ROOT + ".engine.service.BuildComponentFactory").getDirectDependenciesToSelf())
+        .allMatch(use -> use.getOriginClass().getName().matches(".*\\.(BuildService|BuildComponentFactory.*)"));
   }
 
   @Test
@@ -247,7 +247,7 @@ class ArchitectureTest {
     noClasses()
         .that()
         .haveNameMatching(
-            ".*\\.(cli\\.(?!legacy).*|serve\\.(Workers|UnprovenFiles)|verify\\.Verifier|policy\\..*)")
+            ".*\\.(cli\\.(?!legacy).*|serve\\.(RemoteWorkerProbe|UnprovenFiles)|verify\\.Verifier|policy\\..*)")
         .should()
         .dependOnClassesThat()
         .areAssignableTo(JsonNode.class)
@@ -262,7 +262,7 @@ class ArchitectureTest {
         .should()
         .callMethod(Result.class, "compareTo", Enum.class)
         .orShould()
-        .callMethod(VerifyConfig.class, "exception", Release.class, ResultWord.class, String.class)
+        .callMethod(VerifyConfig.class, "exception", Release.class, ResultLabel.class, String.class)
         .orShould()
         .callMethod(Result.class, "isAsGoodAs", Result.class)
         .check(CLASSES);
@@ -303,7 +303,7 @@ class ArchitectureTest {
     methods()
         .that()
         .haveFullNameMatching(
-            ".*\\.(QuickCheck\\.check|RebuildCheck\\.(check|known)|BuildRecordCheck\\.rebuild|SourceCheck\\.of(Wheel|Source))\\(.+\\)")
+            ".*\\.(QuickCheck\\.check|RebuildCheck\\.(check|known)|BuildRecordCheck\\.rebuild|SourceCheck\\.of(ValidatedWheel|Source))\\(.+\\)")
         .should()
         .onlyBeCalled()
         .byClassesThat()

@@ -24,17 +24,17 @@ class PackageManagerNamesTest {
   private static final Map<String, List<String>> EXCEPTIONS =
       Map.of(
           "registers the adapters",
-              List.of("PackageManager", "ManagerSettings", "EnvironmentAdapter"),
+              List.of("PackageManager", "PackageManagerSettings", "EnvironmentAdapter"),
           "means the build backend",
               List.of(
-                  "BuildVariables",
+                  "BuildEnvironmentVariables",
                   "GeneratedSetup",
                   "Generator",
                   "LocalProjects",
                   "Manifests",
                   "Project",
                   "StrayFile"),
-          "parses Poetry's constraint syntax", List.of("DependencyWalk"),
+          "parses Poetry's constraint syntax", List.of("DependencyWalker"),
           "recognizes the header of an exported requirements file", List.of("RequirementsReader"),
           "has examples in its help", List.of("ServeCommand"));
 

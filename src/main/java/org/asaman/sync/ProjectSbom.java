@@ -5,11 +5,11 @@ import static org.asaman.formats.problem.AsamanException.refuseIf;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import org.asaman.engine.service.event.Listener;
-import org.asaman.engine.lock.file.LockKind;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.engine.service.BuildService;
-import org.asaman.formats.applock.InstallPart;
+import org.asaman.formats.applock.InstallFilter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.RequirementLine;
@@ -29,8 +29,8 @@ import org.asaman.sync.render.GeneratedFiles;
 /// @param platforms empty for all of the lock
 public record ProjectSbom(
     BuildService engine,
-    Listener listener,
-    InstallPart part,
+    ProgressListener listener,
+    InstallFilter part,
     List<String> pythons,
     List<Platform> platforms) {
   /// Returns the bill of materials. The request must have the mode `DESCRIBE`, and allow no build.
@@ -71,7 +71,7 @@ public record ProjectSbom(
   }
 
   private List<SyncTarget> targets(SyncPlan plan) {
-    LockKind kind = plan.request().kind();
+    LockOptions kind = plan.request().kind();
     refuseIf(
         !kind.minors().containsAll(pythons) || !kind.platforms().containsAll(platforms),
         "your wheels are only for Python "

@@ -10,16 +10,16 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.Event;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.lock.file.LockKind;
-import org.asaman.engine.build.output.RunMemory;
-import org.asaman.engine.plan.Planner;
+import org.asaman.engine.lock.file.LockOptions;
+import org.asaman.engine.build.output.LastRunCache;
+import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.host.files.FolderLock;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.sync.build.FetchStep;
 import org.asaman.sync.build.SyncBuilder;
@@ -53,7 +53,7 @@ import org.asaman.sync.write.WriteStep;
 /// @param command the command line, for hints that add an option to it
 public record Sync(
     BuildService engine,
-    Listener listener,
+    ProgressListener listener,
     Consumer<SyncChange> changes,
     boolean quiet,
     Function<ProjectLayout, SyncRequest> requests,
@@ -95,8 +95,8 @@ public record Sync(
   /// @param arguments the command-line arguments, including those that the settings file adds, and
   ///   the date that a relative `--exclude-newer` means today
   public String run(ProjectLayout layout, List<?> arguments) throws InterruptedException {
-    listener.on(new Event.Stage("reading " + layout.input()));
-    RunMemory memory = memory(layout, arguments);
+    listener.on(new ProgressEvent.Stage("reading " + layout.input()));
+    LastRunCache memory = memory(layout, arguments);
     Optional<String> summary =
         FolderLock.hasUnfinishedRun(layout.root()) ? Optional.empty() : memory.find(Optional::of);
     if (summary.isPresent()) {
@@ -141,9 +141,9 @@ public record Sync(
   }
 
   /// Reads and plans a project. Throws if the plan needs what `--locked` or `--no-build` forbids.
-  static SyncPlan plan(SyncRequest request, BuildService engine, Listener listener)
+  static SyncPlan plan(SyncRequest request, BuildService engine, ProgressListener listener)
       throws InterruptedException {
-    Planner planner = engine.planner(request.build(), listener);
+    BuildPlanner planner = engine.planner(request.build(), listener);
     SyncProject project =
         ProjectReader.read(
             new CommandLineOptions(
@@ -158,7 +158,7 @@ public record Sync(
   }
 
   /// Opens the cached result of the last sync with the same options.
-  private RunMemory memory(ProjectLayout layout, List<?> arguments) {
+  private LastRunCache memory(ProjectLayout layout, List<?> arguments) {
     // Markers can test the version of the kernel.
     return engine.memory(
         List.of(
@@ -186,8 +186,8 @@ public record Sync(
             .distinct()
             .sorted()
             .collect(Collectors.joining(", "));
-    LockKind kind = plan.request().kind();
-    return Wording.count(wheels.size(), "wheel")
+    LockOptions kind = plan.request().kind();
+    return ProblemFormatter.count(wheels.size(), "wheel")
         + " for Python "
         + String.join(", ", kind.minors())
         + Platform.on(kind.platforms())

@@ -3,9 +3,9 @@ package org.asaman.sync;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.service.event.Listener;
-import org.asaman.engine.lock.file.LockChanges;
-import org.asaman.engine.plan.Planner;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.lock.file.BuildLockDiff;
+import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.BuildService;
 import org.asaman.sync.build.FetchStep;
 import org.asaman.sync.build.LockUpdater;
@@ -34,7 +34,7 @@ public record SyncPreview(
     Optional<SyncChange.Chosen> settings,
     Path lockFile,
     List<String> lock,
-    Optional<LockChanges> upgrade,
+    Optional<BuildLockDiff> upgrade,
     List<String> keep,
     List<String> tag,
     List<String> published,
@@ -44,13 +44,13 @@ public record SyncPreview(
     Optional<Path> verifiedFile,
     Optional<Path> environment) {
 
-  public static SyncPreview of(SyncRequest options, BuildService engine, Listener progress)
+  public static SyncPreview of(SyncRequest options, BuildService engine, ProgressListener progress)
       throws InterruptedException {
-    Listener listener = BuildService.once(progress);
+    ProgressListener listener = BuildService.once(progress);
     SyncPlan plan = Sync.plan(options, engine, listener);
-    Optional<LockChanges> upgrade = Optional.empty();
+    Optional<BuildLockDiff> upgrade = Optional.empty();
     if (options.upgrade().isUpgrade()) {
-      Planner planner = engine.planner(plan.project().files(), listener);
+      BuildPlanner planner = engine.planner(plan.project().files(), listener);
       plan = new LockUpdater(engine, planner).preview(new FetchStep(plan, planner).run());
       upgrade = Optional.of(plan.lockChanges());
     }
@@ -58,7 +58,7 @@ public record SyncPreview(
   }
 
   private static SyncPreview of(
-      SyncPlan plan, Optional<LockChanges> upgrade, BuildService engine, Listener listener) {
+      SyncPlan plan, Optional<BuildLockDiff> upgrade, BuildService engine, ProgressListener listener) {
     SyncProject project = plan.project();
     SyncRequest request = plan.request();
     List<String> tag =

@@ -9,22 +9,22 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Map;
 import org.asaman.engine.index.PageFuzz;
-import org.asaman.engine.lock.file.LockReader;
+import org.asaman.engine.lock.file.BuildLockReader;
 import org.asaman.engine.execution.remote.ResultFuzz;
 import org.asaman.formats.archive.ArchiveFuzz;
-import org.asaman.formats.archive.Limits;
+import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.ConfigReader;
-import org.asaman.formats.evidence.RefusedException;
-import org.asaman.formats.evidence.Statement;
-import org.asaman.formats.applock.InputReader;
-import org.asaman.formats.applock.Selection;
+import org.asaman.formats.evidence.RejectedStatementException;
+import org.asaman.formats.evidence.InTotoStatement;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.RequirementsFuzz;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.wheel.RecordFuzz;
-import org.asaman.formats.wheel.Wheel;
+import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.proof.compare.ElfFuzz;
 import org.asaman.proof.machine.MachineFuzz;
 import org.asaman.proof.project.ProjectFuzz;
@@ -40,7 +40,7 @@ enum Reader {
   REQUIREMENTS(data -> RequirementsFuzz.file(data, Folder.PATH)),
   TOML(data -> {
     String text = new String(data, UTF_8);
-    var _ = Table.parse("file", text, "");
+    var _ = TomlTableReader.parse("file", text, "");
     if (!Oracle.ask("toml", text).asBoolean()) {
       throw new AssertionError("Python refuses it");
     }
@@ -55,7 +55,7 @@ enum Reader {
     var _ = ConfigReader.beside(file.resolveSibling("requirements.txt"), _ -> {});
   }),
   BUILD_LOCK(data -> {
-    var _ = LockReader.read("lock", new String(data, UTF_8), Folder.PATH);
+    var _ = BuildLockReader.read("lock", new String(data, UTF_8), Folder.PATH);
   }),
   BUILD_RECORD(data -> {
     var _ = BuildRecord.read(write("wheel.build.json", data));
@@ -69,7 +69,7 @@ enum Reader {
   MANIFEST(data -> ProjectFuzz.read("MANIFEST.in", data)),
   BUILD_SETTINGS(data -> ProjectFuzz.read("pyproject.toml", data)),
   BUNDLE(data -> {
-    var _ = Statement.unverified(data);
+    var _ = InTotoStatement.unverified(data);
   }),
   ELF(ElfFuzz::read),
   MACHINE_CODE(MachineFuzz::read),
@@ -77,13 +77,13 @@ enum Reader {
   INDEX_HTML(data -> PageFuzz.read("text/html", data)),
   TAR(data -> ArchiveFuzz.tar(data, Folder.PATH)),
   ZIP(data -> ArchiveFuzz.zip(data, Folder.PATH)),
-  WHEEL(data -> Wheel.open(write("tool-1.0-py3-none-any.whl", data), Limits.DEFAULT).close()),
+  WHEEL(data -> ValidatedWheel.open(write("tool-1.0-py3-none-any.whl", data), ArchiveLimits.DEFAULT).close()),
   SERVER_RESULT(data -> Server.RESULTS.read(data));
 
   /// Reads, or throws what the user would be told.
   @FunctionalInterface
   private interface Reading {
-    void read(byte[] data) throws IOException, InterruptedException, RefusedException;
+    void read(byte[] data) throws IOException, InterruptedException, RejectedStatementException;
   }
 
   /// Where files lie that are to be read.
@@ -121,7 +121,7 @@ enum Reader {
   void test(byte[] data) throws InterruptedException {
     try {
       reading.read(data);
-    } catch (AsamanException | IllegalArgumentException | RefusedException | IOException _) {
+    } catch (AsamanException | IllegalArgumentException | RejectedStatementException | IOException _) {
       // Callers tell the user what is wrong.
     }
   }
@@ -131,8 +131,8 @@ enum Reader {
   }
 
   private static void input(String name, byte[] data) throws IOException {
-    InputReader reader =
-        new InputReader(Map.of(), () -> Map.of("python_version", "3.11"), Selection.TO_BUILD);
+    DependencyFileReader reader =
+        new DependencyFileReader(Map.of(), () -> Map.of("python_version", "3.11"), DependencySelection.TO_BUILD);
     var _ = reader.read(write(name, data), new ArrayList<>());
   }
 }

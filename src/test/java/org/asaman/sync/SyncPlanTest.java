@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import org.asaman.engine.service.event.Event;
+import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.lock.file.LockAuthor;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.BuildService;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.sync.read.ProjectFinder;
 import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.SyncOutputFolder;
@@ -48,7 +48,7 @@ final class SyncPlanTest {
 
   @TempDir Path folder;
   @TempDir static Path cache;
-  private final List<Event> said = new ArrayList<>();
+  private final List<ProgressEvent> said = new ArrayList<>();
 
   @BeforeEach
   void copySample() throws IOException {
@@ -92,7 +92,7 @@ final class SyncPlanTest {
     assertThatThrownBy(() -> plan(true, build -> build))
         .isInstanceOfSatisfying(
             AsamanException.class,
-            e -> assertThat(String.join("\n", Wording.lines(e.problem()))).contains(why));
+            e -> assertThat(String.join("\n", ProblemFormatter.lines(e.problem()))).contains(why));
   }
 
   private void assertNothingToDo() throws InterruptedException {
@@ -130,9 +130,9 @@ final class SyncPlanTest {
   void aProjectWithoutATableKeepsItsFilesAndGetsOneWarningWithTheTable() throws Exception {
     edit(SETTINGS, TABLE, "");
     plan();
-    assertThat(said).filteredOn(Event.Warning.class::isInstance).hasSize(1);
+    assertThat(said).filteredOn(ProgressEvent.Warning.class::isInstance).hasSize(1);
     assertThat(said.subList(1, said.size()))
-        .isEqualTo(TABLE.lines().map(Event.Detail::new).toList());
+        .isEqualTo(TABLE.lines().map(ProgressEvent.Detail::new).toList());
     assertNothingToDo();
   }
 

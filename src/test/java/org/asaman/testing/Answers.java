@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.asaman.engine.plan.InstalledPythons;
-import org.asaman.engine.host.process.Site;
+import org.asaman.engine.host.process.ExecutionContext;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.host.files.Deletion;
-import org.asaman.engine.host.cache.HostFiles;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.files.RecursiveDeleter;
+import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.cache.CacheStore;
 
 /// What this machine's Pythons say of themselves. Tests share the answers: asking again took a
 /// third of their time.
@@ -33,7 +33,7 @@ public final class Answers {
     Map<String, String> common = new HashMap<>(environment);
     common.remove("PIP_INDEX_URL");
     Map<Path, byte[]> files = KNOWN.computeIfAbsent(common, Answers::ask);
-    Store.open(store).close();
+    CacheStore.open(store).close();
     files.forEach((name, content) -> {
       try {
         Path file = store.resolve(PART).resolve(name);
@@ -49,14 +49,14 @@ public final class Answers {
     try {
       Path folder = Files.createTempDirectory("answers");
       try {
-        try (Store store = Store.open(folder.resolve("store"))) {
-          HostFiles files = HostFiles.remembered(store);
-          var _ = Interpreter.probe("python3", environment, Site.HOST, files);
+        try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+          HostFileCache files = HostFileCache.remembered(store);
+          var _ = Interpreter.probe("python3", environment, ExecutionContext.HOST, files);
           InstalledPythons.probe(environment, files);
         }
         return read(folder.resolve("store").resolve(PART));
       } finally {
-        Deletion.of(folder);
+        RecursiveDeleter.of(folder);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -30,7 +30,7 @@ import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPOutputStream;
 import javax.net.ssl.SSLContext;
-import org.asaman.engine.index.settings.Index;
+import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.requirements.ProjectName;
 
 /// A package index on this machine: a real HTTP(S) server on the loopback address, which serves
@@ -153,8 +153,8 @@ public final class FakeIndex implements AutoCloseable {
     return URI.create(scheme + "://" + authority() + path);
   }
 
-  public Index index() {
-    return new Index(url("/simple/"));
+  public IndexUrl index() {
+    return new IndexUrl(url("/simple/"));
   }
 
   public FakeIndex serving(Form served) {

@@ -51,8 +51,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
-import org.asaman.engine.execution.remote.Access;
-import org.asaman.engine.execution.remote.Address;
+import org.asaman.engine.execution.remote.RemoteConnectionOptions;
+import org.asaman.engine.execution.remote.RemoteAddress;
 import org.asaman.formats.digest.Digest;
 
 /// A server of the Remote Execution API on this machine, honest but for the faults that a test asks
@@ -148,9 +148,9 @@ public final class FakeServer implements AutoCloseable {
   }
 
   /// How a server is reached that wants nothing but to be called.
-  public static Access access(String address) {
-    return new Access(
-        Address.parse(address),
+  public static RemoteConnectionOptions access(String address) {
+    return new RemoteConnectionOptions(
+        RemoteAddress.parse(address),
         new TreeMap<>(),
         Optional.empty(),
         Optional.empty(),

@@ -8,11 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.buildenv.resolver.PublicIndex;
+import org.asaman.engine.buildenv.resolver.DefaultIndex;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.PipConfiguration;
 import org.asaman.engine.index.UsualIndex;
-import org.asaman.engine.host.cache.HostFiles;
+import org.asaman.engine.host.cache.HostFileCache;
 
 /// What tests need of the machine.
 public final class Needed {
@@ -44,6 +44,6 @@ public final class Needed {
   /// The indexes that this machine is configured to use.
   public static IndexConfiguration configuredIndex() {
     return PipConfiguration.of("python3", System.getenv())
-        .with(UsualIndex.OPTIONS, new PublicIndex(uv(), HostFiles.read()));
+        .with(UsualIndex.OPTIONS, new DefaultIndex(uv(), HostFileCache.read()));
   }
 }

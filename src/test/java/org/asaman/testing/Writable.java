@@ -3,7 +3,7 @@ package org.asaman.testing;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.asaman.engine.host.files.Permissions;
+import org.asaman.engine.host.files.FilePermissions;
 
 /// Files and folders that every user may write to.
 public final class Writable {
@@ -16,6 +16,6 @@ public final class Writable {
   }
 
   public static void make(Path path) throws IOException {
-    Permissions.set(path, "rwxrwxrwx");
+    FilePermissions.set(path, "rwxrwxrwx");
   }
 }

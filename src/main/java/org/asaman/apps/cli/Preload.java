@@ -2,7 +2,7 @@ package org.asaman.apps.cli;
 
 import java.util.UUID;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Initialises the slow libraries on another processor while the command line is read.
@@ -24,7 +24,7 @@ final class Preload implements AutoCloseable {
   private static void load() {
     var _ = JsonMapper.shared().readTree("{\"a\": [1, \"b\", true]}");
     var _ = Digest.ofUtf8(UUID.randomUUID().toString());
-    var _ = Table.parse("", "", "");
+    var _ = TomlTableReader.parse("", "", "");
   }
 
   /// Waits for the end, because two threads that initialise a library from different sides can

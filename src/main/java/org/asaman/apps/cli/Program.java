@@ -39,11 +39,11 @@ import org.asaman.apps.cli.legacy.Legacy;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.Help;
-import org.asaman.apps.cli.terminal.Version;
+import org.asaman.apps.cli.terminal.ProgramVersion;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Nearest;
+import org.asaman.formats.problem.SpellingSuggester;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.Secrets;
+import org.asaman.formats.problem.SecretRedactor;
 import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.snapshot.FileSnapshot;
 import picocli.CommandLine;
@@ -242,7 +242,7 @@ public final class Program implements CurrentProgram {
     CommandSpec command = commandLine.getCommandSpec();
     if (command.parent() == null) {
       command
-          .versionProvider(() -> new String[] {Version.text()})
+          .versionProvider(() -> new String[] {ProgramVersion.text()})
           .addOption(
               OptionSpec.builder("-V", "--version")
                   .versionHelp(true)
@@ -308,7 +308,7 @@ public final class Program implements CurrentProgram {
                     || Stream.of(use.split(" "))
                         .filter(part -> part.startsWith("--"))
                         .allMatch(known::contains))
-            .or(() -> Nearest.to(word, known))
+            .or(() -> SpellingSuggester.to(word, known))
             .map(use -> "use " + use + "; ")
             .orElse("");
     String what = option ? "unknown option '" : top ? "unknown command '" : "unknown argument '";
@@ -339,11 +339,11 @@ public final class Program implements CurrentProgram {
       Path report = Files.createTempFile("asaman-bug-", ".txt");
       StringWriter text = new StringWriter();
       try (PrintWriter writer = new PrintWriter(text)) {
-        writer.println(Version.text());
+        writer.println(ProgramVersion.text());
         writer.println("Java " + Runtime.version() + ", " + System.getProperty("os.name"));
         e.printStackTrace(writer);
       }
-      Files.write(report, Secrets.hide(text.toString()).getBytes(StandardCharsets.UTF_8));
+      Files.write(report, SecretRedactor.hide(text.toString()).getBytes(StandardCharsets.UTF_8));
       where = "; please report it with " + report;
     } catch (IOException _) {
       where = "";

@@ -4,8 +4,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.formats.config.ResultWord;
-import org.asaman.formats.requirements.ShellWords;
+import org.asaman.formats.config.ResultLabel;
+import org.asaman.formats.requirements.ShellTokenizer;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Screening;
@@ -46,14 +46,14 @@ record Advice(Optional<String> rebuild, Set<String> hints, Set<String> rules, bo
     String command =
         group.first().hasInputs(InputsUsed.Kind.PUBLISHED)
             ? "with a compiler installed, run asaman verify "
-                + group.first().artifact().release().map(ShellWords::quote).orElse("NAME==VERSION")
+                + group.first().artifact().release().map(ShellTokenizer::quote).orElse("NAME==VERSION")
                 + ". If that matches, accept the finding."
             : "run asaman verify without --quick.";
     return Optional.of("A rebuild may explain it: " + command).filter(_ -> rebuildMayHelp(group));
   }
 
   private static boolean rebuildMayHelp(WheelGroup group) {
-    return group.word() == ResultWord.UNEXPLAINED
+    return group.word() == ResultLabel.UNEXPLAINED
         || (group.repository().isPresent()
             && group.first().outcome() instanceof Screening
             && !group.files().stream().allMatch(Finding::expected));

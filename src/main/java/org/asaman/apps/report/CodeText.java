@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.proof.model.Excerpt;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
@@ -90,7 +90,7 @@ final class CodeText {
             .orElse("");
     long code = files.stream().filter(file -> file.role() != FileRole.DATA).count();
     return "and "
-        + Wording.count(files.size(), "more file")
+        + ProblemFormatter.count(files.size(), "more file")
         + (folder.isEmpty() ? "" : " in " + folder)
         + (code == 0 ? "" : ", " + code + " with code");
   }

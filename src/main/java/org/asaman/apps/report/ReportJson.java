@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.proof.compare.Comparison;
 import org.asaman.proof.compare.InputDifference;
 import org.asaman.proof.stress.FindingText;
@@ -87,7 +87,7 @@ public final class ReportJson {
     wheel.put(
         "naked", verdict.naked().orElse(List.of()).stream().map(ReportJson::finding).toList());
     wheel.put("notes", verdict.notes());
-    verdict.problem().ifPresent(problem -> wheel.put("problem", Wording.lines(problem)));
+    verdict.problem().ifPresent(problem -> wheel.put("problem", ProblemFormatter.lines(problem)));
     wheel.put("seconds", verdict.time().toMillis() / 1000.0);
     return wheel;
   }

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.FolderListing;
 import org.asaman.formats.project.RealPath;
-import org.asaman.formats.requirements.Origin;
+import org.asaman.formats.requirements.LineLocation;
 
 /// The lines that results point at. GitHub refuses a log with a result that has no file, and shows
 /// only files of the repository, named without links.
@@ -42,7 +42,7 @@ record SarifPlaces(Path root, Place project) {
   }
 
   /// Empty if the repository has no such file.
-  Optional<Place> of(Origin origin) {
+  Optional<Place> of(LineLocation origin) {
     return within(root, Path.of(origin.file()), Math.max(1, origin.line()));
   }
 
@@ -55,7 +55,7 @@ record SarifPlaces(Path root, Place project) {
 
   /// Leaves out the log that is being written, and the `.git` file of a work tree.
   private static List<Path> filesOf(Path folder) {
-    return Attempt.orEmpty(() -> FolderListing.entries(folder)).orElse(List.of()).stream()
+    return ExceptionTranslator.orEmpty(() -> FolderListing.entries(folder)).orElse(List.of()).stream()
         .filter(file -> !file.toString().matches(".*\\.(sarif|git)"))
         .toList();
   }

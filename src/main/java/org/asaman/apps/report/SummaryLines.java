@@ -1,6 +1,6 @@
 package org.asaman.apps.report;
 
-import static org.asaman.formats.problem.Wording.count;
+import static org.asaman.formats.problem.ProblemFormatter.count;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,9 +18,9 @@ import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.config.Accepted;
-import org.asaman.formats.config.AcceptedFile;
-import org.asaman.formats.config.ResultWord;
+import org.asaman.formats.config.AcceptedFinding;
+import org.asaman.formats.config.AcceptedFindingsFile;
+import org.asaman.formats.config.ResultLabel;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
@@ -113,7 +113,7 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
         .filter(wheel -> wheel.isAltered() && !Counts.isStray(wheel))
         .forEach(wheel -> lines.add("not the published file: " + wheel.subject()));
     for (DecidedWheel entry : run.entries()) {
-      ResultWord word = entry.result().outcome().word();
+      ResultLabel word = entry.result().outcome().word();
       entry.wheel().exceptions().forEach(one -> allowed(entry.result(), word, one));
     }
     all().forEach(this::yanked);
@@ -215,8 +215,8 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
 
   private String total() {
     boolean one = counts.wheels() == 1;
-    ResultWord best =
-        counts.screened() > 0 || run.coverage().quick() ? ResultWord.TRACED : ResultWord.MATCH;
+    ResultLabel best =
+        counts.screened() > 0 || run.coverage().quick() ? ResultLabel.TRACED : ResultLabel.MATCH;
     long good = counts.with(best);
     long copied = all().filter(wheel -> wheel.outcome().timesCopied()).count();
     String times = copied == 0 ? "" : " (" + copied + " except for timestamps)";
@@ -224,11 +224,11 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
     String others =
         counts.results().keySet().stream()
             .filter(word -> word != best)
-            .sorted(Comparator.comparing(word -> word != ResultWord.UNEXPLAINED))
+            .sorted(Comparator.comparing(word -> word != ResultLabel.UNEXPLAINED))
             .map(word -> counted(word, counts.with(word)))
             .collect(Collectors.joining(", "));
     String rest = (others.isEmpty() ? "" : "; " + others) + strays();
-    if (best == ResultWord.TRACED) {
+    if (best == ResultLabel.TRACED) {
       return "%s%s traced to %s source distribution, without a build%s"
           .formatted(good, ofAll, one ? "its" : "their", rest);
     }
@@ -250,7 +250,7 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
         + rest;
   }
 
-  private static String counted(ResultWord word, long count) {
+  private static String counted(ResultLabel word, long count) {
     return switch (word) {
       case DIFFERS -> count + (count == 1 ? " differs" : " differ");
       case MATCH -> count + (count == 1 ? " matches a rebuild" : " match a rebuild");
@@ -292,17 +292,17 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
 
   private void accepted() {
     Set<List<?>> findings = new HashSet<>();
-    Set<Accepted> used = new HashSet<>();
+    Set<AcceptedFinding> used = new HashSet<>();
     for (var one : run.entries().stream().flatMap(DecidedWheel::accepted).toList()) {
       findings.add(List.of(one.getValue().name(), one.getKey().subject()));
       used.add(one.getValue());
     }
-    long patterns = used.stream().filter(one -> one.subject() instanceof Accepted.Paths).count();
-    long packages = used.stream().map(Accepted::name).distinct().count();
+    long patterns = used.stream().filter(one -> one.subject() instanceof AcceptedFinding.Paths).count();
+    long packages = used.stream().map(AcceptedFinding::name).distinct().count();
     if (packages > 0) {
       String what = count(findings.size(), "finding") + " of " + count(packages, "package");
       String any = patterns == 0 ? "" : ", with " + count(patterns, "pattern") + " for any content";
-      lines.add("accepted in " + AcceptedFile.NAME + ": " + what + any);
+      lines.add("accepted in " + AcceptedFindingsFile.NAME + ": " + what + any);
     }
   }
 
@@ -321,8 +321,8 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
                   releases.size() - differing - unknown,
                   count(releases.size(), "release"),
                   releases.size() == 1 ? "its" : "their",
-                  differing == 0 ? "" : "; " + counted(ResultWord.DIFFERS, differing),
-                  unknown == 0 ? "" : "; " + counted(ResultWord.UNKNOWN, unknown)));
+                  differing == 0 ? "" : "; " + counted(ResultLabel.DIFFERS, differing),
+                  unknown == 0 ? "" : "; " + counted(ResultLabel.UNKNOWN, unknown)));
     }
     for (WheelGroup group : groups) {
       if (group.first().isComparedWithCommit() && group.decision().ruling() == Ruling.PASSES) {
@@ -332,7 +332,7 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
     }
   }
 
-  private void allowed(VerificationResult wheel, ResultWord word, VerifyConfig.Allowed exception) {
+  private void allowed(VerificationResult wheel, ResultLabel word, VerifyConfig.Allowed exception) {
     once("allowed: %s: %s (%s)".formatted(wheel.subject(), word, exception.reason()));
   }
 

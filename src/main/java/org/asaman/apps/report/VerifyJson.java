@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.asaman.formats.config.Accepted;
+import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.PathPattern;
-import org.asaman.formats.config.ResultWord;
+import org.asaman.formats.config.ResultLabel;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Finding;
@@ -74,7 +74,7 @@ public final class VerifyJson {
 
   /// @param wheels their places in the list of wheels
   record GroupJson(
-      List<Integer> wheels, ResultWord outcome, String summary, List<Preview.Line> preview) {
+      List<Integer> wheels, ResultLabel outcome, String summary, List<Preview.Line> preview) {
     static GroupJson of(WheelGroup group, Map<DecidedWheel, Integer> places) {
       return new GroupJson(
           group.wheels().stream().map(wheel -> places.getOrDefault(wheel, 0)).toList(),
@@ -109,8 +109,8 @@ public final class VerifyJson {
     }
   }
 
-  record AcceptedJson(Accepted.Check check, String member, String decision, String reason) {
-    static AcceptedJson of(Objection objection, Accepted by) {
+  record AcceptedJson(AcceptedFinding.Check check, String member, String decision, String reason) {
+    static AcceptedJson of(Objection objection, AcceptedFinding by) {
       return new AcceptedJson(
           objection.check(),
           objection.finding().map(Finding::member).orElse(""),
@@ -121,7 +121,7 @@ public final class VerifyJson {
 
   record DecidedJson(
       @JsonUnwrapped ResultJson wheel,
-      ResultWord outcome,
+      ResultLabel outcome,
       List<NoteJson> notes,
       List<NoteJson> news,
       List<AcceptedJson> accepted,
@@ -155,7 +155,7 @@ public final class VerifyJson {
 
   record ExceptionJson(
       @JsonProperty("package") String subject,
-      ResultWord result,
+      ResultLabel result,
       Optional<String> sha256,
       String reason,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> paths) {

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.problem.Printable;
-import org.asaman.formats.requirements.Origin;
+import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.requirements.LineLocation;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Preview;
 
@@ -51,7 +51,7 @@ public final class VerifyMarkdown {
 
     paragraph("### " + code(group.subject()) + ": " + group.word());
     String place =
-        Stream.concat(group.listedAt().map(Origin::toString).stream(), Stream.of(group.names()))
+        Stream.concat(group.listedAt().map(LineLocation::toString).stream(), Stream.of(group.names()))
             .filter(part -> !part.isEmpty())
             .map(VerifyMarkdown::code)
             .collect(Collectors.joining(", "));
@@ -140,7 +140,7 @@ public final class VerifyMarkdown {
 
   /// Renderers limit the length of a fence, so long runs of backticks are broken up.
   private static String visible(String line) {
-    return Printable.of(Printable.cut(line, 2000))
+    return PrintableText.of(PrintableText.cut(line, 2000))
         .replace("`".repeat(16), "`".repeat(15) + "\\u0060");
   }
 

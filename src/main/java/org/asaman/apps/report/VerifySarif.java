@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.Printable;
-import org.asaman.formats.problem.Wording;
-import org.asaman.formats.requirements.Origin;
+import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.requirements.LineLocation;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Fact;
 import org.asaman.proof.model.FileRole;
@@ -86,7 +86,7 @@ public final class VerifySarif {
       message(
           notes.addObject(),
           "warning",
-          List.of("left out: " + Wording.count(omitted, "result") + "; --json FILE has all"));
+          List.of("left out: " + ProblemFormatter.count(omitted, "result") + "; --json FILE has all"));
     }
     run.putArray("results").addAll(shown.stream().map(Alert::result).toList());
     return ReportJson.text(log);
@@ -120,7 +120,7 @@ public final class VerifySarif {
   private void review(SettingChange change) {
     ObjectNode result =
         JsonMapper.shared().createObjectNode().put("ruleId", SarifRule.LOOSENED.id());
-    Optional<SarifPlaces.Place> place = places.of(new Origin(change.file(), 1));
+    Optional<SarifPlaces.Place> place = places.of(new LineLocation(change.file(), 1));
     String where = place.isPresent() ? "" : " in " + change.file();
     message(result, "warning", List.of(change.sentence() + where));
     place(result.putArray("locations").addObject(), place);
@@ -178,7 +178,7 @@ public final class VerifySarif {
 
   private void result(WheelGroup group, SarifRule rule, Item item) {
     Artifact artifact = group.artifact();
-    Optional<Origin> listedAt = group.listedAt();
+    Optional<LineLocation> listedAt = group.listedAt();
     Optional<SarifPlaces.Place> place = listedAt.flatMap(places::of);
     ObjectNode result = JsonMapper.shared().createObjectNode().put("ruleId", rule.id());
     List<String> lines = new ArrayList<>();
@@ -190,12 +190,12 @@ public final class VerifySarif {
     listedAt.filter(_ -> place.isEmpty()).ifPresent(origin -> lines.add("listed at " + origin));
     lines.addAll(item.code());
     Advice.rebuildHint(group).ifPresent(lines::add);
-    message(result, "error", lines.stream().map(line -> Printable.cut(line, WIDTH)).toList());
+    message(result, "error", lines.stream().map(line -> PrintableText.cut(line, WIDTH)).toList());
     ObjectNode location = result.putArray("locations").addObject();
     location
         .putArray("logicalLocations")
         .addObject()
-        .put("name", Printable.of(artifact.subject()))
+        .put("name", PrintableText.of(artifact.subject()))
         .put("kind", "package");
     place(location, place);
     identify(
@@ -227,7 +227,7 @@ public final class VerifySarif {
 
   /// In a SARIF message, brackets make links and braces make placeholders.
   private static void message(ObjectNode owner, String level, List<String> lines) {
-    String text = lines.stream().map(Printable::of).collect(Collectors.joining("\n"));
+    String text = lines.stream().map(PrintableText::of).collect(Collectors.joining("\n"));
     owner
         .put("level", level)
         .putObject("message")

@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.asaman.formats.config.Accepted;
-import org.asaman.formats.config.ResultWord;
-import org.asaman.formats.problem.Wording;
-import org.asaman.formats.requirements.Origin;
+import org.asaman.formats.config.AcceptedFinding;
+import org.asaman.formats.config.ResultLabel;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.requirements.LineLocation;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Finding;
@@ -35,7 +35,7 @@ import org.asaman.proof.policy.Ruling;
 public record WheelGroup(
     List<DecidedWheel> wheels,
     Decision<?> decision,
-    ResultWord word,
+    ResultLabel word,
     String summary,
     List<Finding> files) {
   static final Comparator<WheelGroup> WORST_FIRST =
@@ -107,7 +107,7 @@ public record WheelGroup(
     Decision<WheelOutcome> decision = same.getFirst().wheel();
     List<Finding> files = new ArrayList<>(decision.open().withoutNotes());
     decision.review().open().stream()
-        .filter(one -> one.check() == Accepted.Check.UPDATE)
+        .filter(one -> one.check() == AcceptedFinding.Check.UPDATE)
         .forEach(one -> one.finding().ifPresent(files::add));
     files.removeIf(
         one -> wheel.result() == Result.DIFFERS && one.concern().result() == Result.REPACKED);
@@ -155,9 +155,9 @@ public record WheelGroup(
   }
 
   private boolean differs() {
-    return Set.of(ResultWord.DIFFERS, ResultWord.UNEXPLAINED, ResultWord.REPOSITORY_DIFFERS)
+    return Set.of(ResultLabel.DIFFERS, ResultLabel.UNEXPLAINED, ResultLabel.REPOSITORY_DIFFERS)
             .contains(word)
-        || (word == ResultWord.UNKNOWN && !first().deepestCheck().withoutNotes().isEmpty());
+        || (word == ResultLabel.UNKNOWN && !first().deepestCheck().withoutNotes().isEmpty());
   }
 
   VerificationResult first() {
@@ -172,7 +172,7 @@ public record WheelGroup(
     return first().subject();
   }
 
-  Optional<Origin> listedAt() {
+  Optional<LineLocation> listedAt() {
     return first().listedAt();
   }
 
@@ -181,7 +181,7 @@ public record WheelGroup(
     return repository().isEmpty()
         && first().has(Cause.NO_SDIST)
         && files.isEmpty()
-        && word == ResultWord.UNKNOWN
+        && word == ResultLabel.UNKNOWN
         && !isUnconfirmed();
   }
 
@@ -238,7 +238,7 @@ public record WheelGroup(
         wheels.size() == 1
             ? ""
             : " and "
-                + Wording.count(wheels.size() - 1, "more wheel")
+                + ProblemFormatter.count(wheels.size() - 1, "more wheel")
                 + (wheels.stream().map(one -> of(List.of(one)).key()).distinct().count() > 1
                         && !files.isEmpty()
                     ? ", whose findings are not all the same; -v shows each"

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.resource.Resource;
@@ -161,7 +161,7 @@ record Api(Wheels wheels, Catalogue catalogue) {
       if (!(e.problem() instanceof Problem.NotFound)) {
         throw e;
       }
-      refuse(answer, Status.NOT_FOUND_404, Wording.oneLine(e.problem()));
+      refuse(answer, Status.NOT_FOUND_404, ProblemFormatter.oneLine(e.problem()));
     } catch (IllegalArgumentException e) {
       refuse(answer, Status.NOT_FOUND_404, String.valueOf(e.getMessage()));
     }

@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
@@ -23,8 +23,8 @@ import org.asaman.formats.requirements.ProjectName;
 record Downloads(
     Catalogue catalogue,
     ServePolicy policy,
-    PackageIndex index,
-    Store store,
+    IndexClient index,
+    CacheStore store,
     Wheels wheels,
     Log log,
     Map<Digest, Path> checked) {

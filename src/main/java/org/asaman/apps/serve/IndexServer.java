@@ -31,12 +31,12 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.proof.model.Dependency;
@@ -76,8 +76,8 @@ public final class IndexServer implements AutoCloseable {
   public record Parts(
       Wheels wheels,
       Jobs verifier,
-      PackageIndex index,
-      Store store,
+      IndexClient index,
+      CacheStore store,
       Path evidence,
       String program,
       int jobs,
@@ -132,7 +132,7 @@ public final class IndexServer implements AutoCloseable {
     routing.error(
         AsamanException.class,
         (_, answer, e) ->
-            Answers.refuse(answer, Status.BAD_GATEWAY_502, Wording.oneLine(e.problem())));
+            Answers.refuse(answer, Status.BAD_GATEWAY_502, ProblemFormatter.oneLine(e.problem())));
     routing.error(
         RuntimeException.class,
         (request, answer, e) -> {
@@ -249,7 +249,7 @@ public final class IndexServer implements AutoCloseable {
   }
 
   /// Looks for new releases of all that is known.
-  private void watch(Store store, Log log) {
+  private void watch(CacheStore store, Log log) {
     try {
       while (true) {
         Thread.sleep(WATCH);

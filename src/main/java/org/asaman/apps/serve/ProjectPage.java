@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.index.Project;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.IndexProjectListing;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
@@ -43,7 +43,7 @@ record ProjectPage(byte[] packed, String tag) {
   }
 
   /// @param yanked why files shall be left alone
-  static ProjectPage of(Project project, Map<DistributionFile, String> yanked, String type) {
+  static ProjectPage of(IndexProjectListing project, Map<DistributionFile, String> yanked, String type) {
     return ofText(type.equals(JSON) ? json(project, yanked) : html(project, yanked));
   }
 
@@ -91,7 +91,7 @@ record ProjectPage(byte[] packed, String tag) {
     return page;
   }
 
-  private static String json(Project project, Map<DistributionFile, String> yanked) {
+  private static String json(IndexProjectListing project, Map<DistributionFile, String> yanked) {
     ObjectNode page = page();
     page.put("name", project.name().value());
     project
@@ -121,7 +121,7 @@ record ProjectPage(byte[] packed, String tag) {
       file.metadata()
           .ifPresent(hash -> entry.putObject("core-metadata").put(hash.algorithm(), hash.hex()));
       file.provenance()
-          .flatMap(PackageIndex::publicUrl)
+          .flatMap(IndexClient::publicUrl)
           .ifPresent(url -> entry.put("provenance", url.toString()));
       Optional<String> why = yanked(file, yanked);
       if (why.filter(text -> !text.isEmpty()).isPresent()) {
@@ -133,7 +133,7 @@ record ProjectPage(byte[] packed, String tag) {
     return page.toString();
   }
 
-  private static String html(Project project, Map<DistributionFile, String> yanked) {
+  private static String html(IndexProjectListing project, Map<DistributionFile, String> yanked) {
     String status =
         project
             .status()
@@ -161,7 +161,7 @@ record ProjectPage(byte[] packed, String tag) {
   }
 
   private static String link(
-      Project project, DistributionFile file, Map<DistributionFile, String> yanked) {
+      IndexProjectListing project, DistributionFile file, Map<DistributionFile, String> yanked) {
     String url = url(project.name(), file);
     String hash =
         file.hashes().stream()
@@ -177,7 +177,7 @@ record ProjectPage(byte[] packed, String tag) {
         + attribute("data-core-metadata", file.metadata().map(ProjectPage::pair))
         + attribute(
             "data-provenance",
-            file.provenance().flatMap(PackageIndex::publicUrl).map(URI::toString))
+            file.provenance().flatMap(IndexClient::publicUrl).map(URI::toString))
         + ">"
         + escaped(file.filename())
         + "</a><br>\n";

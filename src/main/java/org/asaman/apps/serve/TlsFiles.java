@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 
 /// A certificate with those that vouch for it, and its key, in one PEM file or in two.
 record TlsFiles(Path certificate, Path key) {
@@ -76,7 +76,7 @@ record TlsFiles(Path certificate, Path key) {
   }
 
   private static Stream<MatchResult> blocks(Path file) {
-    return Attempt.read(
+    return ExceptionTranslator.read(
         file, () -> BLOCK.matcher(Files.readString(file, StandardCharsets.ISO_8859_1)).results());
   }
 }

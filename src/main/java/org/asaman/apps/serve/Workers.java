@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.SetupException;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.RepositoryOutcome;
@@ -30,7 +30,7 @@ final class Workers implements AutoCloseable {
 
   private final Wheels wheels;
   private final Jobs verifier;
-  private final Store store;
+  private final CacheStore store;
   private final Log log;
   private final List<Thread> threads = new ArrayList<>();
   private final List<String> names = new ArrayList<>();
@@ -38,7 +38,7 @@ final class Workers implements AutoCloseable {
   /// An interruption alone may get lost in a library.
   private volatile boolean ended;
 
-  Workers(Wheels wheels, Jobs verifier, Store store, Log log, int count) {
+  Workers(Wheels wheels, Jobs verifier, CacheStore store, Log log, int count) {
     this.wheels = wheels;
     this.verifier = verifier;
     this.store = store;
@@ -123,12 +123,12 @@ final class Workers implements AutoCloseable {
         return;
       }
     } catch (AsamanException e) {
-      why = Wording.oneLine(e.problem());
+      why = ProblemFormatter.oneLine(e.problem());
       // What it says of the wheel itself is no exception but a report.
       mayPass = !wheel.isSource() || e.problem().mayPass();
     } catch (SetupException e) {
       // It says nothing about the wheel, which waits until the machine is repaired.
-      String reason = Wording.oneLine(e.fault().problem());
+      String reason = ProblemFormatter.oneLine(e.fault().problem());
       write(() -> wheels.postpone(wheel, name, Duration.ofMinutes(10), reason));
       return;
     } catch (CancellationException e) {

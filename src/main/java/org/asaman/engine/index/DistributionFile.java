@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -146,7 +146,7 @@ public record DistributionFile(
   public Optional<Version> version(ProjectName project) {
     String[] parts = filename.split("-", 3); // PEP 427: in a wheel neither part holds a dash
     return !isWheel()
-        ? Sdist.of(this, project).map(Sdist::version)
+        ? SdistCandidate.of(this, project).map(SdistCandidate::version)
         : parts.length == 3 && ProjectName.normalise(parts[0]).equals(project.value())
             ? Version.tryParse(parts[1])
             : Optional.empty();
@@ -188,7 +188,7 @@ public record DistributionFile(
 
   /// Empty for an algorithm that is not used, and for what is no hash.
   static Optional<Hash> hash(String algorithm, String hex) {
-    return Attempt.parse(() -> Hash.parse(algorithm + ":" + hex));
+    return ExceptionTranslator.parse(() -> Hash.parse(algorithm + ":" + hex));
   }
 
   /// The same file, which must have this hash too.

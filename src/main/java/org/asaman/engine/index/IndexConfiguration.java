@@ -1,17 +1,17 @@
 package org.asaman.engine.index;
 
-import org.asaman.engine.index.auth.Credentials;
+import org.asaman.engine.index.auth.CredentialProvider;
 import org.asaman.engine.index.auth.Keyring;
 import org.asaman.engine.index.auth.Netrc;
-import org.asaman.engine.index.auth.UvLogins;
+import org.asaman.engine.index.auth.UvCredentialStore;
 import org.asaman.engine.index.http.CaCertificates;
 import org.asaman.engine.index.http.ConnectionSettings;
 import org.asaman.engine.index.http.TrustedHosts;
 import org.asaman.engine.index.http.Urls;
-import org.asaman.engine.index.settings.Index;
-import org.asaman.engine.index.settings.IndexAccess;
+import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.IndexAuthPolicy;
 import org.asaman.engine.index.settings.IndexOptions;
-import org.asaman.engine.index.settings.IndexRoutes;
+import org.asaman.engine.index.settings.IndexRouter;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 /// `indexes` are in the order in which they are asked; `notTaken` holds lines that say what of
 /// pip's configuration is not used.
 public record IndexConfiguration(
-    List<Index> indexes,
+    List<IndexUrl> indexes,
     CaCertificates trust,
     Optional<Path> clientCert,
     Optional<URI> proxy,
@@ -38,7 +38,7 @@ public record IndexConfiguration(
     boolean noIndex,
     List<URI> findLinks,
     List<String> notTaken,
-    IndexRoutes routes,
+    IndexRouter routes,
     Keyring keyring)
     implements ConnectionSettings {
   /// pip's own defaults.
@@ -48,7 +48,7 @@ public record IndexConfiguration(
   static final int RETRIES = 5;
 
   /// Only the given indexes, with pip's defaults for everything else.
-  public static IndexConfiguration of(Index... indexes) {
+  public static IndexConfiguration of(IndexUrl... indexes) {
     return new IndexConfiguration(
         List.of(indexes),
         CaCertificates.USUAL,
@@ -60,14 +60,14 @@ public record IndexConfiguration(
         /* noIndex= */ false,
         List.of(),
         List.of(),
-        IndexRoutes.NONE,
+        IndexRouter.NONE,
         Keyring.NONE);
   }
 
   /// This configuration with what the user said over it: an index replaces pip's own and its extra
   /// ones, everything else is added.
   public IndexConfiguration with(IndexOptions options) {
-    List<Index> asked = new ArrayList<>();
+    List<IndexUrl> asked = new ArrayList<>();
     if (!options.noIndex()) {
       options.index().ifPresentOrElse(asked::add, () -> asked.addAll(indexes));
       asked.addAll(options.extraIndexes());
@@ -92,7 +92,7 @@ public record IndexConfiguration(
   public IndexConfiguration withLogins(Map<String, String> environment) {
     Netrc netrc = Netrc.of(environment);
     return new IndexConfiguration(
-        indexes.stream().map(index -> new Index(keyring.into(netrc.into(index.url())))).toList(),
+        indexes.stream().map(index -> new IndexUrl(keyring.into(netrc.into(index.url())))).toList(),
         trust,
         clientCert,
         proxy,
@@ -117,14 +117,14 @@ public record IndexConfiguration(
   public boolean needsRouting() {
     return !noIndex
         && (!routes.shown().isEmpty()
-            || indexes.stream().anyMatch(Index::flat)
+            || indexes.stream().anyMatch(IndexUrl::flat)
             || routes.sources().stream()
-                .anyMatch(source -> !source.access().equals(IndexAccess.USUAL)));
+                .anyMatch(source -> !source.access().equals(IndexAuthPolicy.USUAL)));
   }
 
   /// Whether `uv auth login` has stored a login for one of the indexes.
   public boolean hasStoredLogin(Map<String, String> environment) {
-    UvLogins stored = new UvLogins(environment);
+    UvCredentialStore stored = new UvCredentialStore(environment);
     return indexes.stream().anyMatch(index -> stored.authorization(index.url(), "").isPresent());
   }
 
@@ -139,13 +139,13 @@ public record IndexConfiguration(
   /// The same for one more place that the user named. It gets their login, as an index does.
   public IndexConfiguration alsoAt(URI place) {
     return routed(
-        Stream.concat(Stream.of(place).filter(Urls::isWeb).map(Index::new), indexes.stream())
+        Stream.concat(Stream.of(place).filter(Urls::isWeb).map(IndexUrl::new), indexes.stream())
             .toList(),
         routes,
         keyring);
   }
 
-  IndexConfiguration routed(List<Index> general, IndexRoutes rules, Keyring logins) {
+  IndexConfiguration routed(List<IndexUrl> general, IndexRouter rules, Keyring logins) {
     return new IndexConfiguration(
         general.stream().map(rules::withLogin).distinct().toList(),
         trust,
@@ -171,10 +171,10 @@ public record IndexConfiguration(
         .toList();
   }
 
-  public Credentials credentials(Map<String, String> environment) {
+  public CredentialProvider credentials(Map<String, String> environment) {
     Stream<URI> indexUrls =
-        Stream.concat(indexes.stream(), routes.indexes(_ -> true).stream()).map(Index::url);
-    return new Credentials(
+        Stream.concat(indexes.stream(), routes.indexes(_ -> true).stream()).map(IndexUrl::url);
+    return new CredentialProvider(
         Stream.concat(indexUrls, findLinks.stream()).toList(), routes, keyring, environment);
   }
 }

@@ -1,6 +1,6 @@
 package org.asaman.engine.index;
 
-import org.asaman.engine.index.settings.Index;
+import org.asaman.engine.index.settings.IndexUrl;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 
 /// Serves a resolver on the loopback address, so that its requests go through asaman's client. A
 /// random path keeps other users of the machine out.
@@ -36,7 +36,7 @@ public final class LoopbackServer implements AutoCloseable {
       throw new AsamanException(
           new Problem.BadTool(
               resolver,
-              "needs a port on the loopback address (" + Wording.why(e) + ")",
+              "needs a port on the loopback address (" + ProblemFormatter.why(e) + ")",
               "allow local connections"),
           e);
     }
@@ -56,8 +56,8 @@ public final class LoopbackServer implements AutoCloseable {
     server.start();
   }
 
-  public Index address() {
-    return Index.of("http://127.0.0.1:" + server.getAddress().getPort() + secret);
+  public IndexUrl address() {
+    return IndexUrl.of("http://127.0.0.1:" + server.getAddress().getPort() + secret);
   }
 
   /// The first error of the servers behind it.

@@ -3,12 +3,12 @@ package org.asaman.engine.index;
 import org.asaman.engine.index.auth.Keyring;
 import org.asaman.engine.index.http.CaCertificates;
 import org.asaman.engine.index.http.HttpProxy;
-import org.asaman.engine.index.settings.Index;
+import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.IndexOptions;
-import org.asaman.engine.index.settings.IndexRoutes;
-import org.asaman.engine.index.settings.IndexSource;
+import org.asaman.engine.index.settings.IndexRouter;
+import org.asaman.engine.index.settings.ConfiguredIndex;
 import org.asaman.engine.index.settings.PipSettings;
-import org.asaman.engine.index.settings.ToolSettings;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,11 +17,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.host.process.Site;
+import org.asaman.engine.host.process.ExecutionContext;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.host.cache.HostFiles;
+import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.snapshot.FileSnapshot;
 
@@ -42,7 +42,7 @@ public final class PipConfiguration {
   /// The configuration of an interpreter. If it has neither pip nor a file for pip, that of the
   /// `python3` on PATH applies.
   public static PipConfiguration of(
-      Optional<Interpreter> python, Map<String, String> environment, HostFiles files) {
+      Optional<Interpreter> python, Map<String, String> environment, HostFileCache files) {
     return new PipConfiguration(
         python
             .filter(one ->
@@ -54,13 +54,13 @@ public final class PipConfiguration {
 
   /// The configuration of an interpreter that may not exist.
   public static PipConfiguration of(String python, Map<String, String> environment) {
-    return of(find(python, environment, HostFiles.read()), environment, HostFiles.read());
+    return of(find(python, environment, HostFileCache.read()), environment, HostFileCache.read());
   }
 
   private static Optional<Interpreter> find(
-      String python, Map<String, String> environment, HostFiles files) {
+      String python, Map<String, String> environment, HostFileCache files) {
     // The files of the user and of the system still apply.
-    return Attempt.get(() -> Interpreter.probe(python, environment, Site.HOST, files));
+    return ExceptionTranslator.get(() -> Interpreter.probe(python, environment, ExecutionContext.HOST, files));
   }
 
   private static Path pip(Interpreter python) {
@@ -78,24 +78,24 @@ public final class PipConfiguration {
   /// Applies the user's options to pip's settings.
   ///
   /// @param publicIndex is called only if it is needed
-  public IndexConfiguration with(IndexOptions options, Supplier<Index> publicIndex) {
-    List<IndexSource> sources = new ArrayList<>();
+  public IndexConfiguration with(IndexOptions options, Supplier<IndexUrl> publicIndex) {
+    List<ConfiguredIndex> sources = new ArrayList<>();
     if (!options.noIndex()) {
-      for (IndexSource source :
-          options.sources().isEmpty() ? List.of(IndexSource.FALLBACK) : options.sources()) {
+      for (ConfiguredIndex source :
+          options.sources().isEmpty() ? List.of(ConfiguredIndex.FALLBACK) : options.sources()) {
         if (source.index().filter(index -> !index.equals(publicIndex.get())).isEmpty()) {
           fallback(options, publicIndex).forEach(index -> sources.add(source.at(index)));
-        } else if (source.role() == IndexSource.Role.MAIN && options.index().isPresent()) {
+        } else if (source.role() == ConfiguredIndex.Role.MAIN && options.index().isPresent()) {
           sources.add(source.loginOnly().pinning(source.pinned()));
         } else {
           sources.add(source);
         }
       }
     }
-    IndexRoutes routes = new IndexRoutes(sources);
+    IndexRouter routes = new IndexRouter(sources);
     IndexConfiguration named = reaching(List.of()).with(options);
-    List<Index> general =
-        new ArrayList<>(routes.indexes(source -> source.role() != IndexSource.Role.EXPLICIT));
+    List<IndexUrl> general =
+        new ArrayList<>(routes.indexes(source -> source.role() != ConfiguredIndex.Role.EXPLICIT));
     general.addAll(named.indexes());
     boolean disabled = settings.text("keyring-provider").equals(Optional.of("disabled"));
     return named.routed(
@@ -103,7 +103,7 @@ public final class PipConfiguration {
   }
 
   /// The indexes that stand in for the public one.
-  private List<Index> fallback(IndexOptions options, Supplier<Index> publicIndex) {
+  private List<IndexUrl> fallback(IndexOptions options, Supplier<IndexUrl> publicIndex) {
     return options
         .index()
         .map(List::of)
@@ -115,9 +115,9 @@ public final class PipConfiguration {
   }
 
   /// An index for `pip install` wins over the public one, even if a file names that.
-  private Index mainIndex(Supplier<Index> publicIndex) {
+  private IndexUrl mainIndex(Supplier<IndexUrl> publicIndex) {
     Optional<String> named = settings.text("index-url");
-    Index downloading = named.map(PipConfiguration::index).orElseGet(publicIndex);
+    IndexUrl downloading = named.map(PipConfiguration::index).orElseGet(publicIndex);
     return settings
         .forInstall("index-url")
         .filter(url -> !named.equals(Optional.of(url)) && downloading.equals(publicIndex.get()))
@@ -126,9 +126,9 @@ public final class PipConfiguration {
   }
 
   /// pip's `find-links` is left out: the files there would decide about build tools.
-  IndexConfiguration reaching(List<Index> indexes) {
+  IndexConfiguration reaching(List<IndexUrl> indexes) {
     int most = IndexConfiguration.RETRIES;
-    ToolSettings uv = new ToolSettings(Path.of(""), environment, Map.of());
+    ManagerSettingsReader uv = new ManagerSettingsReader(Path.of(""), environment, Map.of());
     return new IndexConfiguration(
         indexes,
         trust(),
@@ -151,13 +151,13 @@ public final class PipConfiguration {
         settings.flag("no-index")
             ? List.of("pip's configured no-index is not used; pass --no-index to use it")
             : List.of(),
-        IndexRoutes.NONE,
+        IndexRouter.NONE,
         Keyring.NONE);
   }
 
-  private static Index index(String url) {
+  private static IndexUrl index(String url) {
     try {
-      return Index.of(url);
+      return IndexUrl.of(url);
     } catch (IllegalArgumentException e) {
       throw new AsamanException(
           new Problem.Usage(

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.requirements.ArchiveName;
+import org.asaman.formats.requirements.ArchiveExtensions;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.Prereleases;
@@ -19,34 +19,34 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.SpecifierSet;
-import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
 
 /// Finds the source distribution that is meant, and fetches it.
-public record SdistFinder(PackageIndex index) {
+public record SdistFinder(IndexClient index) {
   /// A release has one or two; an index may list any number.
   private static final int MOST_FETCHED = 10;
 
   /// How many files or versions a message names.
   private static final int SHOWN = 5;
 
-  private static final Comparator<Sdist> BEST_FIRST =
-      Comparator.comparing((Sdist sdist) -> sdist.version(), Comparator.reverseOrder())
-          .thenComparingInt(Sdist::preference);
+  private static final Comparator<SdistCandidate> BEST_FIRST =
+      Comparator.comparing((SdistCandidate sdist) -> sdist.version(), Comparator.reverseOrder())
+          .thenComparingInt(SdistCandidate::preference);
 
   /// The sdists of exactly this version that may have a listed hash, best first: one or more if the
   /// index states hashes of the kinds listed, else all of the version, which must be fetched to
   /// know. `--find-links` is looked at first, and no index is asked if that is enough.
-  public List<Sdist> pinned(ProjectName project, Version version, List<Hash> hashes) {
+  public List<SdistCandidate> pinned(ProjectName project, Version version, List<Hash> hashes) {
     List<DistributionFile> linked = index.linked(project);
-    List<Sdist> sure = having(sdists(linked, project, version), hashes);
+    List<SdistCandidate> sure = having(sdists(linked, project, version), hashes);
     if (!sure.isEmpty()) {
       return sure;
     }
-    Project found = required(project);
-    List<Sdist> all = sdists(found.files(), project, version);
-    List<Sdist> stated = having(all, hashes);
-    List<Sdist> candidates =
+    IndexProjectListing found = required(project);
+    List<SdistCandidate> all = sdists(found.files(), project, version);
+    List<SdistCandidate> stated = having(all, hashes);
+    List<SdistCandidate> candidates =
         stated.isEmpty()
             ? all.stream().filter(sdist -> sdist.file().mayHave(hashes)).toList()
             : stated;
@@ -59,20 +59,20 @@ public record SdistFinder(PackageIndex index) {
   /// The sdist that pip would choose where no version is pinned: the newest that the specifier and
   /// the interpreter allow; none that was yanked, and prereleases only if asked for or if there is
   /// nothing else.
-  public Sdist choose(
+  public SdistCandidate choose(
       ProjectName project,
       SpecifierSet specifier,
       Prereleases prereleases,
       Version python,
       List<Hash> hashes) {
-    Project found = required(project);
-    List<Sdist> fitting = fitting(found, python, file -> file.mayHave(hashes));
+    IndexProjectListing found = required(project);
+    List<SdistCandidate> fitting = fitting(found, python, file -> file.mayHave(hashes));
     return best(fitting, specifier, prereleases)
         .orElseThrow(() -> new AsamanException(whyNone(found, specifier, fitting)));
   }
 
   /// The same among the files that were uploaded before a moment.
-  public Optional<Sdist> newest(
+  public Optional<SdistCandidate> newest(
       ProjectName project, SpecifierSet specifier, Version python, Instant before) {
     return index
         .project(project)
@@ -83,30 +83,30 @@ public record SdistFinder(PackageIndex index) {
                 Prereleases.IF_NEEDED));
   }
 
-  private static List<Sdist> fitting(
-      Project project, Version python, Predicate<DistributionFile> wanted) {
+  private static List<SdistCandidate> fitting(
+      IndexProjectListing project, Version python, Predicate<DistributionFile> wanted) {
     return project.files().stream()
         .filter(file -> file.yanked().isEmpty() && file.isFor(python))
         .filter(wanted)
-        .flatMap(file -> Sdist.of(file, project.name()).stream())
+        .flatMap(file -> SdistCandidate.of(file, project.name()).stream())
         .sorted(BEST_FIRST)
         .toList();
   }
 
-  private static Optional<Sdist> best(
-      List<Sdist> sdists, SpecifierSet specifier, Prereleases prereleases) {
+  private static Optional<SdistCandidate> best(
+      List<SdistCandidate> sdists, SpecifierSet specifier, Prereleases prereleases) {
     return specifier
-        .pick(sdists.stream().map(Sdist::version).toList(), prereleases)
+        .pick(sdists.stream().map(SdistCandidate::version).toList(), prereleases)
         .flatMap(version -> ofVersion(sdists, version).findFirst());
   }
 
-  public record Fetched(Sdist sdist, Digest content) {}
+  public record Fetched(SdistCandidate sdist, Digest content) {}
 
   /// Fetches the first of the candidates that has an expected hash; only the best few are tried.
-  public Fetched fetch(List<Sdist> candidates, List<Hash> expected, Store store) {
+  public Fetched fetch(List<SdistCandidate> candidates, List<Hash> expected, CacheStore store) {
     int last = Math.min(candidates.size(), MOST_FETCHED) - 1;
     for (int i = 0; ; i++) {
-      Sdist sdist = candidates.get(i);
+      SdistCandidate sdist = candidates.get(i);
       try {
         return new Fetched(sdist, index.download(sdist.file(), expected, store));
       } catch (AsamanException e) {
@@ -117,7 +117,7 @@ public record SdistFinder(PackageIndex index) {
     }
   }
 
-  private Project required(ProjectName project) {
+  private IndexProjectListing required(ProjectName project) {
     return index
         .project(project)
         .orElseThrow(() ->
@@ -125,34 +125,34 @@ public record SdistFinder(PackageIndex index) {
                 project.value(), index.places(), "check its name and which index is configured"));
   }
 
-  private static List<Sdist> sdists(
+  private static List<SdistCandidate> sdists(
       List<DistributionFile> files, ProjectName project, Version version) {
-    Stream<Sdist> sdists = files.stream().flatMap(file -> Sdist.of(file, project).stream());
+    Stream<SdistCandidate> sdists = files.stream().flatMap(file -> SdistCandidate.of(file, project).stream());
     return ofVersion(sdists.toList(), version).sorted(BEST_FIRST).toList();
   }
 
   /// As in pip, 1.0 may also be 1.0+local.
-  private static Stream<Sdist> ofVersion(List<Sdist> sdists, Version version) {
+  private static Stream<SdistCandidate> ofVersion(List<SdistCandidate> sdists, Version version) {
     SpecifierSet pin = SpecifierSet.pinnedTo(version);
     return sdists.stream().filter(sdist -> pin.contains(sdist.version()));
   }
 
-  private static List<Sdist> having(List<Sdist> sdists, List<Hash> hashes) {
+  private static List<SdistCandidate> having(List<SdistCandidate> sdists, List<Hash> hashes) {
     return sdists.stream().filter(sdist -> sdist.file().has(hashes)).toList();
   }
 
   /// What cannot be read forbids nothing, as with pip.
   public static boolean allows(String requiresPython, Version python) {
-    return Attempt.parse(() -> SpecifierSet.parse(requiresPython).contains(python)).orElse(true);
+    return ExceptionTranslator.parse(() -> SpecifierSet.parse(requiresPython).contains(python)).orElse(true);
   }
 
   /// The names of the wheels that a line allows. The index is asked only if the line names no
   /// files.
   public List<String> wheels(RequirementLine line) {
-    if (!line.files().isEmpty() || !(line.target() instanceof Target.Named(Requirement named))) {
+    if (!line.files().isEmpty() || !(line.target() instanceof RequirementTarget.Named(Requirement named))) {
       return Stream.concat(
               line.target().fileName().stream(), line.files().stream().map(LockedFile::name))
-          .filter(ArchiveName::isWheel)
+          .filter(ArchiveExtensions::isWheel)
           .toList();
     }
     Predicate<DistributionFile> allowed =
@@ -178,7 +178,7 @@ public record SdistFinder(PackageIndex index) {
 
   /// Why nothing is taken of a version that has these sdists.
   private static Problem whyNone(
-      Project project, Version version, List<Sdist> sdists, List<Hash> listed) {
+      IndexProjectListing project, Version version, List<SdistCandidate> sdists, List<Hash> listed) {
     String subject = project.name().value() + " " + version;
     List<DistributionFile> wheels =
         project.files().stream()
@@ -213,9 +213,9 @@ public record SdistFinder(PackageIndex index) {
                 + takeWheel(project.name().value()));
   }
 
-  private static Problem whyNone(Project project, SpecifierSet specifier, List<Sdist> fitting) {
+  private static Problem whyNone(IndexProjectListing project, SpecifierSet specifier, List<SdistCandidate> fitting) {
     Stream<Version> versions =
-        fitting.stream().map(Sdist::version).distinct().sorted(Comparator.reverseOrder());
+        fitting.stream().map(SdistCandidate::version).distinct().sorted(Comparator.reverseOrder());
     return new Problem.NotFound(
         "a source distribution of " + (project.name().value() + " " + specifier).strip(),
         project.from(),

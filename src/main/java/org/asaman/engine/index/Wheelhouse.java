@@ -1,8 +1,8 @@
 package org.asaman.engine.index;
 
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.host.concurrent.Once;
-import org.asaman.engine.index.http.Faults;
+import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.index.http.NetworkErrors;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.index.settings.IndexOptions;
 import java.io.IOException;
@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.host.concurrent.Backoff;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -40,10 +40,10 @@ public final class Wheelhouse {
   private static final int MOST_TRIED = 10;
 
   private final URI address;
-  private final Lazy<Transport> transport;
-  private final Store store;
-  private final Listener listener;
-  private final Once<ProjectName, List<DistributionFile>> pages = new Once<>();
+  private final Lazy<IndexTransport> transport;
+  private final CacheStore store;
+  private final ProgressListener listener;
+  private final OnceMap<ProjectName, List<DistributionFile>> pages = new OnceMap<>();
   private final Lazy<List<DistributionFile>> links = new Lazy<>(this::links);
 
   /// Once the whole wheelhouse has failed, no other wheel waits for it.
@@ -88,8 +88,8 @@ public final class Wheelhouse {
       URI address,
       Supplier<IndexConfiguration> network,
       Map<String, String> environment,
-      Store store,
-      Listener listener) {
+      CacheStore store,
+      ProgressListener listener) {
     this.address = address;
     this.store = store;
     this.listener = listener;
@@ -97,7 +97,7 @@ public final class Wheelhouse {
         new Lazy<>(() -> {
           IndexConfiguration usual = network.get();
           // A stored login must not travel where others can read it.
-          return new Transport(
+          return new IndexTransport(
               usual.isSecure(address) ? usual.alsoAt(address) : usual,
               environment,
               Backoff.USUAL,
@@ -202,9 +202,9 @@ public final class Wheelhouse {
   private List<DistributionFile> links() {
     Optional<Path> folder = IndexOptions.path(address).filter(path -> !Files.isRegularFile(path));
     if (folder.filter(path -> !Files.isDirectory(path)).isPresent()) {
-      throw Faults.failed(address, "is no folder", "");
+      throw NetworkErrors.failed(address, "is no folder", "");
     }
-    return folder.map(LinkedFiles::folder).orElseGet(() -> page(address, SimplePage.MOST_BYTES));
+    return folder.map(FindLinksReader::folder).orElseGet(() -> page(address, SimpleApiReader.MOST_BYTES));
   }
 
   /// A server of files may answer anything for a folder. That means only that there is no page.
@@ -213,9 +213,9 @@ public final class Wheelhouse {
       return List.of();
     }
     try {
-      Optional<SimplePage.Listing> page = transport.get().untrustedPage(url, mostBytes);
+      Optional<SimpleApiReader.Listing> page = transport.get().untrustedPage(url, mostBytes);
       page.ifPresent(_ -> hasServed = true);
-      return page.map(SimplePage.Listing::files).orElse(List.of());
+      return page.map(SimpleApiReader.Listing::files).orElse(List.of());
     } catch (AsamanException e) {
       if (e.getCause() instanceof IOException) {
         throw e;
@@ -229,8 +229,8 @@ public final class Wheelhouse {
     Path folder = store.temporaryFolder("download");
     Path target = folder.resolve("file");
     DistributionFile file = new DistributionFile(listed.filename(), listed.url(), List.of());
-    try (FileDownload download = new FileDownload(file, List.of(wanted.hash()), target, listener)) {
-      download.limit = Math.min(wanted.mostBytes(), FileDownload.MOST_BYTES);
+    try (ResumableDownload download = new ResumableDownload(file, List.of(wanted.hash()), target, listener)) {
+      download.limit = Math.min(wanted.mostBytes(), ResumableDownload.MOST_BYTES);
       Optional<Miss> miss = receive(file.url(), download, target);
       if (download.status() == 200 || miss.isEmpty()) {
         hasServed = true;
@@ -246,7 +246,7 @@ public final class Wheelhouse {
     }
   }
 
-  private Optional<Miss> receive(URI url, FileDownload download, Path target) {
+  private Optional<Miss> receive(URI url, ResumableDownload download, Path target) {
     try {
       transport.get().get(url, download);
       return Optional.empty();

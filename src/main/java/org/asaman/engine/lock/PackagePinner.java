@@ -11,35 +11,35 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.engine.build.wheel.BuildTools;
+import org.asaman.engine.build.wheel.BuildToolSelector;
 import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.build.wheel.SourceTools.OnMissingWheel;
+import org.asaman.engine.build.wheel.SourceToolBuilder.OnMissingWheel;
 import org.asaman.engine.build.wheel.WheelBuilder;
-import org.asaman.engine.buildenv.resolver.AsOf;
-import org.asaman.engine.buildenv.resolver.BuildPin;
-import org.asaman.engine.buildenv.resolver.BuildRequirements;
-import org.asaman.engine.service.event.Event;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
+import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SdistRequest;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.build.frontend.Frontend;
-import org.asaman.engine.build.frontend.PackageCrates;
-import org.asaman.engine.build.frontend.RequirementSource;
-import org.asaman.engine.toolchain.hermetic.PinUpgrader;
-import org.asaman.engine.toolchain.hermetic.UpgradeScope;
+import org.asaman.engine.build.frontend.BuildFrontend;
+import org.asaman.engine.build.frontend.CrateProvider;
+import org.asaman.engine.build.frontend.BuildRequirementProvider;
+import org.asaman.engine.toolchain.hermetic.CondaPinUpgrader;
+import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.LockedRequirement;
-import org.asaman.engine.build.output.WheelOutput;
+import org.asaman.engine.build.output.WheelOutputHandler;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.LockPlan;
 import org.asaman.engine.plan.PackagePlan;
-import org.asaman.engine.plan.Pins;
+import org.asaman.engine.plan.PinSource;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
-import org.asaman.engine.build.scheduler.Outcome;
-import org.asaman.engine.build.scheduler.Pipeline;
-import org.asaman.engine.build.scheduler.Preparation;
+import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.build.scheduler.PackagePipeline;
+import org.asaman.engine.build.scheduler.BuildToolPrefetcher;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.toolchain.Repair;
+import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Release;
@@ -49,18 +49,18 @@ import org.asaman.formats.requirements.Release;
 public final class PackagePinner {
   private final Map<Release, LockedRequirement> requirements = new ConcurrentHashMap<>();
   private final WheelBuilder builder;
-  private final Preparation preparation;
-  private final LockEntries entries;
+  private final BuildToolPrefetcher preparation;
+  private final LockEntryFactory entries;
   private final PinFile file;
-  private final Optional<UpgradeScope> upgrade;
-  private final Listener listener;
+  private final Optional<CondaUpgradeScope> upgrade;
+  private final ProgressListener listener;
 
   public PackagePinner(
       WheelBuilder builder,
-      Preparation preparation,
-      LockEntries entries,
+      BuildToolPrefetcher preparation,
+      LockEntryFactory entries,
       LockPlan plan,
-      Listener listener) {
+      ProgressListener listener) {
     this.file = plan.file();
     this.upgrade = plan.upgrade();
     this.builder = builder;
@@ -75,7 +75,7 @@ public final class PackagePinner {
   }
 
   /// The wheels that are built while packages are pinned, and where they go.
-  public record Builds(BuildPlan wheels, WheelOutput output) {
+  public record Builds(BuildPlan wheels, WheelOutputHandler output) {
     boolean wants(PackagePlan plan) {
       return wheels.packages().contains(plan);
     }
@@ -85,7 +85,7 @@ public final class PackagePinner {
   ///
   /// @param entry empty if its backend did not say what it requires
   /// @param outcome its wheel or its failure
-  record Pinned(Optional<LockedPackage> entry, Optional<WheelOutput.Pending> outcome) {}
+  record Pinned(Optional<LockedPackage> entry, Optional<WheelOutputHandler.Pending> outcome) {}
 
   /// Gives the results in the order of the plans. A plan that has its pins is only built.
   ///
@@ -93,7 +93,7 @@ public final class PackagePinner {
   List<Pinned> pin(List<PackagePlan> plans, Builds builds, Optional<Instant> newestKept, int atOnce)
       throws InterruptedException {
     Pass pass = new Pass(plans, builds, newestKept);
-    new Pipeline(
+    new PackagePipeline(
             builder.sources(),
             plans,
             Collections.nCopies(plans.size(), Set.of()),
@@ -118,14 +118,14 @@ public final class PackagePinner {
     return entry.withPins(upgrader(entry, source).orElseThrow().move());
   }
 
-  private Optional<PinUpgrader> upgrader(LockedPackage entry, SourcePackage source) {
+  private Optional<CondaPinUpgrader> upgrader(LockedPackage entry, SourcePackage source) {
     return upgrade.flatMap(
         libraries -> builder.system().upgrader(libraries, entry, source, listener));
   }
 
-  private final class Pass implements Pipeline.Steps {
+  private final class Pass implements PackagePipeline.Steps {
     private final Map<Integer, LockedPackage> found = new ConcurrentHashMap<>();
-    private final Map<Integer, WheelOutput.Pending> outcomes = new ConcurrentHashMap<>();
+    private final Map<Integer, WheelOutputHandler.Pending> outcomes = new ConcurrentHashMap<>();
     private final List<PackagePlan> plans;
     private final Builds builds;
     private final Optional<Instant> newestKept;
@@ -141,7 +141,7 @@ public final class PackagePinner {
           plans
               .get(task)
               .locked()
-              .map(Pins.Locked::entry)
+              .map(PinSource.Locked::entry)
               .or(() -> Optional.ofNullable(found.get(task))),
           Optional.ofNullable(outcomes.get(task)));
     }
@@ -159,8 +159,8 @@ public final class PackagePinner {
     public void work(int task, SourcePackage source, Supplier<Optional<Instant>> newest)
         throws InterruptedException {
       PackagePlan plan = plans.get(task);
-      BuildTools tools = builder.tools();
-      RequirementSource from =
+      BuildToolSelector tools = builder.tools();
+      BuildRequirementProvider from =
           tools.of(
               plan,
               source,
@@ -170,15 +170,15 @@ public final class PackagePinner {
               tools.wheels(plan),
               OnMissingWheel.BUILD);
       if (builds.wants(plan)) {
-        Repair repair = builds.wheels().request().settings().repair();
+        WheelRepairSettings repair = builds.wheels().request().settings().repair();
         outcomes.put(task, builds.output().wheel(build(task, source, from, repair)));
       } else {
         keep(task, source, builder.frontend().ask(source, from));
-        listener.on(new Event.Finished(source.subject(), Event.Outcome.LOCKED, ""));
+        listener.on(new ProgressEvent.Finished(source.subject(), ProgressEvent.Outcome.LOCKED, ""));
       }
     }
 
-    private BuiltWheel build(int task, SourcePackage source, RequirementSource from, Repair repair)
+    private BuiltWheel build(int task, SourcePackage source, BuildRequirementProvider from, WheelRepairSettings repair)
         throws InterruptedException {
       if (plans.get(task).locked().isPresent()) {
         return builder.buildAlone(source, from, repair);
@@ -204,10 +204,10 @@ public final class PackagePinner {
       return wheel;
     }
 
-    private void keep(int task, SourcePackage source, Frontend.Attempt attempt) {
+    private void keep(int task, SourcePackage source, BuildFrontend.Attempt attempt) {
       LockedPackage entry = entry(plans.get(task).wanted(), source, attempt);
       found.put(task, entry);
-      upgrader(entry, source).ifPresent(PinUpgrader::reportHeldBack);
+      upgrader(entry, source).ifPresent(CondaPinUpgrader::reportHeldBack);
     }
 
     @Override
@@ -216,23 +216,23 @@ public final class PackagePinner {
     }
 
     @Override
-    public void failed(int task, Outcome.Failed why) {
+    public void failed(int task, PackageOutcome.Failed why) {
       outcomes.put(task, () -> why);
     }
   }
 
-  private LockedPackage entry(SdistRequest wanted, SourcePackage source, Frontend.Attempt attempt) {
-    BuildRequirements resolved = attempt.requirements();
+  private LockedPackage entry(SdistRequest wanted, SourcePackage source, BuildFrontend.Attempt attempt) {
+    ResolvedBuildRequirements resolved = attempt.requirements();
     for (String text : resolved.dateWarnings(entries.sources().index())) {
-      Event warning = new Event.Warning(source.subject() + ": " + text);
+      ProgressEvent warning = new ProgressEvent.Warning(source.subject() + ": " + text);
       // The lock pins the tools anyway, so their date matters only if the user named it.
       listener.on(
-          resolved.asOf().filter(date -> date.reason() == AsOf.Reason.ASKED).isPresent()
+          resolved.asOf().filter(date -> date.reason() == ResolutionCutoff.Reason.ASKED).isPresent()
               ? warning
-              : new Event.Remark(warning));
+              : new ProgressEvent.Remark(warning));
     }
 
-    for (BuildPin pin : resolved.pins()) {
+    for (PinnedBuildRequirement pin : resolved.pins()) {
       if (!requirements.containsKey(pin.release())) {
         requirements.put(pin.release(), entries.requirement(source, pin));
       }
@@ -252,9 +252,9 @@ public final class PackagePinner {
         source.buildSystem().backendPath(),
         source.requires(),
         attempt.dynamic(),
-        resolved.pins().stream().map(BuildPin::release).toList(),
+        resolved.pins().stream().map(PinnedBuildRequirement::release).toList(),
         source.config().facts(),
-        PackageCrates.locked(attempt.crates(), entries.sources().store()),
+        CrateProvider.locked(attempt.crates(), entries.sources().store()),
         source.pins(),
         source.installer());
   }

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.engine.index.settings.IndexOptions;
-import org.asaman.engine.lock.file.LockKind;
+import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.lock.file.LockedInterpreter;
-import org.asaman.engine.lock.file.PackageChoice;
+import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.service.request.Settings;
+import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.PythonName;
@@ -18,7 +18,7 @@ import org.asaman.formats.requirements.Prereleases;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.SpecifierSet;
-import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.RequirementTarget;
 
 /// All that a run does for one Python, decided before the first build.
 ///
@@ -30,7 +30,7 @@ public record BuildPlan(
     IndexOptions index,
     List<RequirementsInput> inputs,
     List<PackagePlan> packages,
-    List<PublishedPlan> published,
+    List<PublishedWheelPlan> published,
     List<ProjectPlan> projects) {
   static BuildPlan withoutPackages(
       BuildRequest request,
@@ -70,8 +70,8 @@ public record BuildPlan(
     return request
         .packages()
         .stated()
-        .map(PackageChoice.Stated::kind)
-        .filter(LockKind::hermetic)
+        .map(PackageSelection.Stated::kind)
+        .filter(LockOptions::hermetic)
         .stream()
         .flatMap(kind ->
             Stream.concat(
@@ -107,7 +107,7 @@ public record BuildPlan(
                 .ifPresent(name ->
                     all.put(
                         name,
-                        line.target() instanceof Target.Named(Requirement named)
+                        line.target() instanceof RequirementTarget.Named(Requirement named)
                             ? named.specifier()
                             : SpecifierSet.ANY)));
     return all;
@@ -121,7 +121,7 @@ public record BuildPlan(
         : Prereleases.IF_NEEDED;
   }
 
-  public BuildPlan with(Settings other) {
+  public BuildPlan with(BuildSettings other) {
     return new BuildPlan(
         request.with(request.requirements(), other),
         system,
@@ -137,7 +137,7 @@ public record BuildPlan(
   }
 
   BuildPlan withPackages(
-      List<PackagePlan> built, List<PublishedPlan> taken, List<ProjectPlan> folders) {
+      List<PackagePlan> built, List<PublishedWheelPlan> taken, List<ProjectPlan> folders) {
     return new BuildPlan(request, system, index, inputs, built, taken, folders);
   }
 }

@@ -11,15 +11,15 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.source.fetch.SdistRequest;
-import org.asaman.engine.toolchain.hermetic.UpgradeScope;
+import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.LockTargets;
+import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.LockedRequirement;
-import org.asaman.engine.service.request.BuildDeps;
-import org.asaman.engine.service.request.LockChoice;
+import org.asaman.engine.service.request.BuildDepsMode;
+import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.PinFile;
@@ -44,7 +44,7 @@ public record LockPlan(
     SortedMap<Release, LockedPackage> kept,
     SortedMap<Release, LockedRequirement> old,
     CachePolicy cachePolicy,
-    Optional<UpgradeScope> upgrade) {
+    Optional<CondaUpgradeScope> upgrade) {
   /// The wheels of the `wanted` lines that can be built while the lock is made.
   ///
   /// A package waits for the new lock if it gets a newer library, or has a build tool that is built
@@ -53,7 +53,7 @@ public record LockPlan(
     Stream<PackagePlan> ready =
         requested.stream()
             .filter(plan -> {
-              Pins.Locked pins = plan.locked().orElseThrow();
+              PinSource.Locked pins = plan.locked().orElseThrow();
               return upgrade.filter(libraries -> libraries.mayChange(pins.entry())).isEmpty()
                   && pins.entry().buildRequirements().stream()
                       .noneMatch(tool -> pins.lock().requirement(tool).isSource());
@@ -73,10 +73,10 @@ public record LockPlan(
       BuildPlan plan,
       Path folder,
       InstallerConfig installer,
-      InputFiles.Lock before,
-      LockChoice choice) {
+      InputFileCache.Lock before,
+      LockUpdateOptions choice) {
     refuseIf(
-        choice.from().equals(Optional.of(BuildDeps.SOURCE)),
+        choice.from().equals(Optional.of(BuildDepsMode.SOURCE)),
         "--build-deps=source is for requirements files",
         "leave it out for a project");
     Optional<BuildLock> old =
@@ -101,10 +101,10 @@ public record LockPlan(
   }
 
   static LockPlan ofRequirements(
-      BuildPlan plan, InputFiles.Lock beside, LockChoice choice, boolean fromSource) {
+      BuildPlan plan, InputFileCache.Lock beside, LockUpdateOptions choice, boolean fromSource) {
     RequirementsInput input = plan.inputs().getFirst();
     Optional<LockStatus> status =
-        (choice.upgradeAll() ? Optional.<LockTargets>empty() : beside.toRenew().get())
+        (choice.upgradeAll() ? Optional.<MultiTargetLock>empty() : beside.toRenew().get())
             .map(lock ->
                 LockStatus.of(lock, LockedInterpreter.of(plan.python()), input, plan.request()));
     Optional<BuildLock> old = status.map(LockStatus::lock);
@@ -130,20 +130,20 @@ public record LockPlan(
 
     List<PackagePlan> lines = new ArrayList<>();
     List<PackagePlan> requested = new ArrayList<>();
-    List<PublishedPlan> published = new ArrayList<>();
+    List<PublishedWheelPlan> published = new ArrayList<>();
     for (RequirementLine line : input.lines()) {
       Optional<LockedPackage> before =
           usable.map(one -> one.entries().get(line)).map(entry -> kept.get(entry.release()));
       if (input.takesPublished(line, plan.request().packages(), plan.python().target())) {
         boolean renewed = choice.upgrades().contains(line.project().orElseThrow());
         published.add(
-            new PublishedPlan(
+            new PublishedWheelPlan(
                 line,
                 renewed ? Optional.empty() : usable.map(one -> one.published().get(line)),
                 Optional.of(beside.file())));
       } else {
-        Optional<Pins.Locked> pins =
-            before.map(entry -> new Pins.Locked(beside.file(), old.orElseThrow(), entry));
+        Optional<PinSource.Locked> pins =
+            before.map(entry -> new PinSource.Locked(beside.file(), old.orElseThrow(), entry));
         List<PackagePlan> plans = pins.isPresent() ? requested : lines;
         plans.add(PackagePlan.of(line, config, pins, input.installer()));
       }
@@ -162,6 +162,6 @@ public record LockPlan(
         plan.system()
             .toolchain()
             .filter(shared -> shared.spec().isHermetic() && choice.isUpgrade())
-            .map(shared -> new UpgradeScope(choice.upgrades(), choice.bundled(), shared)));
+            .map(shared -> new CondaUpgradeScope(choice.upgrades(), choice.bundled(), shared)));
   }
 }

@@ -12,28 +12,28 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.buildenv.resolver.ToolWheel;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.LockKind;
-import org.asaman.engine.lock.file.LockTargets;
+import org.asaman.engine.lock.file.LockOptions;
+import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.LockedRequirement;
-import org.asaman.engine.lock.file.LockedSettings;
-import org.asaman.engine.lock.file.PackageChoice;
+import org.asaman.engine.lock.file.LockedSettingsCheck;
+import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.toolchain.platform.PythonTarget;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.service.request.Settings;
+import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.service.request.ToolchainOptions;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.InstallerSettings;
-import org.asaman.formats.config.LockedOrder;
+import org.asaman.formats.config.LockOrderSorter;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
@@ -83,7 +83,7 @@ public record LockStatus(
 
     /// Whether another machine may find the same lock up to date, as it has another Python or other
     /// settings of pip and uv. A rebuild detects any effect of this on a wheel.
-    public boolean mayDependOnMachine(LockKind kind) {
+    public boolean mayDependOnMachine(LockOptions kind) {
       return reason == Reason.INSTALLER_SETTINGS
           || reason == Reason.DATE
           || (reason == Reason.PYTHON && !kind.hermetic());
@@ -92,13 +92,13 @@ public record LockStatus(
 
   /// Compares the lock of a requirements file with the lines that apply to `python`.
   public static LockStatus of(
-      LockTargets all, LockedInterpreter python, RequirementsInput input, BuildRequest request) {
+      MultiTargetLock all, LockedInterpreter python, RequirementsInput input, BuildRequest request) {
     LockStatus status = start(all.nearest(python.target()), python, request.settings());
-    LockKind kind = LockKind.of(all);
+    LockOptions kind = LockOptions.of(all);
     request
         .packages()
         .stated()
-        .map(PackageChoice.Stated::kind)
+        .map(PackageSelection.Stated::kind)
         .filter(wanted ->
             request.bundle().isEmpty()
                 && !(wanted.withPythons(wanted.minors()).equals(kind)
@@ -118,7 +118,7 @@ public record LockStatus(
   }
 
   /// The same for the lock of a project's own build tools.
-  public static LockStatus of(ProjectPlan project, Interpreter python, Settings settings) {
+  public static LockStatus of(ProjectPlan project, Interpreter python, BuildSettings settings) {
     LockStatus status = start(project.lock().orElseThrow(), LockedInterpreter.of(python), settings);
     status.compareTools(
         status.lock.project(), project.installer(), project.currentSettings(), settings);
@@ -154,7 +154,7 @@ public record LockStatus(
             .toList());
   }
 
-  private static LockStatus start(BuildLock lock, LockedInterpreter python, Settings settings) {
+  private static LockStatus start(BuildLock lock, LockedInterpreter python, BuildSettings settings) {
     LockStatus status =
         new LockStatus(lock, new LinkedHashMap<>(), new LinkedHashMap<>(), new ArrayList<>());
     if (!lock.isFor(python)) {
@@ -169,7 +169,7 @@ public record LockStatus(
   /// Applies the setting `toolchain` in commands that have no such option, such as `verify wheels`.
   private void compareToolchain(Config config) {
     Optional<ToolchainSpec> stated =
-        Attempt.parse(
+        ExceptionTranslator.parse(
             () -> config.option("--toolchain").map(ToolchainSpec::parse),
             reason ->
                 AsamanException.badFile(config.file(), reason, "correct the setting 'toolchain'"));
@@ -178,7 +178,7 @@ public record LockStatus(
     }
   }
 
-  private void compareLines(RequirementsInput input, PackageChoice choice, PythonTarget target) {
+  private void compareLines(RequirementsInput input, PackageSelection choice, PythonTarget target) {
     List<LockedPackage> requested = lock.requested();
     Set<LockedPackage> ofBuilt = Collections.newSetFromMap(new IdentityHashMap<>());
     for (RequirementLine line : input.lines()) {
@@ -234,11 +234,11 @@ public record LockStatus(
       LockedPackage entry,
       Optional<RequirementLine> line,
       RequirementsInput input,
-      Settings settings) {
+      BuildSettings settings) {
     Release release = entry.release();
 
     List<String> now =
-        new LockedOrder(entry.settings())
+        new LockOrderSorter(entry.settings())
             .applyTo(
                 lock.defaults().under(input.config().of(release, line), entry.installer(), release))
             .facts();
@@ -248,7 +248,7 @@ public record LockStatus(
           entry,
           release.subject()
               + " has different settings: "
-              + LockedSettings.difference(entry.settings(), now));
+              + LockedSettingsCheck.difference(entry.settings(), now));
     }
     compareTools(entry, input.installer(), input.installer().of(release.name()), settings);
     entry.buildRequirements().stream()
@@ -259,7 +259,7 @@ public record LockStatus(
 
   /// With `build-deps = "source"`, only the settings can let a build tool be a published wheel.
   private void compareBinary(LockedPackage entry, LockedRequirement tool, Config config) {
-    boolean seed = tool.binary().equals(Optional.of(ToolWheel.Origin.SEED));
+    boolean seed = tool.binary().equals(Optional.of(BuildToolWheel.Origin.SEED));
     if (!(seed ? config.seeds() : config.binaries()).contains(tool.release().name())) {
       add(
           Reason.TOOL_SOURCE,
@@ -270,13 +270,13 @@ public record LockStatus(
   }
 
   private void compareTools(
-      LockedPackage entry, InstallerConfig installer, InstallerSettings now, Settings settings) {
+      LockedPackage entry, InstallerConfig installer, InstallerSettings now, BuildSettings settings) {
     if (!entry.installer().isEquivalentTo(now)) {
       add(
           Reason.INSTALLER_SETTINGS,
           entry,
           "the settings of your installer changed ("
-              + LockedSettings.difference(entry.installer().facts(), now.facts())
+              + LockedSettingsCheck.difference(entry.installer().facts(), now.facts())
               + ")");
     }
     if (settings.asOf().isPresent()

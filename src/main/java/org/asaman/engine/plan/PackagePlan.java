@@ -14,39 +14,39 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 
 /// One package to build.
-public record PackagePlan(SdistRequest wanted, Pins pins, InstallerConfig installer) {
-  public PackagePlan(SdistRequest wanted, Optional<Pins.Locked> locked, InstallerConfig installer) {
-    this(wanted, locked.map(Pins.class::cast).orElseGet(Pins.None::new), installer);
+public record PackagePlan(SdistRequest wanted, PinSource pins, InstallerConfig installer) {
+  public PackagePlan(SdistRequest wanted, Optional<PinSource.Locked> locked, InstallerConfig installer) {
+    this(wanted, locked.map(PinSource.class::cast).orElseGet(PinSource.None::new), installer);
   }
 
   /// The plan for a line of a requirements file, with its entry of asaman's lock if it has one.
   public static PackagePlan of(
       RequirementLine line,
       Config config,
-      Optional<Pins.Locked> locked,
+      Optional<PinSource.Locked> locked,
       InstallerConfig installer) {
     SdistRequest wanted =
         new SdistRequest.Line(line, config, locked.map(pins -> pins.entry().sdist()));
     return new PackagePlan(wanted, locked, installer);
   }
 
-  public Optional<Pins.Locked> locked() {
-    return pins instanceof Pins.Locked entry ? Optional.of(entry) : Optional.empty();
+  public Optional<PinSource.Locked> locked() {
+    return pins instanceof PinSource.Locked entry ? Optional.of(entry) : Optional.empty();
   }
 
   /// The plan for another package of its lock, which it needs as a build tool.
   public PackagePlan ofTool(Release release) {
-    Pins.Locked user = locked().orElseThrow();
+    PinSource.Locked user = locked().orElseThrow();
     LockedPackage entry = Objects.requireNonNull(user.lock().packages().get(release));
     return new PackagePlan(
         new SdistRequest.ForBuild(release, List.of(), installer.config(), entry.source()),
-        new Pins.Locked(user.pinFile(), user.lock(), entry),
+        new PinSource.Locked(user.pinFile(), user.lock(), entry),
         installer);
   }
 
   /// The toolchain that its lock or record names.
   public Optional<PinnedToolchain> toolchain() {
-    return pins instanceof Pins.Recorded record
+    return pins instanceof PinSource.Recorded record
         ? record.toolchain()
         : locked().flatMap(entry -> entry.lock().toolchain());
   }
@@ -54,9 +54,9 @@ public record PackagePlan(SdistRequest wanted, Pins pins, InstallerConfig instal
   /// The installer's settings for its package. A lock decides, if there is one.
   public InstallerSettings settings(ProjectName name) {
     return switch (pins) {
-      case Pins.Locked locked -> locked.entry().installer();
-      case Pins.Project project -> project.plan().settings();
-      case Pins.None _, Pins.Recorded _ -> installer.of(name);
+      case PinSource.Locked locked -> locked.entry().installer();
+      case PinSource.Project project -> project.plan().settings();
+      case PinSource.None _, PinSource.Recorded _ -> installer.of(name);
     };
   }
 }

@@ -10,15 +10,15 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.buildenv.resolver.AsOf;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.LockFile;
-import org.asaman.engine.lock.file.LockTargets;
-import org.asaman.engine.lock.file.LockWriter;
+import org.asaman.engine.lock.file.BuildLockFile;
+import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.lock.file.BuildLockWriter;
 import org.asaman.engine.lock.file.LockedInterpreter;
-import org.asaman.engine.lock.file.PackageChoice;
+import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.ToolchainOptions;
@@ -34,14 +34,14 @@ import org.asaman.formats.requirements.RequirementLine;
 /// @param bundled the lock of the request's bundle, if there is one
 record PackagePlanner(
     RequirementsInput input,
-    InputFiles.Lock beside,
+    InputFileCache.Lock beside,
     Interpreter interpreter,
     BuildRequest request,
     Optional<BuildLock> bundled) {
 
   /// Adds a plan for each line to one of the two lists, and says which lock is used.
-  void plan(List<PackagePlan> built, List<PublishedPlan> taken, Listener listener) {
-    Path file = LockFile.of(input.path());
+  void plan(List<PackagePlan> built, List<PublishedWheelPlan> taken, ProgressListener listener) {
+    Path file = BuildLockFile.of(input.path());
     boolean ignored = !request.settings().isolation();
     Optional<BuildLock> lock = ignored ? Optional.empty() : lock(file);
     if (ignored && Files.exists(file)) {
@@ -51,7 +51,7 @@ record PackagePlanner(
       nameIdle(lock, listener);
     }
     // Without a table in the settings, the lock may choose published wheels.
-    PackageChoice choice =
+    PackageSelection choice =
         request.packages().stated().isPresent()
             ? request.packages()
             : request.packages().withPublishedOf(lock.stream().toList(), input.lines());
@@ -59,7 +59,7 @@ record PackagePlanner(
     for (RequirementLine line : input.lines()) {
       Optional<DistributionFile> wheel = lock.flatMap(one -> one.published(line));
       if (input.takesPublished(line, choice, interpreter.target())) {
-        taken.add(new PublishedPlan(line, wheel, Optional.of(pinFile())));
+        taken.add(new PublishedWheelPlan(line, wheel, Optional.of(pinFile())));
       } else {
         lines.add(line);
       }
@@ -91,7 +91,7 @@ record PackagePlanner(
         "use it with asaman lock");
     LockStatus status =
         LockStatus.of(
-            bundled.map(one -> new LockTargets(List.of(one))).or(beside.content()).orElseThrow(),
+            bundled.map(one -> new MultiTargetLock(List.of(one))).or(beside.content()).orElseThrow(),
             LockedInterpreter.of(interpreter),
             input,
             request.with(choice));
@@ -105,8 +105,8 @@ record PackagePlanner(
     lock.get().otherPython(interpreter).ifPresent(text -> listener.warn(shown + " " + text));
     status.warnings(shown).forEach(listener::warn);
     for (RequirementLine line : lines) {
-      Pins.Locked pins =
-          new Pins.Locked(
+      PinSource.Locked pins =
+          new PinSource.Locked(
               pinFile(), lock.get(), Objects.requireNonNull(status.entries().get(line)));
       built.add(PackagePlan.of(line, input.config(), Optional.of(pins), input.installer()));
     }
@@ -128,8 +128,8 @@ record PackagePlanner(
       return own;
     }
     if (own.isPresent()
-        && !LockWriter.portable(own.get().only(bundled.get().packages().keySet()))
-            .equals(LockWriter.portable(bundled.get()))) {
+        && !BuildLockWriter.portable(own.get().only(bundled.get().packages().keySet()))
+            .equals(BuildLockWriter.portable(bundled.get()))) {
       throw AsamanException.staleLock(pinFile(), "it was made with a different " + file);
     }
     return bundled;
@@ -148,7 +148,7 @@ record PackagePlanner(
   }
 
   /// Says which settings are for nothing here: the name may be misspelt.
-  private void nameIdle(Optional<BuildLock> lock, Listener listener) {
+  private void nameIdle(Optional<BuildLock> lock, ProgressListener listener) {
     Set<ProjectName> known = new HashSet<>();
     input.file().lines().forEach(line -> line.target().name().ifPresent(known::add));
     lock.ifPresent(l -> l.packages().keySet().forEach(release -> known.add(release.name())));
@@ -174,7 +174,7 @@ record PackagePlanner(
   }
 
   /// A sync and a hermetic build write their lock with the same options as they build with.
-  private boolean isAsOf(BuildLock lock, AsOf asked) {
+  private boolean isAsOf(BuildLock lock, ResolutionCutoff asked) {
     return (lock.hermetic().isPresent() || request.packages().synced())
         && lock.packages().values().stream()
             .flatMap(one -> one.asOf().stream())

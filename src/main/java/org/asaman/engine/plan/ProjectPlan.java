@@ -2,11 +2,11 @@ package org.asaman.engine.plan;
 
 import java.nio.file.Path;
 import java.util.Optional;
-import org.asaman.engine.buildenv.resolver.AsOf;
+import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.LockFile;
+import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.project.LocalProjects;
@@ -20,7 +20,7 @@ public record ProjectPlan(
     Path folder,
     InstallerConfig installer,
     Optional<BuildLock> lock,
-    Optional<AsOf> date,
+    Optional<ResolutionCutoff> date,
     boolean strict) {
   public static ProjectPlan unlocked(Path folder, InstallerConfig installer) {
     return toLock(folder, installer, Optional.empty());
@@ -32,7 +32,7 @@ public record ProjectPlan(
   }
 
   public PinFile pinFile() {
-    return new PinFile(LockFile.ofProject(folder), PinFile.Kind.PROJECT_LOCK, strict);
+    return new PinFile(BuildLockFile.ofProject(folder), PinFile.Kind.PROJECT_LOCK, strict);
   }
 
   /// The installer's settings for the project. Its lock decides, if there is one.

@@ -5,16 +5,16 @@ import static org.asaman.formats.problem.AsamanException.refuseIf;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
-import org.asaman.engine.buildenv.resolver.AsOf;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.service.request.Settings;
+import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.formats.problem.AsamanException;
 
 /// Decides what the lock of a project folder means for a run.
-record ProjectPlanner(BuildPlan run, InputFiles files, Listener listener) {
+record ProjectPlanner(BuildPlan run, InputFileCache files, ProgressListener listener) {
   /// @param lockedBy the option or command that needs the lock
   ProjectPlan toBuild(Path folder, InstallerConfig installer, Optional<String> lockedBy) {
     return plan(folder, installer, lockedBy, /* strict= */ false);
@@ -27,9 +27,9 @@ record ProjectPlanner(BuildPlan run, InputFiles files, Listener listener) {
 
   private ProjectPlan plan(
       Path folder, InstallerConfig installer, Optional<String> lockedBy, boolean strict) {
-    Settings settings = run.request().settings();
+    BuildSettings settings = run.request().settings();
     Interpreter python = run.python();
-    InputFiles.Lock found = files.lockOfProject(folder);
+    InputFileCache.Lock found = files.lockOfProject(folder);
     Path file = found.file().path();
     BuildLock lock = settings.isolation() ? found.of(python).orElse(null) : null;
     if (lock == null) {
@@ -41,7 +41,7 @@ record ProjectPlanner(BuildPlan run, InputFiles files, Listener listener) {
       }
       return ProjectPlan.unlocked(folder, installer);
     }
-    Optional<AsOf> date = lock.project().asOf();
+    Optional<ResolutionCutoff> date = lock.project().asOf();
     refuseIf(
         date.isPresent()
             && settings
@@ -61,7 +61,7 @@ record ProjectPlanner(BuildPlan run, InputFiles files, Listener listener) {
             folder,
             installer,
             Optional.of(lock).filter(one -> one.isFor(python)),
-            Optional.of(date.orElse(AsOf.today(Instant.now()))),
+            Optional.of(date.orElse(ResolutionCutoff.today(Instant.now()))),
             strict);
     if (plan.lock().isPresent()) {
       listener.note("using the build tools pinned in " + file);

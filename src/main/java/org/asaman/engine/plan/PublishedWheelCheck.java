@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.buildenv.resolver.WheelChoice;
+import org.asaman.engine.buildenv.resolver.BestWheelSelector;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.toolchain.python.Interpreter;
@@ -17,7 +17,7 @@ import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.wheel.WheelName;
 
 /// Checks that asaman's lock pins the published wheel that a sync would choose for an `only-binary`
@@ -41,15 +41,15 @@ public record PublishedWheelCheck(BuildLock lock, RequirementLine line, Distribu
   ///
   /// @param pythons those of this machine, the default first
   public void requireBest(
-      PinFile file, Supplier<List<Interpreter>> pythons, Supplier<PackageIndex> index) {
+      PinFile file, Supplier<List<Interpreter>> pythons, Supplier<IndexClient> index) {
     Release release = WheelName.parse(wheel.filename()).release();
-    List<WheelChoice> systems = systems(pythons).map(tags -> new WheelChoice(tags::all)).toList();
+    List<BestWheelSelector> systems = systems(pythons).map(tags -> new BestWheelSelector(tags::all)).toList();
     if (systems.stream().noneMatch(system -> system.fits(wheel))) {
       throw file.refuse(
           "the published " + wheel.filename() + " does not fit Python " + lock.target(),
           lock.hermetic().isPresent() ? "" : "verify on the kind of system that made this lock");
     }
-    if (line.target() instanceof Target.Named && line.files().isEmpty()) {
+    if (line.target() instanceof RequirementTarget.Named && line.files().isEmpty()) {
       requireListedName(file, release, index.get());
     }
     if (!hasAlternatives()) {
@@ -60,7 +60,7 @@ public record PublishedWheelCheck(BuildLock lock, RequirementLine line, Distribu
                 Stream.of(wheel),
                 index.get().files(release.name()).stream().filter(this::isAlternative))
             .toList();
-    Function<WheelChoice, Stream<String>> best =
+    Function<BestWheelSelector, Stream<String>> best =
         system -> system.best(release, candidates).map(DistributionFile::filename).stream();
     if (systems.stream().flatMap(best).noneMatch(wheel.filename()::equals)) {
       throw new AsamanException(
@@ -75,7 +75,7 @@ public record PublishedWheelCheck(BuildLock lock, RequirementLine line, Distribu
 
   /// A requirements file has hashes without names. Only the index can tell which name a hash has,
   /// as `--find-links` may offer the renamed wheel from the output folder.
-  private void requireListedName(PinFile file, Release release, PackageIndex index) {
+  private void requireListedName(PinFile file, Release release, IndexClient index) {
     List<String> names =
         index.indexed(release.name()).stream()
             .flatMap(project -> project.files().stream())
@@ -92,7 +92,7 @@ public record PublishedWheelCheck(BuildLock lock, RequirementLine line, Distribu
 
   /// Without hashes, a better wheel may have been uploaded after the lock was made.
   private boolean hasAlternatives() {
-    return line.target() instanceof Target.Named && line.wheelHashes().size() > 1;
+    return line.target() instanceof RequirementTarget.Named && line.wheelHashes().size() > 1;
   }
 
   private boolean isAlternative(DistributionFile other) {

@@ -3,18 +3,18 @@ package org.asaman.engine.plan;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.buildenv.resolver.ToolWheel;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.PackageChoice;
+import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.toolchain.platform.PythonTarget;
 import org.asaman.formats.config.Config;
-import org.asaman.formats.applock.Omissions;
+import org.asaman.formats.applock.OmittedPackages;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
-import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
 
 /// A requirements file, or the lock file of another program, as far as it applies to an
@@ -26,7 +26,7 @@ public record RequirementsInput(
     RequirementsFile file,
     List<RequirementLine> lines,
     Config config,
-    Omissions omissions,
+    OmittedPackages omissions,
     InstallerConfig installer) {
 
   /// Returns the settings, with all build tools that may be published wheels. A project without
@@ -35,11 +35,11 @@ public record RequirementsInput(
     return config.tableOf(path).isPresent()
         ? config
         : config.with(
-            lock.binaries(ToolWheel.Origin.SEED), lock.binaries(ToolWheel.Origin.ALLOWED));
+            lock.binaries(BuildToolWheel.Origin.SEED), lock.binaries(BuildToolWheel.Origin.ALLOWED));
   }
 
   /// Whether the published wheel of a line is taken. No patch can apply to that.
-  public boolean takesPublished(RequirementLine line, PackageChoice choice, PythonTarget target) {
+  public boolean takesPublished(RequirementLine line, PackageSelection choice, PythonTarget target) {
     if (!choice.isBinary(line, config, target)) {
       return false;
     }
@@ -55,7 +55,7 @@ public record RequirementsInput(
   /// Whether the settings have a patch that may be for this line.
   public boolean isPatched(RequirementLine line) {
     Optional<Version> version =
-        line.target() instanceof Target.Named(Requirement named)
+        line.target() instanceof RequirementTarget.Named(Requirement named)
             ? named.specifier().pin()
             : Optional.empty();
     return config.entries().stream()

@@ -9,19 +9,19 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.LockKind;
-import org.asaman.engine.lock.file.LockTargets;
-import org.asaman.engine.lock.file.PackageChoice;
+import org.asaman.engine.lock.file.LockOptions;
+import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.engine.toolchain.platform.PythonTarget;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.service.request.BuildDeps;
+import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.service.request.LockChoice;
+import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.engine.service.request.ToolchainOptions;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.toolchain.conda.BuildRules;
-import org.asaman.engine.toolchain.conda.CondaForge;
+import org.asaman.engine.toolchain.conda.HermeticBuildRules;
+import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.conda.ToolchainSpec.Component;
@@ -32,7 +32,7 @@ import org.asaman.formats.problem.AsamanException;
 /// downloads nothing.
 ///
 /// @param host the interpreters of this machine
-record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, OtherPythons host) {
+record ToolchainPlanner(BuildRequest request, List<InputFileCache.Lock> locks, PythonDiscovery host) {
   /// The tools that repair wheels need it.
   private static final String OLDEST_PYTHON = "3.10";
 
@@ -48,7 +48,7 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
       return new Wanted(pinned.spec(), Optional.of(pinned));
     }
 
-    PinnedToolchain resolve(CondaForge channel, CachePolicy cachePolicy) {
+    PinnedToolchain resolve(CondaToolchainProvider channel, CachePolicy cachePolicy) {
       return pinned.orElseGet(() -> channel.resolve(spec, cachePolicy));
     }
   }
@@ -56,7 +56,7 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
   /// One toolchain for each Python and platform of a hermetic build; none for another build.
   List<Wanted> hermetic(Optional<BuildLock> bundled) {
     ToolchainOptions asked = request.settings().toolchain();
-    List<InputFiles.Lock> hermetic =
+    List<InputFileCache.Lock> hermetic =
         locks.stream().filter(lock -> !lock.hermetic().isEmpty()).toList();
     List<PinnedToolchain> locked =
         bundled
@@ -65,7 +65,7 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
                 hermetic.stream()
                     .findFirst()
                     .flatMap(lock -> lock.content().get())
-                    .map(LockTargets::all))
+                    .map(MultiTargetLock::all))
             .orElse(List.of())
             .stream()
             .flatMap(one -> one.hermetic().stream())
@@ -80,7 +80,7 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
             plain.getFirst(), "has no hermetic pins", "run asaman lock --hermetic");
       }
       return asked.hermetic()
-          ? LockKind.newHermetic(pythons(), asked.platforms()).targets().stream()
+          ? LockOptions.newHermetic(pythons(), asked.platforms()).targets().stream()
               .map(target -> Wanted.of(spec(asked.spec(), target)))
               .toList()
           : List.of();
@@ -161,11 +161,11 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
   /// The toolchains of a new lock, one for each hermetic target. It keeps those of the old one,
   /// unless others are asked for. An upgrade keeps only their specs, and a full one takes the
   /// newest build rules.
-  List<Wanted> toLock(LockChoice choice) {
+  List<Wanted> toLock(LockUpdateOptions choice) {
     ToolchainOptions asked = request.settings().toolchain();
-    InputFiles.Lock before = locks.getFirst();
-    Optional<LockTargets> there = before.readable();
-    LockKind kind = kindToLock(choice);
+    InputFileCache.Lock before = locks.getFirst();
+    Optional<MultiTargetLock> there = before.readable();
+    LockOptions kind = kindToLock(choice);
     if (!kind.hermetic()) {
       return there
           .flatMap(lock -> lock.first().toolchain())
@@ -176,7 +176,7 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
           .toList();
     }
     Optional<ToolchainSpec> stated = before.hermetic().stream().findFirst();
-    BuildRules rules = kind.rules();
+    HermeticBuildRules rules = kind.rules();
     List<String> pythons = kind.minors();
     refuseIf(
         (pythons.size() > 1 || !kind.platforms().equals(List.of(Platform.BUILDER)))
@@ -184,8 +184,8 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
         "a lock with the first build rules holds one Python, on " + Platform.BUILDER,
         "run asaman lock " + before.file().input() + " --upgrade first, which changes your wheels");
     refuseIf(
-        pythons.size() > LockTargets.MOST,
-        "a lock holds at most " + LockTargets.MOST + " Pythons",
+        pythons.size() > MultiTargetLock.MOST,
+        "a lock holds at most " + MultiTargetLock.MOST + " Pythons",
         "name fewer");
     return kind.targets().stream()
         .map(target -> {
@@ -201,27 +201,27 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
 
   /// The options, over what the settings or else the old lock say. A full upgrade takes the newest
   /// build rules.
-  LockKind kindToLock(LockChoice choice) {
-    LockKind had =
+  LockOptions kindToLock(LockUpdateOptions choice) {
+    LockOptions had =
         request
             .packages()
             .stated()
-            .map(PackageChoice.Stated::kind)
+            .map(PackageSelection.Stated::kind)
             .or(() -> locks.getFirst().summary().get().kind())
-            .orElse(LockKind.PLAIN);
+            .orElse(LockOptions.PLAIN);
     boolean hermetic = had.hermetic() || request.settings().toolchain().hermetic();
     refuseIf(
         !hermetic && Math.max(request.pythons().size(), had.pythons().size()) > 1,
         "only a hermetic lock holds several Pythons",
         "add --hermetic, or name one");
     List<Platform> named = request.settings().toolchain().platforms();
-    LockKind kind =
-        new LockKind(
+    LockOptions kind =
+        new LockOptions(
             had.pythons().stream().filter(PythonName::isValid).toList(),
             named.isEmpty() ? had.platforms() : named,
             hermetic,
-            hermetic && (!had.hermetic() || choice.upgradeAll()) ? BuildRules.NEWEST : had.rules(),
-            choice.from().map(BuildDeps.SOURCE::equals).orElse(had.fromSource()));
+            hermetic && (!had.hermetic() || choice.upgradeAll()) ? HermeticBuildRules.NEWEST : had.rules(),
+            choice.from().map(BuildDepsMode.SOURCE::equals).orElse(had.fromSource()));
     return !hermetic || (request.pythons().isEmpty() && !kind.pythons().isEmpty())
         ? kind
         : kind.forMinors(pythons());
@@ -256,6 +256,6 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
         compilers.versions().containsKey(Component.CLANG),
         "hermetic builds use GCC",
         "leave clang out of --toolchain, or name it in the setting 'libraries' of a package");
-    return compilers.with(Component.PYTHON, python).with(target.platform()).with(BuildRules.NEWEST);
+    return compilers.with(Component.PYTHON, python).with(target.platform()).with(HermeticBuildRules.NEWEST);
   }
 }

@@ -14,52 +14,52 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import org.asaman.engine.lock.bundle.Bundle;
-import org.asaman.engine.service.event.Event;
-import org.asaman.engine.service.event.Listener;
-import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.lock.TargetResult;
+import org.asaman.engine.lock.bundle.OfflineBundle;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.lock.TargetBuildResult;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.LockChanges;
-import org.asaman.engine.lock.file.LockTargets;
-import org.asaman.engine.lock.file.LockedSettings;
+import org.asaman.engine.lock.file.BuildLockDiff;
+import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.lock.file.LockedSettingsCheck;
 import org.asaman.engine.build.output.BuildResult;
-import org.asaman.engine.build.output.EarlierWheels;
-import org.asaman.engine.build.output.MissingDependencies;
-import org.asaman.engine.build.output.RememberedWheels;
-import org.asaman.engine.build.output.RunMemory;
-import org.asaman.engine.build.output.WheelOutput;
+import org.asaman.engine.build.output.ReusableWheels;
+import org.asaman.engine.build.output.MissingDependencyCheck;
+import org.asaman.engine.build.output.LastBuildCache;
+import org.asaman.engine.build.output.LastRunCache;
+import org.asaman.engine.build.output.WheelOutputHandler;
 import org.asaman.engine.plan.BuildPlan;
-import org.asaman.engine.plan.Indexes;
-import org.asaman.engine.plan.InputFiles;
+import org.asaman.engine.plan.IndexClients;
+import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.plan.LockPlan;
-import org.asaman.engine.plan.Pins;
-import org.asaman.engine.plan.Planner;
+import org.asaman.engine.plan.PinSource;
+import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.ProjectPlan;
-import org.asaman.engine.plan.PublishedPlan;
+import org.asaman.engine.plan.PublishedWheelPlan;
 import org.asaman.engine.plan.RequirementsInput;
-import org.asaman.engine.plan.Systems;
-import org.asaman.engine.plan.VerifyPythons;
+import org.asaman.engine.plan.TargetSystemFactory;
+import org.asaman.engine.plan.VerificationInterpreters;
 import org.asaman.engine.toolchain.platform.PythonTarget;
 import org.asaman.engine.build.project.ProjectSdist;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.build.rebuild.Rebuilds;
-import org.asaman.engine.build.rebuild.RecipeBuilds;
-import org.asaman.engine.plan.buildrecord.ExpectedInputs;
-import org.asaman.engine.plan.buildrecord.RecordedBuild;
-import org.asaman.engine.plan.buildrecord.UserLocks;
-import org.asaman.engine.execution.remote.Cluster;
+import org.asaman.engine.build.rebuild.VariantRebuilder;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
+import org.asaman.engine.plan.buildrecord.RecordedWheelRebuild;
+import org.asaman.engine.plan.buildrecord.UserLockFinder;
+import org.asaman.engine.execution.remote.RemoteCluster;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.service.request.LockChoice;
+import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.engine.service.request.OutputLayout;
-import org.asaman.engine.service.request.ServerChoice;
-import org.asaman.engine.build.scheduler.Outcome;
+import org.asaman.engine.service.request.RemoteServerOptions;
+import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.build.scheduler.WheelHandler;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.Store;
-import org.asaman.engine.toolchain.BuildHost;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.toolchain.BuildContext;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.applock.Selection;
+import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
@@ -69,22 +69,22 @@ import org.asaman.formats.snapshot.FileSnapshot;
 ///
 /// Several runs may use a service at the same time. An interrupted run stops its builds.
 public final class BuildService implements AutoCloseable {
-  private final BuildHost host;
+  private final BuildContext host;
   private final AtomicBoolean cacheChecked = new AtomicBoolean();
 
   /// @param store the cache folder, which is created if it is missing
   public BuildService(Path store, String program, Path uv, Map<String, String> environment) {
-    this.host = new BuildHost(program, uv, Store.open(store), environment);
+    this.host = new BuildContext(program, uv, CacheStore.open(store), environment);
   }
 
   /// The cache.
-  public Store store() {
+  public CacheStore store() {
     return host.store();
   }
 
   /// Opens the "nothing changed" shortcut for a request.
-  public RunMemory memory(List<?> request, Listener listener) {
-    return new RunMemory(host, request, listener);
+  public LastRunCache memory(List<?> request, ProgressListener listener) {
+    return new LastRunCache(host, request, listener);
   }
 
   public String program() {
@@ -110,43 +110,43 @@ public final class BuildService implements AutoCloseable {
 
   /// Pins and builds the planned packages of one target. `sync`, `lock`, `build` and `verify
   /// wheels` all come here.
-  public TargetResult build(TargetPlan target, Planner planner) throws InterruptedException {
-    Listener listener = planner.listener();
+  public TargetBuildResult build(TargetPlan target, BuildPlanner planner) throws InterruptedException {
+    ProgressListener listener = planner.listener();
     BuildPlan plan = target.lock().map(LockPlan::unlocked).orElse(target.wheels());
     boolean local =
         target.destination() instanceof TargetPlan.ToVerifier
             || (target.lock().isPresent() && !plan.projects().isEmpty());
-    Optional<ServerChoice.Server> server = local ? Optional.empty() : server(plan);
+    Optional<RemoteServerOptions.Server> server = local ? Optional.empty() : server(plan);
     if (server.isEmpty() && (target.lock().isEmpty() || !plan.isLocked())) {
       requireSandbox(plan.request());
     }
     int jobs =
         server
-            .filter(ServerChoice.Server::executes)
-            .map(ServerChoice.Server::jobs)
+            .filter(RemoteServerOptions.Server::executes)
+            .map(RemoteServerOptions.Server::jobs)
             .orElse(plan.request().settings().jobs());
     CachePolicy cachePolicy = target.lock().map(LockPlan::cachePolicy).orElse(CachePolicy.USE);
-    try (Servers servers =
-        Servers.open(server.stream().toList(), CachePolicy.USE, host, listener)) {
-      TargetResult result =
-          new Wiring(
+    try (RemoteConnections servers =
+        RemoteConnections.open(server.stream().toList(), CachePolicy.USE, host, listener)) {
+      TargetBuildResult result =
+          new BuildComponentFactory(
                   host, plan, planner.systems().indexes(plan), servers.one(), cachePolicy, listener)
               .build(target, jobs);
       result
           .lock()
           .ifPresent(lock ->
-              new LockedSettings(store(), target.lock().orElseThrow().file()).remember(lock));
+              new LockedSettingsCheck(store(), target.lock().orElseThrow().file()).remember(lock));
       return result;
     }
   }
 
   /// `asaman build`: builds all that is requested, and writes the wheels and their records to the
   /// output folder.
-  public BuildResult run(BuildRequest request, Listener listener) throws InterruptedException {
+  public BuildResult run(BuildRequest request, ProgressListener listener) throws InterruptedException {
     return FileSnapshot.acrossThreads(() -> run(planner(request, once(listener)), request));
   }
 
-  private BuildResult run(Planner planner, BuildRequest request) throws InterruptedException {
+  private BuildResult run(BuildPlanner planner, BuildRequest request) throws InterruptedException {
     writeMissingLocks(planner, request);
     List<BuildPlan> drafts =
         planner.drafts(request).stream()
@@ -154,36 +154,36 @@ public final class BuildService implements AutoCloseable {
             .toList();
     List<RequirementsInput> inputs =
         drafts.stream().flatMap(plan -> plan.inputs().stream()).toList();
-    Optional<RememberedWheels> memory =
+    Optional<LastBuildCache> memory =
         drafts.size() == 1 && server(drafts.getFirst()).isEmpty()
-            ? RememberedWheels.of(
+            ? LastBuildCache.of(
                 drafts.getFirst(),
                 () -> here(drafts.getFirst(), _ -> {}).conditions(),
                 host,
                 planner.listener())
             : Optional.empty();
-    Optional<List<Outcome>> known = memory.flatMap(RememberedWheels::find);
+    Optional<List<PackageOutcome>> known = memory.flatMap(LastBuildCache::find);
     if (known.isPresent()) {
       return new BuildResult(
           List.of(new BuildResult.Python(drafts.getFirst().python(), known.get())), inputs);
     }
     // The memory records the messages from here on, to repeat them.
-    Listener listener = memory.<Listener>map(RememberedWheels::memory).orElse(planner.listener());
-    Planner recording = new Planner(host, planner.files(), planner.systems(), listener);
+    ProgressListener listener = memory.<ProgressListener>map(LastBuildCache::memory).orElse(planner.listener());
+    BuildPlanner recording = new BuildPlanner(host, planner.files(), planner.systems(), listener);
     BuildResult result =
         new BuildResult(
             buildEach(drafts.stream().map(recording::complete).toList(), recording), inputs);
     if (!inputs.isEmpty()
-        && result.outcomes().stream().noneMatch(Outcome.Failed.class::isInstance)) {
-      result.pythons().stream().flatMap(MissingDependencies::of).forEach(listener::warn);
+        && result.outcomes().stream().noneMatch(PackageOutcome.Failed.class::isInstance)) {
+      result.pythons().stream().flatMap(MissingDependencyCheck::of).forEach(listener::warn);
     }
     memory.ifPresent(wheels -> wheels.keep(result.outcomes()));
     return result;
   }
 
-  private List<BuildResult.Python> buildEach(List<BuildPlan> plans, Planner planner)
+  private List<BuildResult.Python> buildEach(List<BuildPlan> plans, BuildPlanner planner)
       throws InterruptedException {
-    Listener listener = planner.listener();
+    ProgressListener listener = planner.listener();
     List<List<ProjectSdist>> sdists = new ArrayList<>();
     for (BuildPlan plan : plans) {
       // The output folder holds one sdist of a project, so all its wheels must come from that one.
@@ -192,7 +192,7 @@ public final class BuildService implements AutoCloseable {
       sdists.add(sdists(plan, shared ? sdists.getFirst() : List.of(), listener));
     }
     List<BuildResult.Python> results = new ArrayList<>();
-    EarlierWheels earlier = new EarlierWheels();
+    ReusableWheels earlier = new ReusableWheels();
     for (BuildPlan plan : plans) {
       if (plans.size() > 1) {
         listener.note("for " + plan.shown() + ":");
@@ -208,7 +208,7 @@ public final class BuildService implements AutoCloseable {
   }
 
   /// Makes the sdists of a plan's projects, always on this machine.
-  private List<ProjectSdist> sdists(BuildPlan plan, List<ProjectSdist> earlier, Listener listener)
+  private List<ProjectSdist> sdists(BuildPlan plan, List<ProjectSdist> earlier, ProgressListener listener)
       throws InterruptedException {
     List<ProjectSdist> made = new ArrayList<>();
     for (ProjectPlan project : plan.projects()) {
@@ -230,11 +230,11 @@ public final class BuildService implements AutoCloseable {
       BuildRequest request,
       boolean toOutput,
       CachePolicy cachePolicy,
-      BiFunction<Rebuilds, List<Cluster>, WheelHandler<T>> newHandler,
-      Listener progress)
+      BiFunction<VariantRebuilder, List<RemoteCluster>, WheelHandler<T>> newHandler,
+      ProgressListener progress)
       throws InterruptedException {
-    Listener listener = once(progress);
-    Planner planner = planner(request, listener);
+    ProgressListener listener = once(progress);
+    BuildPlanner planner = planner(request, listener);
     if (toOutput) {
       writeMissingLocks(planner, request);
     }
@@ -246,29 +246,29 @@ public final class BuildService implements AutoCloseable {
         toOutput && server(plan).isPresent(),
         "--check cannot be combined with a build server",
         "leave it out, or run asaman stress --remote");
-    List<ServerChoice.Server> machines =
+    List<RemoteServerOptions.Server> machines =
         toOutput ? List.of() : request.servers().machines(request, plan.system());
     if (machines.size() < 2) {
       requireSandbox(request);
     }
-    try (Servers servers = Servers.open(machines, CachePolicy.REFRESH, host, listener)) {
+    try (RemoteConnections servers = RemoteConnections.open(machines, CachePolicy.REFRESH, host, listener)) {
       List<ProjectSdist> sdists = sdists(plan, List.of(), listener);
-      for (PublishedPlan wheel : plan.published()) {
+      for (PublishedWheelPlan wheel : plan.published()) {
         listener.note(wheel.subject() + " is not built, because of only-binary");
       }
-      Wiring wiring =
-          new Wiring(host, plan, servers.one().filter(_ -> machines.size() > 1), listener);
+      BuildComponentFactory wiring =
+          new BuildComponentFactory(host, plan, servers.one().filter(_ -> machines.size() > 1), listener);
       WheelHandler<T> handler =
           newHandler.apply(wiring.rebuilds(sdists, cachePolicy), servers.all());
       int jobs = request.settings().jobs();
       if (!toOutput) {
         return wiring.run(sdists, jobs, handler);
       }
-      WheelOutput output = wiring.output(new EarlierWheels());
-      List<WheelOutput.Pending> pending = new CopyOnWriteArrayList<>();
+      WheelOutputHandler output = wiring.output(new ReusableWheels());
+      List<WheelOutputHandler.Pending> pending = new CopyOnWriteArrayList<>();
       List<T> results = new ArrayList<>(wiring.run(sdists, jobs, output.before(handler, pending)));
-      for (Outcome outcome : output.finish(pending, plan.published(), jobs)) {
-        if (outcome instanceof Outcome.Failed failed) {
+      for (PackageOutcome outcome : output.finish(pending, plan.published(), jobs)) {
+        if (outcome instanceof PackageOutcome.Failed failed) {
           results.add(handler.failed(failed));
         }
       }
@@ -276,21 +276,21 @@ public final class BuildService implements AutoCloseable {
     }
   }
 
-  /// Rebuilds the wheels of one [RecordedBuild.Batch]. Their results come first, in their order.
+  /// Rebuilds the wheels of one [RecordedWheelRebuild.Batch]. Their results come first, in their order.
   public <T> List<T> rebuild(
-      List<RecordedBuild> batch, Function<Rebuilds, WheelHandler<T>> newHandler, Listener listener)
+      List<RecordedWheelRebuild> batch, Function<VariantRebuilder, WheelHandler<T>> newHandler, ProgressListener listener)
       throws InterruptedException {
     BuildRequest request = batch.getFirst().request();
     requireSandbox(request);
-    ExpectedInputs first = batch.getFirst().expected();
+    ExpectedBuildInputs first = batch.getFirst().expected();
     BuildPlan plan =
         planner(request, listener)
             .toRebuild(
                 request,
                 batch.getFirst().inputs(),
-                batch.stream().map(RecordedBuild::plan).toList(),
-                first.locked().filter(_ -> first.isOfProject()).map(Pins.Locked::lock));
-    Wiring wiring = here(plan, listener);
+                batch.stream().map(RecordedWheelRebuild::plan).toList(),
+                first.locked().filter(_ -> first.isOfProject()).map(PinSource.Locked::lock));
+    BuildComponentFactory wiring = here(plan, listener);
     return wiring.run(
         sdists(plan, List.of(), listener),
         request.settings().jobs(),
@@ -300,37 +300,37 @@ public final class BuildService implements AutoCloseable {
   /// A lock that was just made.
   ///
   /// @param written whether its file changed
-  public record Locked(LockTargets lock, LockChanges changes, boolean written) {}
+  public record Locked(MultiTargetLock lock, BuildLockDiff changes, boolean written) {}
 
   /// `asaman lock`: pins the build tools of a requirements file or a project, and writes the lock.
-  public Locked lock(BuildRequest request, LockChoice choice, Listener progress)
+  public Locked lock(BuildRequest request, LockUpdateOptions choice, ProgressListener progress)
       throws InterruptedException {
     return lock(planner(request, once(progress)), request, choice);
   }
 
-  private Locked lock(Planner planner, BuildRequest request, LockChoice choice)
+  private Locked lock(BuildPlanner planner, BuildRequest request, LockUpdateOptions choice)
       throws InterruptedException {
-    InputFiles.Lock before = planner.files().locks(request).getFirst();
+    InputFileCache.Lock before = planner.files().locks(request).getFirst();
     List<BuildLock> targets = new ArrayList<>();
     for (LockPlan plan : planner.toLock(request, choice)) {
       targets.add(build(TargetPlan.toLock(plan, _ -> false, Map.of()), planner).lockOrThrow());
     }
-    LockTargets lock = new LockTargets(targets);
+    MultiTargetLock lock = new MultiTargetLock(targets);
     planner.warnOfUnusedNames(request, choice, lock);
     return new Locked(
         lock,
-        LockChanges.between(before.readable(), lock, choice.bundled()),
+        BuildLockDiff.between(before.readable(), lock, choice.bundled()),
         planner.files().write(lock, request.packages(), before.file().path()));
   }
 
   /// `asaman bundle`: downloads every input of a locked requirements file into one archive.
   ///
   /// @return the archive's files, by name
-  public SortedMap<String, Digest> bundle(BuildRequest request, Path output, Listener progress)
+  public SortedMap<String, Digest> bundle(BuildRequest request, Path output, ProgressListener progress)
       throws InterruptedException {
-    Listener listener = once(progress);
+    ProgressListener listener = once(progress);
     BuildPlan plan = onePlan(planner(request, listener), request);
-    List<Pins.Locked> entries =
+    List<PinSource.Locked> entries =
         plan.packages().stream().flatMap(one -> one.locked().stream()).toList();
     List<Release> wanted = entries.stream().map(one -> one.entry().release()).toList();
     BuildLock lock =
@@ -343,13 +343,13 @@ public final class BuildService implements AutoCloseable {
                     "has no line that applies here and is built from source",
                     ""));
     SortedMap<String, Digest> files = here(plan, listener).bundle().run(lock);
-    Bundle.write(output, lock, files, request.settings().epoch(), host.store());
+    OfflineBundle.write(output, lock, files, request.settings().epoch(), host.store());
     return files;
   }
 
   /// Where a run looks for sdists.
-  public PackageIndex index(BuildRequest request, Listener listener) {
-    return Indexes.of(
+  public IndexClient index(BuildRequest request, ProgressListener listener) {
+    return IndexClients.of(
             planner(request, listener).withoutPackages(onePython(request)), host, listener)
         .sdists();
   }
@@ -360,9 +360,9 @@ public final class BuildService implements AutoCloseable {
   /// @param builds one for each interpreter, starting with the default
   public record HostedBuilds(
       List<RequirementsInput> inputs,
-      List<RecipeBuilds> builds,
-      PackageIndex index,
-      Servers servers)
+      List<RecipeRebuilder> builds,
+      IndexClient index,
+      RemoteConnections servers)
       implements AutoCloseable {
     /// The interpreter that the wheels are for.
     public Interpreter python() {
@@ -378,10 +378,10 @@ public final class BuildService implements AutoCloseable {
   /// Prepares to rebuild published wheels with the requested interpreters, or else with all that
   /// this machine has. A build server is used only if the caller names one.
   public HostedBuilds hosted(
-      BuildRequest request, Selection selection, VerifyPythons.Scope pythonScope, Listener listener)
+      BuildRequest request, DependencySelection selection, VerificationInterpreters.Scope pythonScope, ProgressListener listener)
       throws InterruptedException {
     begin(request, listener);
-    Planner planner = new Planner(host, selection, once(listener));
+    BuildPlanner planner = new BuildPlanner(host, selection, once(listener));
     return hosted(planner, planner.toVerify(request, pythonScope));
   }
 
@@ -389,20 +389,20 @@ public final class BuildService implements AutoCloseable {
   public HostedBuilds hosted(
       BuildRequest request,
       RequirementsInput input,
-      VerifyPythons.Scope pythonScope,
-      Listener listener)
+      VerificationInterpreters.Scope pythonScope,
+      ProgressListener listener)
       throws InterruptedException {
-    Planner planner = planner(request, once(listener));
+    BuildPlanner planner = planner(request, once(listener));
     return hosted(planner, planner.toVerify(request, input, pythonScope));
   }
 
-  private HostedBuilds hosted(Planner planner, List<BuildPlan> plans) throws InterruptedException {
+  private HostedBuilds hosted(BuildPlanner planner, List<BuildPlan> plans) throws InterruptedException {
     BuildPlan first = plans.getFirst();
     BuildRequest request = first.request();
-    Listener listener = planner.listener();
-    Servers servers =
-        Servers.open(
-            request.servers().equals(ServerChoice.NONE)
+    ProgressListener listener = planner.listener();
+    RemoteConnections servers =
+        RemoteConnections.open(
+            request.servers().equals(RemoteServerOptions.NONE)
                 ? List.of()
                 : server(first).stream().toList(),
             CachePolicy.USE,
@@ -411,19 +411,19 @@ public final class BuildService implements AutoCloseable {
     return new HostedBuilds(
         first.inputs(),
         plans.stream()
-            .map(plan -> new Wiring(host, plan, servers.one(), listener).recipes(planner.systems()))
+            .map(plan -> new BuildComponentFactory(host, plan, servers.one(), listener).recipes(planner.systems()))
             .toList(),
-        Indexes.of(first, host, listener).sdists(),
+        IndexClients.of(first, host, listener).sdists(),
         servers);
   }
 
   /// Shows each note and warning once.
-  public static Listener once(Listener listener) {
-    Set<Event> seen = ConcurrentHashMap.newKeySet();
+  public static ProgressListener once(ProgressListener listener) {
+    Set<ProgressEvent> seen = ConcurrentHashMap.newKeySet();
     return event -> {
-      if (!(event instanceof Event.Note
-              || event instanceof Event.Remark
-              || event instanceof Event.Warning)
+      if (!(event instanceof ProgressEvent.Note
+              || event instanceof ProgressEvent.Remark
+              || event instanceof ProgressEvent.Warning)
           || seen.add(event)) {
         listener.on(event);
       }
@@ -431,7 +431,7 @@ public final class BuildService implements AutoCloseable {
   }
 
   /// Warns of an unsafe cache folder or a missing sandbox.
-  private void begin(BuildRequest request, Listener listener) {
+  private void begin(BuildRequest request, ProgressListener listener) {
     // A CI job has its machine to itself, whatever the permissions of its folders are.
     if (!cacheChecked.getAndSet(true) && !host.environment().containsKey("CI")) {
       host.store()
@@ -442,35 +442,35 @@ public final class BuildService implements AutoCloseable {
                       + folder
                       + " and so replace the new cache; if you do not trust them, choose another folder with --cache-dir"));
     }
-    Planner.warnOfNoSandbox(request, listener);
+    BuildPlanner.warnOfNoSandbox(request, listener);
   }
 
-  public Planner planner(BuildRequest request, Listener listener) {
+  public BuildPlanner planner(BuildRequest request, ProgressListener listener) {
     begin(request, listener);
-    return new Planner(host, request.packages().selection(), listener);
+    return new BuildPlanner(host, request.packages().selection(), listener);
   }
 
   /// A planner for files that are already read.
-  public Planner planner(InputFiles files, Listener listener) {
-    return new Planner(host, files, new Systems(host, listener), listener);
+  public BuildPlanner planner(InputFileCache files, ProgressListener listener) {
+    return new BuildPlanner(host, files, new TargetSystemFactory(host, listener), listener);
   }
 
-  private Wiring here(BuildPlan plan, Listener listener) {
-    return new Wiring(host, plan, Optional.empty(), listener);
+  private BuildComponentFactory here(BuildPlan plan, ProgressListener listener) {
+    return new BuildComponentFactory(host, plan, Optional.empty(), listener);
   }
 
-  private static Optional<ServerChoice.Server> server(BuildPlan plan) {
+  private static Optional<RemoteServerOptions.Server> server(BuildPlan plan) {
     return plan.request().servers().one(plan.request(), plan.system(), plan.configs());
   }
 
-  private static boolean hasWork(BuildPlan plan, String verb, Listener listener) {
+  private static boolean hasWork(BuildPlan plan, String verb, ProgressListener listener) {
     if (plan.isEmpty()) {
       listener.note("nothing to " + verb + ": no line applies to " + plan.python().binary());
     }
     return !plan.isEmpty();
   }
 
-  private static BuildPlan onePlan(Planner planner, BuildRequest request) {
+  private static BuildPlan onePlan(BuildPlanner planner, BuildRequest request) {
     List<BuildPlan> plans = planner.toBuild(onePython(request));
     PythonTarget first = plans.getFirst().python().target();
     refuseIf(
@@ -493,12 +493,12 @@ public final class BuildService implements AutoCloseable {
     return request;
   }
 
-  private void writeMissingLocks(Planner planner, BuildRequest request)
+  private void writeMissingLocks(BuildPlanner planner, BuildRequest request)
       throws InterruptedException {
-    Listener listener = planner.listener();
+    ProgressListener listener = planner.listener();
     for (var lock : planner.missingLocks(request).entrySet()) {
       try {
-        Locked _ = lock(planner, lock.getValue(), LockChoice.USUAL);
+        Locked _ = lock(planner, lock.getValue(), LockUpdateOptions.USUAL);
       } catch (AsamanException e) {
         if (!isOfPackages(e.problem())) {
           throw e;
@@ -519,15 +519,15 @@ public final class BuildService implements AutoCloseable {
   }
 
   /// Reads the locks that the user's own wheels must be built from.
-  public UserLocks userLocks(BuildRequest request, Listener listener) {
-    return new UserLocks(
+  public UserLockFinder userLocks(BuildRequest request, ProgressListener listener) {
+    return new UserLockFinder(
         request,
-        new Systems(host, listener)
-            .toVerify(request.with(List.of(), request.settings()), VerifyPythons.Scope.ALL),
+        new TargetSystemFactory(host, listener)
+            .toVerify(request.with(List.of(), request.settings()), VerificationInterpreters.Scope.ALL),
         host.environment());
   }
 
   public List<Interpreter> installedPythons() {
-    return new Systems(host, _ -> {}).installedPythons();
+    return new TargetSystemFactory(host, _ -> {}).installedPythons();
   }
 }

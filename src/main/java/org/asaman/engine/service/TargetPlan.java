@@ -6,12 +6,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.asaman.engine.build.output.EarlierWheels;
+import org.asaman.engine.build.output.ReusableWheels;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.LockPlan;
 import org.asaman.engine.build.project.ProjectSdist;
-import org.asaman.engine.build.rebuild.Rebuilds;
-import org.asaman.engine.build.scheduler.Outcome;
+import org.asaman.engine.build.rebuild.VariantRebuilder;
+import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.build.scheduler.WheelHandler;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -28,7 +28,7 @@ public record TargetPlan(BuildPlan wheels, Optional<LockPlan> lock, Destination 
   /// The wheels are load-tested, and written to the request's output folder.
   ///
   /// @param projects the sdists of the plan's project folders
-  record ToOutput(List<ProjectSdist> projects, EarlierWheels earlier) implements Destination {}
+  record ToOutput(List<ProjectSdist> projects, ReusableWheels earlier) implements Destination {}
 
   /// The wheels are load-tested, and stay in the cache.
   ///
@@ -39,7 +39,7 @@ public record TargetPlan(BuildPlan wheels, Optional<LockPlan> lock, Destination 
   public record ToLoadTest(Map<Release, Path> existing, List<Path> shared) implements Destination {}
 
   /// A verification takes the wheels, and may build them again. No build server is used.
-  public record ToVerifier(Function<Rebuilds, WheelHandler<Outcome>> handler)
+  public record ToVerifier(Function<VariantRebuilder, WheelHandler<PackageOutcome>> handler)
       implements Destination {}
 
   /// Pins the packages of a lock, and builds only those of the `wanted` lines.

@@ -8,29 +8,29 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.toolchain.cross.BuildMethod;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.execution.sandbox.LocalExecutor;
-import org.asaman.engine.execution.sandbox.RootFolder;
-import org.asaman.engine.execution.sandbox.RootSystem;
-import org.asaman.engine.execution.sandbox.SandboxChoice;
+import org.asaman.engine.execution.sandbox.RootfsDirectory;
+import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
+import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.execution.sandbox.SystemLibraries;
-import org.asaman.engine.execution.sandbox.Toolchains;
+import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.toolchain.hermetic.PinCheck;
-import org.asaman.engine.toolchain.hermetic.PinUpgrader;
-import org.asaman.engine.toolchain.hermetic.UpgradeScope;
+import org.asaman.engine.toolchain.hermetic.CondaPinCheck;
+import org.asaman.engine.toolchain.hermetic.CondaPinUpgrader;
+import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.toolchain.platform.SystemPackages;
-import org.asaman.engine.host.process.Site;
+import org.asaman.engine.toolchain.platform.DistroPackageNames;
+import org.asaman.engine.host.process.ExecutionContext;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.execution.remote.Cluster;
+import org.asaman.engine.execution.remote.RemoteCluster;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.Store;
-import org.asaman.engine.toolchain.conda.BuildRules;
-import org.asaman.engine.toolchain.conda.CondaForge;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.toolchain.conda.HermeticBuildRules;
+import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.InstalledToolchain;
 import org.asaman.engine.toolchain.conda.PackagePins;
@@ -44,25 +44,25 @@ import org.asaman.formats.problem.PinFile;
 /// is.
 ///
 /// The defaults are those of a system that pins nothing, and gives every package the same root.
-public sealed interface TargetSystem permits Host, Image, PinnedCompilers, Hermetic {
+public sealed interface TargetSystem permits HostSystem, ContainerImageSystem, PinnedToolchainSystem, HermeticSystem {
   /// The system that an interpreter is part of: this machine, or an image.
-  static TargetSystem of(Interpreter python, BuildHost host, SandboxChoice sandbox) {
-    return python.site() instanceof RootSystem image
-        ? new Image(python, image, new Lazy<>(new RootFacts(image.root())::read))
-        : new Host(
+  static TargetSystem of(Interpreter python, BuildContext host, SandboxKind sandbox) {
+    return python.site() instanceof RootfsExecutionContext image
+        ? new ContainerImageSystem(python, image, new Lazy<>(new RootfsInfo(image.root())::read))
+        : new HostSystem(
             python,
             sandbox,
             host.environment(),
-            new Lazy<>(() -> Toolchains.find(host.environment(), host.files())));
+            new Lazy<>(() -> SystemToolchain.find(host.environment(), host.files())));
   }
 
   /// This system with packages of conda-forge. If they include a Python, they replace it.
   default TargetSystem with(
-      PinnedToolchain packages, CondaForge channel, BuildHost host, SandboxChoice sandbox) {
+      PinnedToolchain packages, CondaToolchainProvider channel, BuildContext host, SandboxKind sandbox) {
     return packages.spec().isHermetic()
-        ? new Hermetic(packages, channel, host, sandbox)
-        : new PinnedCompilers(
-            this, packages, channel, new PinCheck(host.store(), channel, python().markers()));
+        ? new HermeticSystem(packages, channel, host, sandbox)
+        : new PinnedToolchainSystem(
+            this, packages, channel, new CondaPinCheck(host.store(), channel, python().markers()));
   }
 
   /// The Python that the wheels are for.
@@ -73,8 +73,8 @@ public sealed interface TargetSystem permits Host, Image, PinnedCompilers, Herme
     return python();
   }
 
-  default BuildMethod method() {
-    return toolchain().map(pinned -> pinned.spec().method()).orElse(BuildMethod.NATIVE);
+  default PlatformBuildStrategy method() {
+    return toolchain().map(pinned -> pinned.spec().method()).orElse(PlatformBuildStrategy.NATIVE);
   }
 
   /// The packages of conda-forge that all builds get.
@@ -82,8 +82,8 @@ public sealed interface TargetSystem permits Host, Image, PinnedCompilers, Herme
     return Optional.empty();
   }
 
-  default BuildRules rules() {
-    return toolchain().map(pinned -> pinned.spec().rules()).orElse(BuildRules.FIRST);
+  default HermeticBuildRules rules() {
+    return toolchain().map(pinned -> pinned.spec().rules()).orElse(HermeticBuildRules.FIRST);
   }
 
   /// The source with the compilers and libraries that only its build gets: those `locked`, or else
@@ -91,21 +91,21 @@ public sealed interface TargetSystem permits Host, Image, PinnedCompilers, Herme
   default SourcePackage withPins(
       SourcePackage source,
       Optional<PackagePins> locked,
-      PackageIndex index,
+      IndexClient index,
       CachePolicy cachePolicy,
-      Listener listener) {
+      ProgressListener listener) {
     return source;
   }
 
   /// Returns what upgrades the compilers and libraries of one build; empty if builds have none of
   /// their own.
-  default Optional<PinUpgrader> upgrader(
-      UpgradeScope upgrade, LockedPackage entry, SourcePackage source, Listener listener) {
+  default Optional<CondaPinUpgrader> upgrader(
+      CondaUpgradeScope upgrade, LockedPackage entry, SourcePackage source, ProgressListener listener) {
     return Optional.empty();
   }
 
   /// Refuses pins that neither the source nor the settings ask for.
-  default void checkPins(PinFile file, SourcePackage source, Listener listener) {}
+  default void checkPins(PinFile file, SourcePackage source, ProgressListener listener) {}
 
   /// Returns the packages of a hermetic build that conda-forge published after `cutoff`.
   default List<CondaPackage> packagesAfter(Instant cutoff, PackagePins pins) {
@@ -129,10 +129,10 @@ public sealed interface TargetSystem permits Host, Image, PinnedCompilers, Herme
   }
 
   /// The root file system of a build with these pins; empty for this machine's own.
-  Optional<RootSystem> root(PackagePins pins);
+  Optional<RootfsExecutionContext> root(PackagePins pins);
 
   /// The root that all builds start from.
-  default Optional<RootSystem> root() {
+  default Optional<RootfsExecutionContext> root() {
     return root(PackagePins.NONE);
   }
 
@@ -152,8 +152,8 @@ public sealed interface TargetSystem permits Host, Image, PinnedCompilers, Herme
   }
 
   /// The compilers and libraries that no action names by a digest.
-  default Toolchains unpinnedTools(Optional<Cluster> workers) {
-    return Toolchains.NONE;
+  default SystemToolchain unpinnedTools(Optional<RemoteCluster> workers) {
+    return SystemToolchain.NONE;
   }
 
   /// What identifies the Cargo of a build in the cache.
@@ -161,18 +161,18 @@ public sealed interface TargetSystem permits Host, Image, PinnedCompilers, Herme
     return python().fingerprint();
   }
 
-  default LocalExecutor start(Store store, PackagePins pins) {
+  default LocalExecutor start(CacheStore store, PackagePins pins) {
     return LocalExecutor.start(store, root(pins).orElseThrow());
   }
 
   /// What the workers of a server must have in common with this machine.
-  default Cluster.Expected expected(PackagePins pins) {
-    Optional<RootFolder> root = root(pins).map(RootSystem::root);
+  default RemoteCluster.Expected expected(PackagePins pins) {
+    Optional<RootfsDirectory> root = root(pins).map(RootfsExecutionContext::root);
     List<Path> files =
         root.isPresent()
             ? List.of()
             : Stream.concat(Stream.of(python().binary()), python().libraries().stream()).toList();
-    return new Cluster.Expected(python().binary().toString(), python().libraryPath(), files, root);
+    return new RemoteCluster.Expected(python().binary().toString(), python().libraryPath(), files, root);
   }
 
   /// Whether a wheel must bring its libraries, because no other system has them. Then every
@@ -198,7 +198,7 @@ public sealed interface TargetSystem permits Host, Image, PinnedCompilers, Herme
 
   /// The libraries that a build with these pins sees.
   default SystemLibraries libraries(PackagePins pins) {
-    return new SystemLibraries(root(pins).<Site>map(root -> root).orElse(Site.HOST));
+    return new SystemLibraries(root(pins).<ExecutionContext>map(root -> root).orElse(ExecutionContext.HOST));
   }
 
   /// What a build record says of the root.
@@ -207,13 +207,13 @@ public sealed interface TargetSystem permits Host, Image, PinnedCompilers, Herme
   }
 
   /// What a build record says of the unpinned tools.
-  default List<String> recordedTools(Supplier<Toolchains> used) {
+  default List<String> recordedTools(Supplier<SystemToolchain> used) {
     return List.of();
   }
 
   /// How hints name the packages that a build lacks.
-  default SystemPackages packageNames() {
-    return SystemPackages.in(
+  default DistroPackageNames packageNames() {
+    return DistroPackageNames.in(
         path -> root().map(root -> root.root().at(path)).orElse(Path.of(path)));
   }
 }

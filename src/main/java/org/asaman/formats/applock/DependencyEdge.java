@@ -9,7 +9,7 @@ import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// A dependency of a project or of a locked package, as Poetry or PDM declares it.
 ///
@@ -17,7 +17,7 @@ import org.asaman.formats.toml.Table;
 /// @param applies whether it counts in a marker environment
 /// @param optional whether only an extra needs it
 record DependencyEdge(
-    Table place,
+    TomlTableReader place,
     ProjectName name,
     Collection<String> extras,
     Predicate<Version> allows,
@@ -25,7 +25,7 @@ record DependencyEdge(
     boolean optional) {
 
   /// Reads a PEP 508 requirement, or PDM's `-e URL#egg=NAME`.
-  static DependencyEdge parse(Table place, String text) {
+  static DependencyEdge parse(TomlTableReader place, String text) {
     try {
       Requirement needed =
           Requirement.parse(
@@ -46,13 +46,13 @@ record DependencyEdge(
     }
   }
 
-  static List<DependencyEdge> parseAll(Table place, String key) {
+  static List<DependencyEdge> parseAll(TomlTableReader place, String key) {
     return place.texts(key).stream().map(text -> parse(place, text)).toList();
   }
 
   /// These locks list the dependencies of each extra, and the lists decide.
-  static boolean holds(Table place, Optional<Marker> marker, Map<String, String> markers) {
+  static boolean holds(TomlTableReader place, Optional<Marker> marker, Map<String, String> markers) {
     return marker.isEmpty()
-        || LockedLines.holds(place, LockedLines.assuming("extra", marker.get()), markers, Map.of());
+        || RequirementLineFactory.holds(place, RequirementLineFactory.assuming("extra", marker.get()), markers, Map.of());
   }
 }

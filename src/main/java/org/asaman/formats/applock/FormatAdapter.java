@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// Describes a [PackageManager]'s files, and the commands that hints suggest for it.
 public interface FormatAdapter {
@@ -44,7 +44,7 @@ public interface FormatAdapter {
   }
 
   /// Compares a `pylock.toml` that the manager owns with the project's declared dependencies.
-  default void comparePylock(Path file, LockDrift drift) {
+  default void comparePylock(Path file, OutdatedLockCheck drift) {
     Pylock.compareWithProject(file, drift);
   }
 
@@ -55,7 +55,7 @@ public interface FormatAdapter {
   }
 
   /// Returns what the manager's own tables in a `pyproject.toml` declare.
-  default ToolDeclarations declarations(Table pyproject) {
+  default ToolDeclarations declarations(TomlTableReader pyproject) {
     return new ToolDeclarations() {};
   }
 

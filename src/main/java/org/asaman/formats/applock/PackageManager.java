@@ -45,7 +45,7 @@ public enum PackageManager {
 
   /// Returns the manager whose build settings apply to a lock or requirements file.
   public static PackageManager of(Path input) {
-    return ofLockName(InputReader.withUsualName(input))
+    return ofLockName(DependencyFileReader.withUsualName(input))
         .orElseGet(() -> InlineScript.ofLock(input).isPresent() ? UV : PIP);
   }
 

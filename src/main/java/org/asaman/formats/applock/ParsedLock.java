@@ -20,22 +20,22 @@ import org.asaman.formats.requirements.PipedInput;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
-import org.asaman.formats.requirements.Target;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// The lock file of another program, parsed once for any number of selections.
 record ParsedLock(Path file, LockContents contents, Supplier<Map<String, String>> markers) {
   /// Parses a TOML lock from a file or a pipe.
-  static Table readToml(Path file) {
-    String text = PipedInput.text(file).orElseGet(() -> Table.text(file, Table.LOCK_LIMIT, ""));
-    return Table.parseLock(file.toString(), text, "");
+  static TomlTableReader readToml(Path file) {
+    String text = PipedInput.text(file).orElseGet(() -> TomlTableReader.text(file, TomlTableReader.LOCK_LIMIT, ""));
+    return TomlTableReader.parseLock(file.toString(), text, "");
   }
 
   /// An odd entry stays a line of a verification. For a build, it is added to `problems`.
-  RequirementsFile select(Selection selection, List<Problem> problems) {
+  RequirementsFile select(DependencySelection selection, List<Problem> problems) {
     List<RequirementLine> lines = new ArrayList<>();
     for (RequirementLine line : packages(contents.select(selection, markers))) {
-      if (!selection.installed() && line.target() instanceof Target.Odd odd) {
+      if (!selection.installed() && line.target() instanceof RequirementTarget.Odd odd) {
         problems.add(odd.problem());
       } else {
         lines.add(line);
@@ -47,16 +47,16 @@ record ParsedLock(Path file, LockContents contents, Supplier<Map<String, String>
   /// Drops the user's own projects, and entries that repeat another for a group or extra.
   static List<RequirementLine> packages(List<RequirementLine> lines) {
     record Key(
-        Target target, List<Hash> hashes, List<LockedFile> files, Optional<LockedIndex> index) {}
+        RequirementTarget target, List<Hash> hashes, List<LockedFile> files, Optional<LockedIndex> index) {}
     Set<Key> seen = new HashSet<>();
     return lines.stream()
-        .filter(line -> !(line.target() instanceof Target.OwnProject))
+        .filter(line -> !(line.target() instanceof RequirementTarget.OwnProject))
         .filter(line -> seen.add(new Key(line.target(), line.hashes(), line.files(), line.index())))
         .toList();
   }
 
   /// Widens the selection step by step, to see why each other package was left out.
-  Omissions omissions(Selection selection, RequirementsFile selected) {
+  OmittedPackages omissions(DependencySelection selection, RequirementsFile selected) {
     Set<String> seen =
         subjects(
                 selection.installed()
@@ -64,10 +64,10 @@ record ParsedLock(Path file, LockContents contents, Supplier<Map<String, String>
                     : select(selection.forInstalled(), new ArrayList<>()))
             .collect(Collectors.toCollection(HashSet::new));
     List<String> all =
-        packages(contents.all()).stream().map(Omissions::subject).distinct().toList();
+        packages(contents.all()).stream().map(OmittedPackages::subject).distinct().toList();
     List<String> folders = selection.installed() ? List.of() : folders(selection);
     if (seen.containsAll(all) && folders.isEmpty()) {
-      return Omissions.NONE;
+      return OmittedPackages.NONE;
     }
     List<String> groups =
         contents.optionalGroups().stream()
@@ -83,7 +83,7 @@ record ParsedLock(Path file, LockContents contents, Supplier<Map<String, String>
         selection.allExtras()
             ? List.of()
             : added(selection.withAllGroups().withAllExtras(), seen, unreadable);
-    return new Omissions(
+    return new OmittedPackages(
         skipped,
         contents instanceof UvLock && !skipped.isEmpty()
             ? UvLock.defaultGroups(file, skipped)
@@ -94,18 +94,18 @@ record ParsedLock(Path file, LockContents contents, Supplier<Map<String, String>
         folders);
   }
 
-  private List<String> folders(Selection selection) {
+  private List<String> folders(DependencySelection selection) {
     Optional<ProjectName> locked = LocalProjects.name(file.resolveSibling(""));
     return contents.select(selection, markers).stream()
         .map(RequirementLine::target)
-        .filter(target -> target instanceof Target.OwnProject && !target.name().equals(locked))
-        .map(Target::toString)
+        .filter(target -> target instanceof RequirementTarget.OwnProject && !target.name().equals(locked))
+        .map(RequirementTarget::toString)
         .distinct()
         .toList();
   }
 
   /// A fault in a part that is not selected does not stop the run.
-  private List<String> added(Selection wider, Set<String> seen, List<Problem> problems) {
+  private List<String> added(DependencySelection wider, Set<String> seen, List<Problem> problems) {
     try {
       return subjects(select(wider.forInstalled(), problems)).filter(seen::add).toList();
     } catch (AsamanException e) {
@@ -115,6 +115,6 @@ record ParsedLock(Path file, LockContents contents, Supplier<Map<String, String>
   }
 
   private Stream<String> subjects(RequirementsFile selected) {
-    return selected.applying(markers.get()).stream().map(Omissions::subject);
+    return selected.applying(markers.get()).stream().map(OmittedPackages::subject);
   }
 }

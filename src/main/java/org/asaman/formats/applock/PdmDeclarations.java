@@ -3,10 +3,10 @@ package org.asaman.formats.applock;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// The dependency groups and overrides in `[tool.pdm]`.
-record PdmDeclarations(Table pyproject) implements ToolDeclarations {
+record PdmDeclarations(TomlTableReader pyproject) implements ToolDeclarations {
 
   @Override
   public boolean hasOverrides() {
@@ -20,7 +20,7 @@ record PdmDeclarations(Table pyproject) implements ToolDeclarations {
 
   @Override
   public List<DependencyEdge> group(String name, Consumer<String> include) {
-    return DeclaredProject.listed(groupTable(), name);
+    return PyprojectDependencies.listed(groupTable(), name);
   }
 
   @Override
@@ -28,7 +28,7 @@ record PdmDeclarations(Table pyproject) implements ToolDeclarations {
     return true;
   }
 
-  private Table groupTable() {
+  private TomlTableReader groupTable() {
     return pyproject.at("tool.pdm.dev-dependencies");
   }
 }

@@ -4,8 +4,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.asaman.formats.requirements.ShellWords;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.requirements.ShellTokenizer;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// The files and commands of PDM.
 final class PdmFormatAdapter implements FormatAdapter {
@@ -44,7 +44,7 @@ final class PdmFormatAdapter implements FormatAdapter {
 
   @Override
   public String environmentExpression(ShellContext shell) {
-    return ShellWords.quote(shell.project().resolve(".venv"));
+    return ShellTokenizer.quote(shell.project().resolve(".venv"));
   }
 
   @Override
@@ -58,7 +58,7 @@ final class PdmFormatAdapter implements FormatAdapter {
   }
 
   @Override
-  public ToolDeclarations declarations(Table pyproject) {
+  public ToolDeclarations declarations(TomlTableReader pyproject) {
     return new PdmDeclarations(pyproject);
   }
 

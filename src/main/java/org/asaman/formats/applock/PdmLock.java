@@ -13,30 +13,30 @@ import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.SpecifierSet;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads `pdm.lock`. It calls extras groups too, and only `pyproject.toml` tells them apart.
-record PdmLock(Path file, Table metadata, List<Table> entries) implements LockContents {
+record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entries) implements LockContents {
   private static final String DEFAULT = "default";
   private static final List<String> SOURCES = List.of("git", "hg", "svn", "bzr", "url", "path");
 
-  static PdmLock of(Path file, Table root) {
-    Table metadata = root.table("metadata");
+  static PdmLock of(Path file, TomlTableReader root) {
+    TomlTableReader metadata = root.table("metadata");
     String version = metadata.text("lock_version");
     if (!version.matches("[34](\\.[0-9.]+)?")) {
       throw metadata.refuse(
           "lock_version", "pdm.lock of format " + version + " is not known", "3.x and 4.x are");
     }
-    List<Table> entries = root.tables("package");
+    List<TomlTableReader> entries = root.tables("package");
     return new PdmLock(file, metadata, entries);
   }
 
   @Override
-  public List<RequirementLine> select(Selection selection, Supplier<Map<String, String>> markers) {
-    Optional<DeclaredProject> project = DeclaredProject.beside(file);
+  public List<RequirementLine> select(DependencySelection selection, Supplier<Map<String, String>> markers) {
+    Optional<PyprojectDependencies> project = PyprojectDependencies.beside(file);
     List<String> groups = groups(project);
     List<String> extras =
-        project.map(DeclaredProject::extras).orElse(groups).stream()
+        project.map(PyprojectDependencies::extras).orElse(groups).stream()
             .filter(groups::contains)
             .toList();
     selection.require(file.toString(), groups, extras);
@@ -48,7 +48,7 @@ record PdmLock(Path file, Table metadata, List<Table> entries) implements LockCo
       return walk(project.get(), chosen, markers.get())
           .lines(entries, entry -> line(entry, Optional.empty(), selection.purpose()));
     }
-    return LockedLines.each(
+    return RequirementLineFactory.each(
         entries,
         entry -> {
           List<String> own = entry.parsedAll("groups", ProjectName::normalise);
@@ -56,7 +56,7 @@ record PdmLock(Path file, Table metadata, List<Table> entries) implements LockCo
               (own.isEmpty() || own.stream().anyMatch(chosen::contains))
                   && entry
                       .parsedIfAny("marker", Marker::parse)
-                      .map(marker -> LockedLines.holds(entry, marker, markers.get(), Map.of()))
+                      .map(marker -> RequirementLineFactory.holds(entry, marker, markers.get(), Map.of()))
                       .orElse(true);
           return needed
               ? Optional.of(line(entry, Optional.empty(), selection.purpose()))
@@ -64,16 +64,16 @@ record PdmLock(Path file, Table metadata, List<Table> entries) implements LockCo
         });
   }
 
-  private Reached walk(DeclaredProject project, Set<String> chosen, Map<String, String> markers) {
+  private ReachableEntries walk(PyprojectDependencies project, Set<String> chosen, Map<String, String> markers) {
     List<DependencyEdge> roots = new ArrayList<>(project.dependencies());
     roots.addAll(project.ofGroups(chosen));
     chosen.forEach(name -> roots.addAll(project.extra(name)));
-    return new DependencyWalk.Graph(project, LockedLines.byName(entries), PdmLock::edges, markers)
+    return new DependencyWalker.Graph(project, RequirementLineFactory.byName(entries), PdmLock::edges, markers)
         .from(roots);
   }
 
   /// A release has one more entry for each set of its extras that is needed.
-  private static List<DependencyEdge> edges(Table entry, String extra) {
+  private static List<DependencyEdge> edges(TomlTableReader entry, String extra) {
     List<String> extras = entry.parsedAll("extras", ProjectName::normalise);
     return extras.isEmpty() || extras.contains(extra)
         ? DependencyEdge.parseAll(entry, "dependencies")
@@ -82,7 +82,7 @@ record PdmLock(Path file, Table metadata, List<Table> entries) implements LockCo
 
   @Override
   public List<RequirementLine> all() {
-    return LockedLines.each(
+    return RequirementLineFactory.each(
         entries,
         entry ->
             Optional.of(
@@ -91,22 +91,22 @@ record PdmLock(Path file, Table metadata, List<Table> entries) implements LockCo
 
   @Override
   public List<String> optionalGroups() {
-    Optional<DeclaredProject> project = DeclaredProject.beside(file);
-    List<String> extras = project.map(DeclaredProject::extras).orElse(List.of());
+    Optional<PyprojectDependencies> project = PyprojectDependencies.beside(file);
+    List<String> extras = project.map(PyprojectDependencies::extras).orElse(List.of());
     return groups(project).stream()
         .filter(group -> !group.equals(DEFAULT) && !extras.contains(group))
         .toList();
   }
 
   /// Early locks do not list their groups, and hold all of them.
-  private List<String> groups(Optional<DeclaredProject> project) {
+  private List<String> groups(Optional<PyprojectDependencies> project) {
     Stream<String> listed =
         metadata.has("groups")
             ? metadata.texts("groups").stream()
             : project.stream()
                 .flatMap(found -> Stream.concat(found.groups().stream(), found.extras().stream()));
     return Stream.concat(
-            listed, LockedLines.names(entries, entry -> entry.texts("groups")).stream())
+            listed, RequirementLineFactory.names(entries, entry -> entry.texts("groups")).stream())
         .map(ProjectName::normalise)
         .distinct()
         .toList();
@@ -125,29 +125,29 @@ record PdmLock(Path file, Table metadata, List<Table> entries) implements LockCo
     return ranges.size() == 1 ? Optional.of(ranges.getFirst()) : Optional.empty();
   }
 
-  private RequirementLine line(Table entry, Optional<Marker> marker, LinePurpose purpose) {
+  private RequirementLine line(TomlTableReader entry, Optional<Marker> marker, LinePurpose purpose) {
     ProjectName name = entry.parsed("name", ProjectName::of);
     Optional<String> source = SOURCES.stream().filter(entry::has).findFirst();
     if (source.isEmpty()) {
-      List<Table> files =
+      List<TomlTableReader> files =
           entry.has("files")
               ? entry.tables("files")
               : metadata.tableOrEmpty("files").tables(name + " " + entry.text("version"));
       return files.isEmpty()
-          ? LockedLines.pinned(entry, name, List.of(), marker)
-          : LockedLines.release(entry, files, marker, purpose);
+          ? RequirementLineFactory.pinned(entry, name, List.of(), marker)
+          : RequirementLineFactory.release(entry, files, marker, purpose);
     }
     String kind = source.get();
     if (Set.of("url", "path").contains(kind)
-        && LockedLines.isOwnFolder(
+        && RequirementLineFactory.isOwnFolder(
             entry.text(kind).replace("file:///${PROJECT_ROOT}", "."), entry.isTrue("editable"))) {
-      return LockedLines.own(entry, marker);
+      return RequirementLineFactory.own(entry, marker);
     }
-    return new DirectEntry(entry, name, marker).line(purpose);
+    return new DirectUrlEntry(entry, name, marker).line(purpose);
   }
 
   @Override
-  public void findDrift(Path lockFile, LockDrift drift) {
+  public void findDrift(Path lockFile, OutdatedLockCheck drift) {
     drift
         .project(lockFile)
         .ifPresent(project -> {

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.asaman.formats.requirements.ShellWords;
+import org.asaman.formats.requirements.ShellTokenizer;
 
 /// The files and commands of Pipenv.
 final class PipenvFormatAdapter implements FormatAdapter {
@@ -56,7 +56,7 @@ final class PipenvFormatAdapter implements FormatAdapter {
   }
 
   @Override
-  public void comparePylock(Path file, LockDrift drift) {
+  public void comparePylock(Path file, OutdatedLockCheck drift) {
     Pipfile.toCompare(file, drift)
         .ifPresent(pipfile -> pipfile.dependencies().forEach(drift::require));
   }
@@ -64,6 +64,6 @@ final class PipenvFormatAdapter implements FormatAdapter {
   private static String command(ShellContext shell) {
     return shell.isInProject()
         ? "pipenv"
-        : "PIPENV_PIPFILE=" + ShellWords.quote(shell.project().resolve("Pipfile")) + " pipenv";
+        : "PIPENV_PIPFILE=" + ShellTokenizer.quote(shell.project().resolve("Pipfile")) + " pipenv";
   }
 }

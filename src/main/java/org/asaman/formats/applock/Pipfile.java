@@ -11,12 +11,12 @@ import java.util.function.UnaryOperator;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.snapshot.FileSnapshot;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /// The `Pipfile` beside a lock.
-record Pipfile(Table root) {
+record Pipfile(TomlTableReader root) {
   private static final Set<String> NO_CATEGORIES =
       Set.of("source", "requires", "scripts", "pipfile", "pipenv", "default", "develop");
 
@@ -29,11 +29,11 @@ record Pipfile(Table root) {
 
   /// Returns the `Pipfile` beside a lock, and makes it the manifest of `drift`. Without one, there
   /// is nothing to compare.
-  static Optional<Pipfile> toCompare(Path lock, LockDrift drift) {
+  static Optional<Pipfile> toCompare(Path lock, OutdatedLockCheck drift) {
     drift.setManifest("Pipfile");
     Optional<Pipfile> pipfile = beside(lock);
     if (pipfile.isEmpty()) {
-      drift.limitTo(LockDrift.Finds.NOTHING);
+      drift.limitTo(OutdatedLockCheck.Finds.NOTHING);
     }
     return pipfile;
   }
@@ -41,12 +41,12 @@ record Pipfile(Table root) {
   private static Optional<Pipfile> beside(Path lock) {
     return Optional.of(FileSnapshot.track(lock.resolveSibling("Pipfile")))
         .filter(Files::isRegularFile)
-        .map(file -> new Pipfile(Table.readSettings(file, Table.LOCK_LIMIT)));
+        .map(file -> new Pipfile(TomlTableReader.readSettings(file, TomlTableReader.LOCK_LIMIT)));
   }
 
   /// A table may hold conditions, so this returns only the packages with a plain version.
   List<DependencyEdge> dependencies() {
-    Table packages = root.tableOrEmpty("packages");
+    TomlTableReader packages = root.tableOrEmpty("packages");
     return packages.keys().stream()
         .filter(key -> packages.isText(key) && packages.text(key).matches("\\*|[<>=!~].*"))
         .map(key ->

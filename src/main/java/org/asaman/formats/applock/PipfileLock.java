@@ -19,17 +19,17 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LocalFolder;
 import org.asaman.formats.requirements.LockedIndex;
 import org.asaman.formats.requirements.Marker;
-import org.asaman.formats.requirements.Origin;
+import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.PipedInput;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.SpecifierSet;
-import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.requirements.Whence;
+import org.asaman.formats.requirements.DirectSource;
 import org.asaman.formats.snapshot.FileSnapshot;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -49,7 +49,7 @@ final class PipfileLock implements LockContents {
           .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .build();
 
-  private record Entry(String group, String name, Origin origin, JsonNode fields) {
+  private record Entry(String group, String name, LineLocation origin, JsonNode fields) {
     Optional<String> text(String key) {
       if (fields.hasNonNull(key) && !fields.path(key).isString()) {
         throw new IllegalArgumentException("'" + key + "' must be a string");
@@ -61,7 +61,7 @@ final class PipfileLock implements LockContents {
     Optional<Marker> marker() {
       return text("markers")
           .filter(text -> !text.isBlank())
-          .map(text -> LockedLines.assuming("dependency_groups", Marker.parse(text)));
+          .map(text -> RequirementLineFactory.assuming("dependency_groups", Marker.parse(text)));
     }
 
     Optional<Version> version() {
@@ -80,12 +80,12 @@ final class PipfileLock implements LockContents {
       return hashes.valueStream().map(hash -> Hash.parse(hash.stringValue())).distinct().toList();
     }
 
-    RequirementLine as(Target target) {
+    RequirementLine as(RequirementTarget target) {
       return new RequirementLine(origin, target, List.of(), Map.of());
     }
 
     RequirementLine odd(String what, String hint) {
-      return as(new Target.Odd(ProjectName.tryParse(name), version(), origin.problem(what, hint)));
+      return as(new RequirementTarget.Odd(ProjectName.tryParse(name), version(), origin.problem(what, hint)));
     }
   }
 
@@ -106,16 +106,16 @@ final class PipfileLock implements LockContents {
     PipfileLock lock = new PipfileLock(file);
     try (JsonParser parser =
         piped.isPresent() ? JSON.createParser(piped.get()) : JSON.createParser(file)) {
-      if (piped.isEmpty() && Files.size(file) > Table.LOCK_LIMIT) {
+      if (piped.isEmpty() && Files.size(file) > TomlTableReader.LOCK_LIMIT) {
         throw AsamanException.badFile(
-            file, "is larger than " + (Table.LOCK_LIMIT >> 20) + " MiB", "");
+            file, "is larger than " + (TomlTableReader.LOCK_LIMIT >> 20) + " MiB", "");
       }
       lock.parse(parser);
     } catch (IOException e) {
       throw AsamanException.badFile(file, "cannot be read", e, "");
     } catch (JacksonException e) {
       int line = e.getLocation() == null ? 1 : Math.max(1, e.getLocation().getLineNr());
-      throw new Origin(file.toString(), line)
+      throw new LineLocation(file.toString(), line)
           .refuse(
               "cannot be read as JSON: "
                   + e.getOriginalMessage().replaceFirst("(?s)(:| \\().*", ""),
@@ -140,7 +140,7 @@ final class PipfileLock implements LockContents {
       groups.add(group);
       while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
         String name = parser.currentName();
-        Origin origin = origin(parser);
+        LineLocation origin = origin(parser);
         parser.nextToken();
         entries.add(new Entry(group, name, origin, JSON.readTree(parser)));
       }
@@ -156,8 +156,8 @@ final class PipfileLock implements LockContents {
     }
   }
 
-  private Origin origin(JsonParser parser) {
-    return new Origin(file.toString(), Math.max(1, parser.currentTokenLocation().getLineNr()));
+  private LineLocation origin(JsonParser parser) {
+    return new LineLocation(file.toString(), Math.max(1, parser.currentTokenLocation().getLineNr()));
   }
 
   private static String group(String category) {
@@ -169,9 +169,9 @@ final class PipfileLock implements LockContents {
   }
 
   @Override
-  public List<RequirementLine> select(Selection selection, Supplier<Map<String, String>> markers) {
-    Selection named =
-        new Selection(
+  public List<RequirementLine> select(DependencySelection selection, Supplier<Map<String, String>> markers) {
+    DependencySelection named =
+        new DependencySelection(
             selection.installed(),
             selection.groups().stream().map(PipfileLock::group).collect(Collectors.toSet()),
             selection.extras(),
@@ -230,8 +230,8 @@ final class PipfileLock implements LockContents {
       String version =
           entry.text("version").orElseThrow(() -> new IllegalArgumentException("has no 'version'"));
       SpecifierSet pin = version.equals("*") ? SpecifierSet.ANY : SpecifierSet.parse(version);
-      Target target =
-          new Target.Named(new Requirement(name, new TreeSet<>(), pin, marker, Optional.empty()));
+      RequirementTarget target =
+          new RequirementTarget.Named(new Requirement(name, new TreeSet<>(), pin, marker, Optional.empty()));
       return new RequirementLine(
           entry.origin(), target, entry.hashes(), Map.of(), List.of(), index(entry.text("index")));
     }
@@ -240,18 +240,18 @@ final class PipfileLock implements LockContents {
         .filter(Set.of("file", "path")::contains)
         .flatMap(entry::text)
         .filter(path ->
-            LockedLines.isOwnFolder(path, editable)
+            RequirementLineFactory.isOwnFolder(path, editable)
                 || (purpose == LinePurpose.BUILD
                     && !path.contains("://")
-                    && DirectEntry.archive(path, file, name, marker).isEmpty()))
+                    && DirectUrlEntry.archive(path, file, name, marker).isEmpty()))
         .isPresent()) {
       return entry.as(
-          new Target.OwnProject(
+          new RequirementTarget.OwnProject(
               Optional.of(name),
               marker,
               source.flatMap(entry::text).flatMap(place -> LocalFolder.of(place, editable, file))));
     }
-    Optional<Target> buildable =
+    Optional<RequirementTarget> buildable =
         purpose == LinePurpose.INSTALL
             ? Optional.empty()
             : entry
@@ -260,18 +260,18 @@ final class PipfileLock implements LockContents {
                     source.get().equals("git")
                         ? GitSource.of(place, entry.text("ref"), entry.text("subdirectory"))
                             .map(commit ->
-                                new Target.Git(
+                                new RequirementTarget.Git(
                                     name, entry.version(), marker, commit.asked(entry.text("ref"))))
-                        : DirectEntry.archive(place, file, name, marker));
+                        : DirectUrlEntry.archive(place, file, name, marker));
     if (buildable.isPresent()) {
       return new RequirementLine(entry.origin(), buildable.get(), entry.hashes(), Map.of());
     }
-    Whence whence =
-        new Whence(
+    DirectSource whence =
+        new DirectSource(
             Stream.of(source.get(), "ref", "subdirectory")
                 .flatMap(key -> entry.text(key).stream())
                 .collect(Collectors.joining(" ")));
-    return entry.as(new Target.Elsewhere(name, entry.version(), marker, whence));
+    return entry.as(new RequirementTarget.Elsewhere(name, entry.version(), marker, whence));
   }
 
   /// An entry that names no index comes from the first source.
@@ -287,13 +287,13 @@ final class PipfileLock implements LockContents {
   }
 
   @Override
-  public void findDrift(Path lockFile, LockDrift drift) {
+  public void findDrift(Path lockFile, OutdatedLockCheck drift) {
     Pipfile.toCompare(lockFile, drift)
         .ifPresent(pipfile -> {
           pipfile.dependencies().forEach(drift::require);
           // Without sources, Pipenv hashes the index of the machine that locked.
           if (!pipfile.root().has("source")) {
-            drift.limitTo(LockDrift.Finds.ADDITIONS);
+            drift.limitTo(OutdatedLockCheck.Finds.ADDITIONS);
           } else if (!pipfile.hashes().contains(pipfileHash())) {
             drift.addChanged("its packages or sources");
           }

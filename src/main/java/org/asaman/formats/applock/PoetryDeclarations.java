@@ -9,10 +9,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// The project and dependencies in `[tool.poetry]`.
-record PoetryDeclarations(Table pyproject) implements ToolDeclarations {
+record PoetryDeclarations(TomlTableReader pyproject) implements ToolDeclarations {
 
   @Override
   public boolean describesProject() {
@@ -21,7 +21,7 @@ record PoetryDeclarations(Table pyproject) implements ToolDeclarations {
 
   @Override
   public Optional<ProjectName> name() {
-    return LockedLines.nameIfValid(tool());
+    return RequirementLineFactory.nameIfValid(tool());
   }
 
   @Override
@@ -47,9 +47,9 @@ record PoetryDeclarations(Table pyproject) implements ToolDeclarations {
 
   @Override
   public List<DependencyEdge> group(String name, Consumer<String> include) {
-    Table groups = tool().tableOrEmpty("group");
+    TomlTableReader groups = tool().tableOrEmpty("group");
     List<DependencyEdge> edges = new ArrayList<>();
-    for (String key : DeclaredProject.spellings(groups, name)) {
+    for (String key : PyprojectDependencies.spellings(groups, name)) {
       edges.addAll(parse(groups.table(key).tableOrEmpty("dependencies")));
       groups.table(key).texts("include-groups").forEach(include);
     }
@@ -63,18 +63,18 @@ record PoetryDeclarations(Table pyproject) implements ToolDeclarations {
 
   /// Older versions of Poetry read only their own tables.
   List<DependencyEdge> ofAllGroups() {
-    Table groups = tool().tableOrEmpty("group");
+    TomlTableReader groups = tool().tableOrEmpty("group");
     return groups.keys().stream()
         .flatMap(name -> parse(groups.table(name).tableOrEmpty("dependencies")).stream())
         .toList();
   }
 
-  private Table tool() {
+  private TomlTableReader tool() {
     return pyproject.at("tool.poetry");
   }
 
   /// Reads a table of Poetry. Each name has a constraint, a table, or an array of tables.
-  static List<DependencyEdge> parse(Table table) {
+  static List<DependencyEdge> parse(TomlTableReader table) {
     List<DependencyEdge> edges = new ArrayList<>();
     for (String key : table.keys()) {
       ProjectName name =
@@ -93,7 +93,7 @@ record PoetryDeclarations(Table pyproject) implements ToolDeclarations {
                 _ -> true,
                 /* optional= */ false));
       } else {
-        for (Table one : table.isTable(key) ? List.of(table.table(key)) : table.tables(key)) {
+        for (TomlTableReader one : table.isTable(key) ? List.of(table.table(key)) : table.tables(key)) {
           edges.add(
               new DependencyEdge(
                   one,
@@ -108,7 +108,7 @@ record PoetryDeclarations(Table pyproject) implements ToolDeclarations {
     return edges;
   }
 
-  private static boolean meetsConditions(Table one, Map<String, String> markers) {
+  private static boolean meetsConditions(TomlTableReader one, Map<String, String> markers) {
     return DependencyEdge.holds(one, one.parsedIfAny("markers", Marker::parse), markers)
         && PoetryConstraint.ofPython(one.textIfAny("python").orElse("*")).allowsPython(markers)
         && DependencyEdge.holds(

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// The files and commands of Poetry.
 final class PoetryFormatAdapter implements FormatAdapter {
@@ -56,7 +56,7 @@ final class PoetryFormatAdapter implements FormatAdapter {
   }
 
   @Override
-  public ToolDeclarations declarations(Table pyproject) {
+  public ToolDeclarations declarations(TomlTableReader pyproject) {
     return new PoetryDeclarations(pyproject);
   }
 

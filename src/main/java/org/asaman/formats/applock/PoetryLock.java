@@ -15,7 +15,7 @@ import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.SpecifierSet;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads `poetry.lock`: what the group `main` and the selected groups and extras need.
 ///
@@ -24,36 +24,36 @@ import org.asaman.formats.toml.Table;
 /// @param fileKeys the keys of `metadata.files`, where formats 1.x list the files, by normalized
 ///   name
 record PoetryLock(
-    Table root,
-    List<Table> entries,
-    Map<ProjectName, List<Table>> packages,
+    TomlTableReader root,
+    List<TomlTableReader> entries,
+    Map<ProjectName, List<TomlTableReader>> packages,
     boolean old,
-    Supplier<Optional<DeclaredProject>> project,
+    Supplier<Optional<PyprojectDependencies>> project,
     Map<String, String> fileKeys)
     implements LockContents {
   private static final String MAIN = "main";
   private static final Set<String> NOT_FROM_AN_INDEX = Set.of("git", "url", "file", "directory");
 
-  static PoetryLock of(Path file, Table root) {
-    Table metadata = root.table("metadata");
+  static PoetryLock of(Path file, TomlTableReader root) {
+    TomlTableReader metadata = root.table("metadata");
     String version = metadata.text("lock-version");
     if (!version.matches("1\\.[01]|2\\.[0-9]+")) {
       throw metadata.refuse(
           "lock-version", "poetry.lock of format " + version + " is not known", "1.x and 2.x are");
     }
-    List<Table> entries = root.tables("package");
+    List<TomlTableReader> entries = root.tables("package");
     return new PoetryLock(
         root,
         entries,
-        LockedLines.byName(entries),
+        RequirementLineFactory.byName(entries),
         version.matches("1\\..|2\\.0"),
-        () -> DeclaredProject.beside(file),
+        () -> PyprojectDependencies.beside(file),
         metadata.tableOrEmpty("files").keys().stream()
             .collect(Collectors.toMap(ProjectName::normalise, key -> key, (first, _) -> first)));
   }
 
   @Override
-  public List<RequirementLine> select(Selection selection, Supplier<Map<String, String>> markers) {
+  public List<RequirementLine> select(DependencySelection selection, Supplier<Map<String, String>> markers) {
     List<String> knownExtras = root.tableOrEmpty("extras").keys();
     selection.require(
         root.file(),
@@ -63,7 +63,7 @@ record PoetryLock(
       return selectOld(selection, markers);
     }
     Map<String, Set<String>> extras = Map.of("extra", selection.extrasOf(knownExtras));
-    return LockedLines.each(
+    return RequirementLineFactory.each(
         entries,
         entry -> {
           List<Optional<Marker>> conditions =
@@ -72,10 +72,10 @@ record PoetryLock(
                   .map(group -> marker(entry, group))
                   .toList();
           if (!conditions.isEmpty()
-              && selection.equals(Selection.TO_BUILD)
+              && selection.equals(DependencySelection.TO_BUILD)
               && !entry.isTrue("optional")) {
             Optional<Marker> kept = conditions.getFirst(); // asaman-generate copies it
-            return LockedLines.under(
+            return RequirementLineFactory.under(
                 entry, kept, markers, () -> line(entry, kept, LinePurpose.BUILD));
           }
           boolean needed =
@@ -83,9 +83,9 @@ record PoetryLock(
                   .anyMatch(marker ->
                       marker.isEmpty()
                           || (selection.isOpen()
-                              ? new PossibleChoices(entry, markers.get(), extras, List.of())
+                              ? new MarkerSatisfiability(entry, markers.get(), extras, List.of())
                                   .satisfy(marker.get())
-                              : LockedLines.holds(entry, marker.get(), markers.get(), extras)));
+                              : RequirementLineFactory.holds(entry, marker.get(), markers.get(), extras)));
           return needed
               ? Optional.of(line(entry, Optional.empty(), selection.purpose()))
               : Optional.empty();
@@ -94,16 +94,16 @@ record PoetryLock(
 
   /// Without the project's file, any entry may be a direct dependency.
   private List<RequirementLine> selectOld(
-      Selection selection, Supplier<Map<String, String>> markers) {
-    OldPoetrySelection selector = new OldPoetrySelection(packages, selection);
-    Reached reached =
+      DependencySelection selection, Supplier<Map<String, String>> markers) {
+    Poetry1Selector selector = new Poetry1Selector(packages, selection);
+    ReachableEntries reached =
         project
             .get()
             .map(found -> selector.walk(found, markers.get()))
-            .orElseGet(() -> new Reached(new HashSet<>(entries), new ArrayList<>()));
+            .orElseGet(() -> new ReachableEntries(new HashSet<>(entries), new ArrayList<>()));
     Set<ProjectName> wanted = selector.ofExtras(root.tableOrEmpty("extras"));
     List<RequirementLine> lines =
-        LockedLines.each(
+        RequirementLineFactory.each(
             entries,
             entry ->
                 reached.entries().contains(entry)
@@ -116,7 +116,7 @@ record PoetryLock(
 
   @Override
   public List<RequirementLine> all() {
-    return LockedLines.each(
+    return RequirementLineFactory.each(
         entries, entry -> Optional.of(line(entry, marker(entry, MAIN), LinePurpose.INSTALL)));
   }
 
@@ -124,8 +124,8 @@ record PoetryLock(
   public List<String> optionalGroups() {
     List<String> groups =
         old
-            ? project.get().map(DeclaredProject::groups).orElse(List.of())
-            : LockedLines.names(entries, PoetryLock::groups);
+            ? project.get().map(PyprojectDependencies::groups).orElse(List.of())
+            : RequirementLineFactory.names(entries, PoetryLock::groups);
     return groups.stream().filter(group -> !group.equals(MAIN)).toList();
   }
 
@@ -138,35 +138,35 @@ record PoetryLock(
         .map(List::getFirst);
   }
 
-  private static List<String> groups(Table entry) {
+  private static List<String> groups(TomlTableReader entry) {
     return entry.has("groups") ? entry.texts("groups") : List.of(MAIN);
   }
 
   /// One marker for all groups, or one for each.
-  private static Optional<Marker> marker(Table table, String group) {
+  private static Optional<Marker> marker(TomlTableReader table, String group) {
     return table.isTable("markers")
         ? table.table("markers").parsedIfAny(group, Marker::parse)
         : table.parsedIfAny("markers", Marker::parse);
   }
 
-  private RequirementLine line(Table entry, Optional<Marker> marker, LinePurpose purpose) {
+  private RequirementLine line(TomlTableReader entry, Optional<Marker> marker, LinePurpose purpose) {
     ProjectName name = entry.parsed("name", ProjectName::of);
-    Table source = entry.tableOrEmpty("source");
+    TomlTableReader source = entry.tableOrEmpty("source");
     String type = source.textIfAny("type").orElse("");
     if (type.equals("directory")
-        && LockedLines.isOwnFolder(source.text("url"), entry.isTrue("develop"))) {
-      return LockedLines.own(entry, marker);
+        && RequirementLineFactory.isOwnFolder(source.text("url"), entry.isTrue("develop"))) {
+      return RequirementLineFactory.own(entry, marker);
     }
     if (NOT_FROM_AN_INDEX.contains(type)) {
-      return new DirectEntry(entry, name, marker).line(purpose);
+      return new DirectUrlEntry(entry, name, marker).line(purpose);
     }
-    return LockedLines.from(
+    return RequirementLineFactory.from(
         LockedIndex.of(source.textIfAny("url"), source.textIfAny("reference")),
-        LockedLines.release(entry, files(entry, name), marker, purpose));
+        RequirementLineFactory.release(entry, files(entry, name), marker, purpose));
   }
 
   /// Formats 1.x have one list for all locked versions of a package.
-  private List<Table> files(Table entry, ProjectName name) {
+  private List<TomlTableReader> files(TomlTableReader entry, ProjectName name) {
     if (entry.has("files")) {
       return entry.tables("files");
     }
@@ -187,7 +187,7 @@ record PoetryLock(
   }
 
   @Override
-  public void findDrift(Path lockFile, LockDrift drift) {
+  public void findDrift(Path lockFile, OutdatedLockCheck drift) {
     drift
         .project(lockFile)
         .ifPresent(declared -> {

@@ -15,15 +15,15 @@ import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.SpecifierSet;
-import org.asaman.formats.requirements.Target;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads `pylock.toml` (PEP 751).
-record Pylock(Path folder, Table root) implements LockContents {
+record Pylock(Path folder, TomlTableReader root) implements LockContents {
   private static final Pattern CHOICE = Pattern.compile("\\b(extras?|dependency_groups)\\b");
   private static final String HINT = "lock it again with the tool that wrote it";
 
-  static Pylock of(Path file, Table root) {
+  static Pylock of(Path file, TomlTableReader root) {
     String version = root.text("lock-version");
     if (!version.matches("1\\.[0-9]+")) {
       throw root.refuse(
@@ -33,26 +33,26 @@ record Pylock(Path folder, Table root) implements LockContents {
   }
 
   @Override
-  public List<RequirementLine> select(Selection selection, Supplier<Map<String, String>> markers) {
+  public List<RequirementLine> select(DependencySelection selection, Supplier<Map<String, String>> markers) {
     selection.require(root.file(), root.texts("dependency-groups"), root.texts("extras"));
     Set<String> groups = new TreeSet<>(root.parsedAll("default-groups", ProjectName::normalise));
     groups.addAll(selection.groupsOf(root.texts("dependency-groups")));
     Map<String, Set<String>> sets =
         Map.of("extras", selection.extrasOf(root.texts("extras")), "dependency_groups", groups);
-    return LockedLines.each(
+    return RequirementLineFactory.each(
         root.tables("packages"),
         entry -> {
           Optional<Marker> marker = entry.parsedIfAny("marker", Marker::parse);
           // asaman-generate copies a marker, unless it asks for extras or groups.
           if (marker.isEmpty()
               || (!selection.installed() && !CHOICE.matcher(marker.get().toString()).find())) {
-            return LockedLines.under(
+            return RequirementLineFactory.under(
                 entry, marker, markers, () -> line(entry, marker, selection.purpose()));
           }
           boolean needed =
               selection.isOpen()
-                  ? new PossibleChoices(entry, markers.get(), sets, List.of()).satisfy(marker.get())
-                  : LockedLines.holds(entry, marker.get(), markers.get(), sets);
+                  ? new MarkerSatisfiability(entry, markers.get(), sets, List.of()).satisfy(marker.get())
+                  : RequirementLineFactory.holds(entry, marker.get(), markers.get(), sets);
           return needed
               ? Optional.of(line(entry, Optional.empty(), selection.purpose()))
               : Optional.empty();
@@ -61,7 +61,7 @@ record Pylock(Path folder, Table root) implements LockContents {
 
   @Override
   public List<RequirementLine> all() {
-    return LockedLines.each(
+    return RequirementLineFactory.each(
         root.tables("packages"),
         entry ->
             Optional.of(
@@ -73,28 +73,28 @@ record Pylock(Path folder, Table root) implements LockContents {
     return root.parsedIfAny("requires-python", SpecifierSet::parse);
   }
 
-  private RequirementLine line(Table entry, Optional<Marker> marker, LinePurpose purpose) {
+  private RequirementLine line(TomlTableReader entry, Optional<Marker> marker, LinePurpose purpose) {
     ProjectName name = entry.parsed("name", ProjectName::of);
-    List<Table> sdist = entry.tableIfAny("sdist").stream().toList();
-    List<Table> files = Stream.concat(sdist.stream(), entry.tables("wheels").stream()).toList();
+    List<TomlTableReader> sdist = entry.tableIfAny("sdist").stream().toList();
+    List<TomlTableReader> files = Stream.concat(sdist.stream(), entry.tables("wheels").stream()).toList();
     if (Stream.of("vcs", "directory", "archive").filter(entry::has).count()
         > (files.isEmpty() ? 1 : 0)) {
       throw entry.refuse("name", name + " is locked from several sources", HINT);
     }
     if (entry
         .tableIfAny("directory")
-        .filter(own -> LockedLines.isOwnFolder(own.text("path"), own.isTrue("editable")))
+        .filter(own -> RequirementLineFactory.isOwnFolder(own.text("path"), own.isTrue("editable")))
         .isPresent()) {
-      return LockedLines.own(entry, marker);
+      return RequirementLineFactory.own(entry, marker);
     }
     if (files.isEmpty()) {
       return purpose == LinePurpose.BUILD && entry.has("archive")
           ? archive(entry.table("archive"), name, marker)
-          : new DirectEntry(entry, name, marker).line(purpose);
+          : new DirectUrlEntry(entry, name, marker).line(purpose);
     }
-    return LockedLines.from(
+    return RequirementLineFactory.from(
         LockedIndex.of(entry.textIfAny("index"), Optional.empty()),
-        LockedLines.withFiles(
+        RequirementLineFactory.withFiles(
             entry,
             name,
             files,
@@ -106,7 +106,7 @@ record Pylock(Path folder, Table root) implements LockContents {
             purpose));
   }
 
-  private static List<Hash> strongHashes(Table file, ProjectName name) {
+  private static List<Hash> strongHashes(TomlTableReader file, ProjectName name) {
     List<Hash> hashes = hashes(file);
     if (hashes.isEmpty()) {
       throw file.refuse("hashes", "a file of " + name + " has no strong hash", HINT);
@@ -115,15 +115,15 @@ record Pylock(Path folder, Table root) implements LockContents {
   }
 
   /// The hashes of a file; weak ones are passed over.
-  private static List<Hash> hashes(Table file) {
-    Table hashes = file.tableOrEmpty("hashes");
+  private static List<Hash> hashes(TomlTableReader file) {
+    TomlTableReader hashes = file.tableOrEmpty("hashes");
     return hashes.keys().stream()
         .filter(Set.of("sha256", "sha384", "sha512")::contains)
         .map(key -> hashes.parsed(key, hex -> new Hash(key, hex)))
         .toList();
   }
 
-  private RequirementLine archive(Table archive, ProjectName name, Optional<Marker> marker) {
+  private RequirementLine archive(TomlTableReader archive, ProjectName name, Optional<Marker> marker) {
     List<Hash> hashes = hashes(archive);
     if (hashes.isEmpty()) {
       throw archive.refuse("hashes", "the archive of " + name + " has no hash that is taken", HINT);
@@ -134,15 +134,15 @@ record Pylock(Path folder, Table root) implements LockContents {
           "the source of " + name + " is a folder of its archive",
           "name it as directory in asaman.toml, and leave it out here");
     }
-    Target target =
+    RequirementTarget target =
         archive.has("path")
-            ? new Target.ArchivePath(
+            ? new RequirementTarget.ArchivePath(
                 Optional.of(name),
                 new TreeSet<>(),
                 archive.parsed("path", text -> folder.resolve(text).normalize()),
                 marker)
-            : new Target.Url(Optional.of(name), new TreeSet<>(), archive.address("url"), marker);
-    return LockedLines.line(archive, target, hashes);
+            : new RequirementTarget.Url(Optional.of(name), new TreeSet<>(), archive.address("url"), marker);
+    return RequirementLineFactory.line(archive, target, hashes);
   }
 
   @Override
@@ -153,8 +153,8 @@ record Pylock(Path folder, Table root) implements LockContents {
   }
 
   @Override
-  public void findDrift(Path lockFile, LockDrift drift) {
-    drift.limitTo(LockDrift.Finds.ADDITIONS);
+  public void findDrift(Path lockFile, OutdatedLockCheck drift) {
+    drift.limitTo(OutdatedLockCheck.Finds.ADDITIONS);
     root.textIfAny("created-by")
         .flatMap(PackageManager::ofPylockAuthor)
         .orElse(PackageManager.PIP)
@@ -163,11 +163,11 @@ record Pylock(Path folder, Table root) implements LockContents {
   }
 
   /// Compares the lock with `pyproject.toml`, unless it may cover only a part of the project.
-  static void compareWithProject(Path file, LockDrift drift) {
+  static void compareWithProject(Path file, OutdatedLockCheck drift) {
     if (file.endsWith("pylock.toml") && !CompiledRequirements.read(file).isPartial()) {
       drift.project(file).ifPresent(project -> drift.require(project.dependencies(), project));
     } else {
-      drift.limitTo(LockDrift.Finds.NOTHING);
+      drift.limitTo(OutdatedLockCheck.Finds.NOTHING);
     }
   }
 }

@@ -3,7 +3,7 @@ package org.asaman.formats.applock;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.asaman.formats.requirements.ShellWords;
+import org.asaman.formats.requirements.ShellTokenizer;
 
 /// The situation in which the user will run a suggested command.
 ///
@@ -18,6 +18,6 @@ public record ShellContext(
 
   /// Appends the option that selects the project, unless the project is the working directory.
   String withProjectOption(String command, String option) {
-    return isInProject() ? command : command + " " + option + " " + ShellWords.quote(project);
+    return isInProject() ? command : command + " " + option + " " + ShellTokenizer.quote(project);
   }
 }

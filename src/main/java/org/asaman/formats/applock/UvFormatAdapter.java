@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.project.InlineScript;
-import org.asaman.formats.requirements.ShellWords;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.requirements.ShellTokenizer;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// The files and commands of uv.
 final class UvFormatAdapter implements FormatAdapter {
@@ -50,7 +50,7 @@ final class UvFormatAdapter implements FormatAdapter {
 
   @Override
   public String environmentExpression(ShellContext shell) {
-    return ShellWords.quote(environment(shell));
+    return ShellTokenizer.quote(environment(shell));
   }
 
   @Override
@@ -77,7 +77,7 @@ final class UvFormatAdapter implements FormatAdapter {
   }
 
   @Override
-  public ToolDeclarations declarations(Table pyproject) {
+  public ToolDeclarations declarations(TomlTableReader pyproject) {
     return new UvDeclarations(pyproject);
   }
 
@@ -87,7 +87,7 @@ final class UvFormatAdapter implements FormatAdapter {
         .resolve(shell.environment().getOrDefault("UV_PROJECT_ENVIRONMENT", ".venv"));
   }
 
-  private record UvDeclarations(Table pyproject) implements ToolDeclarations {
+  private record UvDeclarations(TomlTableReader pyproject) implements ToolDeclarations {
 
     @Override
     public boolean hasOverrides() {

@@ -17,27 +17,27 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.snapshot.FileSnapshot;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 
-/// Reads `uv.lock`. [UvWalk] finds the packages that an environment needs.
+/// Reads `uv.lock`. [UvDependencyWalker] finds the packages that an environment needs.
 ///
 /// @param members the names of the projects; none where the lock does not list them
 /// @param rootGroups the groups of a root that is no project or, for a part, of any root
 /// @param isPart whether the members were chosen with `--package`
 /// @param lines those that are already read, as a run makes many selections
 record UvLock(
-    Table root,
-    List<Table> entries,
+    TomlTableReader root,
+    List<TomlTableReader> entries,
     Set<ProjectName> members,
-    Table rootGroups,
+    TomlTableReader rootGroups,
     boolean isPart,
     Map<LineKey, RequirementLine> lines)
     implements LockContents {
   private static final Set<String> FOLDERS = Set.of("editable", "virtual", "directory");
 
-  record LineKey(Table entry, LinePurpose purpose) {}
+  record LineKey(TomlTableReader entry, LinePurpose purpose) {}
 
-  static UvLock of(Table root) {
+  static UvLock of(TomlTableReader root) {
     long version = root.numberIfAny("version").orElse(0);
     if (version != 1) {
       throw root.refuse("version", "uv.lock of format " + version + " is not known", "1 is");
@@ -52,9 +52,9 @@ record UvLock(
   }
 
   UvLock only(Set<ProjectName> chosen) {
-    Table groups =
+    TomlTableReader groups =
         projects().stream()
-            .filter(one -> LockedLines.isOwnFolder(place(one), /* editable= */ false))
+            .filter(one -> RequirementLineFactory.isOwnFolder(place(one), /* editable= */ false))
             .findFirst()
             .map(UvLock::groupDependencies)
             .orElse(rootGroups);
@@ -62,7 +62,7 @@ record UvLock(
   }
 
   @Override
-  public List<RequirementLine> select(Selection selection, Supplier<Map<String, String>> markers) {
+  public List<RequirementLine> select(DependencySelection selection, Supplier<Map<String, String>> markers) {
     boolean emptyWorkspace = entries.isEmpty() && root.has("requires-python");
     if (!emptyWorkspace
         && projects().isEmpty()
@@ -71,20 +71,20 @@ record UvLock(
       throw root.refuse("package", "no package is the project that was locked", "");
     }
     selection.require(root.file(), optionalGroups(), optionalExtras());
-    return new UvWalk(this, markers.get(), selection)
+    return new UvDependencyWalker(this, markers.get(), selection)
         .run()
         .lines(entries, entry -> line(entry, selection.purpose()));
   }
 
   @Override
   public List<RequirementLine> all() {
-    return LockedLines.each(entries, entry -> Optional.of(line(entry, LinePurpose.INSTALL)));
+    return RequirementLineFactory.each(entries, entry -> Optional.of(line(entry, LinePurpose.INSTALL)));
   }
 
   @Override
   public List<String> optionalGroups() {
     return Stream.concat(
-            rootGroups.keys().stream(), LockedLines.names(projects(), UvLock::groups).stream())
+            rootGroups.keys().stream(), RequirementLineFactory.names(projects(), UvLock::groups).stream())
         .toList();
   }
 
@@ -93,12 +93,12 @@ record UvLock(
     return root.parsedIfAny("requires-python", SpecifierSet::parse);
   }
 
-  List<Table> projects() {
+  List<TomlTableReader> projects() {
     return entries.stream().filter(this::isProject).toList();
   }
 
   List<String> optionalExtras() {
-    return LockedLines.names(projects(), UvLock::extras);
+    return RequirementLineFactory.names(projects(), UvLock::extras);
   }
 
   /// The real path of each member.
@@ -110,13 +110,13 @@ record UvLock(
     return folders;
   }
 
-  private static String place(Table member) {
-    Table source = member.table("source");
+  private static String place(TomlTableReader member) {
+    TomlTableReader source = member.table("source");
     return source.text(source.keys().getFirst());
   }
 
-  Path folder(Table member) {
-    Table source = member.table("source");
+  Path folder(TomlTableReader member) {
+    TomlTableReader source = member.table("source");
     return source.parsed(source.keys().getFirst(), Path.of(root.file())::resolveSibling);
   }
 
@@ -131,7 +131,7 @@ record UvLock(
   }
 
   /// Returns the options of the first extras and groups in a selection that exclude each other.
-  List<String> conflict(Selection selection) {
+  List<String> conflict(DependencySelection selection) {
     Set<ProjectName> names = memberFolders().keySet();
     return root.tableLists("conflicts").stream()
         .map(items ->
@@ -158,19 +158,19 @@ record UvLock(
         .orElse(List.of());
   }
 
-  List<Table> scriptRequirements() {
+  List<TomlTableReader> scriptRequirements() {
     return root.tableOrEmpty("manifest").tables("requirements");
   }
 
   /// uv reads both names.
-  static Table groupDependencies(Table project) {
+  static TomlTableReader groupDependencies(TomlTableReader project) {
     return project.tableOrEmpty(
         project.has("dependency-groups") ? "dependency-groups" : "dev-dependencies");
   }
 
   /// Only the metadata names empty groups and extras.
-  static List<String> groups(Table project) {
-    Table metadata = project.tableOrEmpty("metadata");
+  static List<String> groups(TomlTableReader project) {
+    TomlTableReader metadata = project.tableOrEmpty("metadata");
     return Stream.of(
             groupDependencies(project),
             metadata.tableOrEmpty("requires-dev"),
@@ -179,7 +179,7 @@ record UvLock(
         .toList();
   }
 
-  static List<String> extras(Table project) {
+  static List<String> extras(TomlTableReader project) {
     return Stream.concat(
             project.tableOrEmpty("optional-dependencies").keys().stream(),
             project.tableOrEmpty("metadata").texts("provides-extras").stream())
@@ -187,53 +187,53 @@ record UvLock(
   }
 
   /// A member of the workspace; if the lock lists none, the project in the lock's folder.
-  private boolean isProject(Table entry) {
+  private boolean isProject(TomlTableReader entry) {
     if (!isFolder(entry)) {
       return false;
     }
-    Table source = entry.table("source");
+    TomlTableReader source = entry.table("source");
     return members.isEmpty()
         ? FOLDERS.stream()
             .anyMatch(kind ->
                 source.isText(kind)
-                    && LockedLines.isOwnFolder(source.text(kind), /* editable= */ false))
-        : LockedLines.nameIfValid(entry).filter(members::contains).isPresent();
+                    && RequirementLineFactory.isOwnFolder(source.text(kind), /* editable= */ false))
+        : RequirementLineFactory.nameIfValid(entry).filter(members::contains).isPresent();
   }
 
   /// Whether it comes from a folder of the user's, and from nowhere else.
-  private static boolean isFolder(Table entry) {
+  private static boolean isFolder(TomlTableReader entry) {
     List<String> kinds = entry.isTable("source") ? entry.table("source").keys() : List.of();
     return !kinds.isEmpty() && FOLDERS.containsAll(kinds);
   }
 
-  private RequirementLine line(Table entry, LinePurpose purpose) {
+  private RequirementLine line(TomlTableReader entry, LinePurpose purpose) {
     return lines.computeIfAbsent(new LineKey(entry, purpose), _ -> readLine(entry, purpose));
   }
 
-  private static RequirementLine readLine(Table entry, LinePurpose purpose) {
+  private static RequirementLine readLine(TomlTableReader entry, LinePurpose purpose) {
     ProjectName name = entry.parsed("name", ProjectName::of);
-    Table source = entry.table("source");
+    TomlTableReader source = entry.table("source");
     // A folder has no wheel to verify, and no hash to build from.
     if (isFolder(entry)) {
-      return LockedLines.own(entry, Optional.empty());
+      return RequirementLineFactory.own(entry, Optional.empty());
     }
     if (!source.has("registry")) {
-      return new DirectEntry(entry, name, Optional.empty()).line(purpose);
+      return new DirectUrlEntry(entry, name, Optional.empty()).line(purpose);
     }
-    List<Table> files = new ArrayList<>(entry.tableIfAny("sdist").stream().toList());
+    List<TomlTableReader> files = new ArrayList<>(entry.tableIfAny("sdist").stream().toList());
     files.addAll(entry.tables("wheels"));
     if (purpose == LinePurpose.BUILD) {
       // uv writes no hashes for a flat index. Such a line needs --no-hash.
       boolean bare = entry.has("sdist") && !entry.table("sdist").has("hash");
       files.removeIf(file -> bare || !file.has("hash"));
     }
-    return LockedLines.from(
+    return RequirementLineFactory.from(
         LockedIndex.of(source.textIfAny("registry"), Optional.empty()),
-        LockedLines.withFiles(
+        RequirementLineFactory.withFiles(
             entry, name, files, file -> hashes(file, name), Optional.empty(), purpose));
   }
 
-  private static List<Hash> hashes(Table file, ProjectName name) {
+  private static List<Hash> hashes(TomlTableReader file, ProjectName name) {
     if (!file.has("hash")) {
       throw file.refuse(
           "url", "a file of " + name + " has no hash: uv installs whatever it gets", "");
@@ -247,7 +247,7 @@ record UvLock(
     List<String> defaults =
         Optional.of(project)
             .filter(FileSnapshot::isRegularFile)
-            .map(file -> Table.readSettings(file, Table.LOCK_LIMIT).at("tool.uv"))
+            .map(file -> TomlTableReader.readSettings(file, TomlTableReader.LOCK_LIMIT).at("tool.uv"))
             .filter(uv -> uv.has("default-groups"))
             .map(uv ->
                 uv.textOrTexts("default-groups").stream().map(ProjectName::normalise).toList())
@@ -258,7 +258,7 @@ record UvLock(
   }
 
   @Override
-  public void findDrift(Path lockFile, LockDrift drift) {
-    new UvLockDrift(this, drift).find(lockFile);
+  public void findDrift(Path lockFile, OutdatedLockCheck drift) {
+    new UvOutdatedLockCheck(this, drift).find(lockFile);
   }
 }

@@ -56,11 +56,11 @@ enum ArchiveFormat {
   }
 
   /// Unpacks one stream that ends where the file ends.
-  InputStream decoder(InputStream file, ArchiveReading reading) {
-    InputStream packed = new LimitedInput(file, Long.MAX_VALUE, reading);
+  InputStream decoder(InputStream file, ArchiveReadContext reading) {
+    InputStream packed = new SizeLimitedInputStream(file, Long.MAX_VALUE, reading);
     try {
       return switch (this) {
-        case GZIP -> new GzipInput(packed);
+        case GZIP -> new StrictGzipInputStream(packed);
         case BZIP2 -> oneStream(new BZip2CompressorInputStream(packed), packed);
         case XZ ->
             oneStream(
@@ -68,13 +68,13 @@ enum ArchiveFormat {
         case ZIP -> throw new IllegalStateException("a zip file is no stream");
       };
     } catch (IOException e) {
-      throw LimitedInput.damaged(reading, e);
+      throw SizeLimitedInputStream.damaged(reading, e);
     }
   }
 
   /// Each block of a few bytes can ask for a new dictionary. In an honest file, all but the last
   /// fill theirs.
-  private static ArrayCache limitedMemory(ArchiveReading reading) {
+  private static ArrayCache limitedMemory(ArchiveReadContext reading) {
     return new ArrayCache() {
       private long taken = -1024L * XZ_KIBIBYTES;
 

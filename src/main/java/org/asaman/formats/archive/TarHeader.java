@@ -14,7 +14,7 @@ import java.util.zip.Adler32;
 /// One 512-byte tar header (POSIX.1-1988 ustar, GNU, or the older v7 form).
 ///
 /// @param old whether it is a v7 header, in which a folder shows only by its name's last slash
-record TarHeader(String name, String link, char type, long size, boolean old, TarFacts facts) {
+record TarHeader(String name, String link, char type, long size, boolean old, TarMemberMetadata facts) {
   static final int BLOCK = 512;
 
   private static final int CHECKSUM = 148;
@@ -24,7 +24,7 @@ record TarHeader(String name, String link, char type, long size, boolean old, Ta
   private static final byte[] ZEROS = new byte[BLOCK];
   private static final byte[] V7 = new byte[8];
 
-  static TarHeader parse(byte[] block, ArchiveReading reading) {
+  static TarHeader parse(byte[] block, ArchiveReadContext reading) {
     if (!hasValidChecksum(block)) {
       throw reading.refused("has a tar header with a wrong checksum, or bytes between members");
     }
@@ -36,8 +36,8 @@ record TarHeader(String name, String link, char type, long size, boolean old, Ta
     String name = text(block, 0, 100, "name", reading);
     String prefix = ustar ? text(block, 345, 155, "name", reading) : "";
     String path = prefix.isEmpty() ? name : prefix + "/" + name;
-    TarFacts facts =
-        new TarFacts(
+    TarMemberMetadata facts =
+        new TarMemberMetadata(
             number(block, 100, 8, path, "mode", reading),
             String.valueOf(number(block, 108, 8, path, "user", reading)),
             String.valueOf(number(block, 116, 8, path, "group", reading)),
@@ -68,7 +68,7 @@ record TarHeader(String name, String link, char type, long size, boolean old, Ta
 
   /// The start of a file, as long as a header, or all of a shorter file.
   static ByteBuffer firstBlock(FileChannel channel) throws IOException {
-    return ChannelInput.readFully(channel, 0, (int) Math.min(channel.size(), BLOCK));
+    return FileRangeInputStream.readFully(channel, 0, (int) Math.min(channel.size(), BLOCK));
   }
 
   /// Whether a range of at most one block holds only zeros.
@@ -82,7 +82,7 @@ record TarHeader(String name, String link, char type, long size, boolean old, Ta
 
   /// Seconds since 1970; times before that, negative numbers in base 256, may be malformed, as
   /// readers do not mind.
-  private static String time(byte[] block, String path, ArchiveReading reading) {
+  private static String time(byte[] block, String path, ArchiveReadContext reading) {
     return block[136] == (byte) 0xff
         ? "before 1970"
         : String.valueOf(number(block, 136, 12, path, "time", reading));
@@ -118,7 +118,7 @@ record TarHeader(String name, String link, char type, long size, boolean old, Ta
 
   /// UTF-8 up to the first NUL or the field's end; after a NUL there may be NULs only.
   private static String text(
-      byte[] block, int offset, int length, String what, ArchiveReading reading) {
+      byte[] block, int offset, int length, String what, ArchiveReadContext reading) {
     if (isZero(block, offset, length)) {
       return "";
     }
@@ -150,7 +150,7 @@ record TarHeader(String name, String link, char type, long size, boolean old, Ta
   }
 
   private static long number(
-      byte[] block, int offset, int length, String member, String what, ArchiveReading reading) {
+      byte[] block, int offset, int length, String member, String what, ArchiveReadContext reading) {
     return number(block, offset, length)
         .orElseThrow(() -> reading.refused(member, "has a malformed or negative " + what));
   }

@@ -18,10 +18,10 @@ final class TarReader {
   private static final int PAX_LIMIT = 1 << 20;
 
   private final InputStream in;
-  private final ArchiveReading reading;
-  private final MemberSink sink;
-  private final MemberTree tree;
-  private final Optional<RepeatedMembers> repeated;
+  private final ArchiveReadContext reading;
+  private final ArchiveMemberSink sink;
+  private final MemberPathValidator tree;
+  private final Optional<DuplicateMemberFilter> repeated;
 
   /// Of the regular files so far, by their paths.
   private final Map<String, Long> sizes = new HashMap<>();
@@ -31,18 +31,18 @@ final class TarReader {
   private int globals;
 
   private TarReader(
-      InputStream in, ArchiveReading reading, MemberSink sink, Optional<RepeatedMembers> repeated) {
+      InputStream in, ArchiveReadContext reading, ArchiveMemberSink sink, Optional<DuplicateMemberFilter> repeated) {
     this.repeated = repeated;
     this.in = in;
     this.reading = reading;
     this.sink = sink;
-    this.tree = new MemberTree(reading);
+    this.tree = new MemberPathValidator(reading);
   }
 
   /// Reads an archive that is packed no more.
   ///
   /// @param most the bytes that it may have
-  static void read(InputStream tar, long most, ArchiveReading reading, MemberSink sink)
+  static void read(InputStream tar, long most, ArchiveReadContext reading, ArchiveMemberSink sink)
       throws IOException {
     read(tar, most, reading, sink, Optional.empty());
   }
@@ -51,26 +51,26 @@ final class TarReader {
   static void read(
       InputStream tar,
       long most,
-      ArchiveReading reading,
-      MemberSink sink,
-      Optional<RepeatedMembers> repeated)
+      ArchiveReadContext reading,
+      ArchiveMemberSink sink,
+      Optional<DuplicateMemberFilter> repeated)
       throws IOException {
-    InputStream limited = new BufferedInputStream(new LimitedInput(tar, most, reading), 1 << 16);
+    InputStream limited = new BufferedInputStream(new SizeLimitedInputStream(tar, most, reading), 1 << 16);
     new TarReader(limited, reading, sink, repeated).read();
   }
 
   private void read() throws IOException {
-    TarExtensions extensions = new TarExtensions(reading);
+    TarExtendedHeaders extensions = new TarExtendedHeaders(reading);
     byte[] block = read(TarHeader.BLOCK);
     while (!TarHeader.isZero(block, 0, block.length)) {
       TarHeader header = TarHeader.parse(block, reading);
       switch (header.type()) {
-        case 'L', 'K' -> extensions.add(header.type(), extension(header, Limits.PATH_LENGTH + 1));
+        case 'L', 'K' -> extensions.add(header.type(), extension(header, ArchiveLimits.PATH_LENGTH + 1));
         case 'x' -> extensions.add(header.type(), pax(header));
         case 'g' -> checkGlobal(extensions.parse(pax(header)));
         default -> {
           member(extensions.applyTo(header));
-          extensions = new TarExtensions(reading);
+          extensions = new TarExtendedHeaders(reading);
         }
       }
       block = read(TarHeader.BLOCK);
@@ -125,7 +125,7 @@ final class TarReader {
     String path = withoutDot(header.name());
     Content content = new Content(path, header.size());
     if (repeated.isEmpty() || repeated.get().isFirst(path, header.facts().mode(), content)) {
-      tree.add(path, MemberTree.Kind.FILE);
+      tree.add(path, MemberPathValidator.Kind.FILE);
       sizes.put(path, header.size());
       sink.tarFacts(path, header.facts());
       sink.file(path, header.executable(), content);
@@ -139,7 +139,7 @@ final class TarReader {
     String name = header.name();
     String path = withoutDot(name.endsWith("/") ? name.substring(0, name.length() - 1) : name);
     if (!path.equals(".")) {
-      tree.add(path, MemberTree.Kind.FOLDER);
+      tree.add(path, MemberPathValidator.Kind.FOLDER);
       sink.tarFacts(path, header.facts());
       sink.directory(path);
     }
@@ -154,7 +154,7 @@ final class TarReader {
       throw reading.refused(
           path, "is a hard link to '" + existing + "', which is not a regular file before it");
     }
-    tree.add(path, MemberTree.Kind.FILE);
+    tree.add(path, MemberPathValidator.Kind.FILE);
     // Each link may become a file of its own.
     sizes.put(path, size);
     linked += size;
@@ -172,15 +172,15 @@ final class TarReader {
   private void symlink(TarHeader header) {
     requireNoContent(header);
     String path = withoutDot(header.name());
-    tree.add(path, MemberTree.Kind.LINK);
+    tree.add(path, MemberPathValidator.Kind.LINK);
     sink.tarFacts(path, header.facts());
     sink.symlink(path, reading.linkTarget(path, header.link()));
   }
 
   private void device(TarHeader header) {
-    reading.refuseIf(reading.kind() != TreeKind.ROOT, header.name(), "is a device or FIFO");
+    reading.refuseIf(reading.kind() != ArchiveKind.ROOT, header.name(), "is a device or FIFO");
     requireNoContent(header);
-    tree.add(withoutDot(header.name()), MemberTree.Kind.DEVICE);
+    tree.add(withoutDot(header.name()), MemberPathValidator.Kind.DEVICE);
   }
 
   private void requireNoContent(TarHeader header) {
@@ -228,7 +228,7 @@ final class TarReader {
   }
 
   /// One member's content, for as long as the member is the current one.
-  private final class Content extends SizedInput {
+  private final class Content extends FixedSizeInputStream {
     private final String path;
     private long left;
 

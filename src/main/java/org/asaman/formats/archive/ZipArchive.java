@@ -23,29 +23,29 @@ import org.asaman.formats.problem.AsamanException;
 public final class ZipArchive implements AutoCloseable {
   private final Path file;
   private final FileChannel channel;
-  private final ArchiveReading reading;
+  private final ArchiveReadContext reading;
   private final List<ZipMember> members;
 
-  private ZipArchive(Path file, FileChannel channel, ArchiveReading reading, boolean allowsRepeats)
+  private ZipArchive(Path file, FileChannel channel, ArchiveReadContext reading, boolean allowsRepeats)
       throws IOException {
     this.file = file;
     this.channel = channel;
     this.reading = reading;
-    ZipEnd end = ZipEnd.read(channel, reading);
+    ZipEndRecord end = ZipEndRecord.read(channel, reading);
     this.members = located(readDirectory(end, allowsRepeats), end.directoryOffset());
   }
 
   /// Opens and checks an archive.
-  public static ZipArchive open(Path file, Limits limits) {
+  public static ZipArchive open(Path file, ArchiveLimits limits) {
     return open(file.toString(), file, limits);
   }
 
   /// The same for an archive that is stored under another name than its own.
-  public static ZipArchive open(String name, Path file, Limits limits) {
+  public static ZipArchive open(String name, Path file, ArchiveLimits limits) {
     return open(
         file,
-        new ArchiveReading(
-            name, isForLinux(name) ? TreeKind.CASE_SENSITIVE : TreeKind.SOURCE, limits),
+        new ArchiveReadContext(
+            name, isForLinux(name) ? ArchiveKind.CASE_SENSITIVE : ArchiveKind.SOURCE, limits),
         /* allowsRepeats= */ false);
   }
 
@@ -61,11 +61,11 @@ public final class ZipArchive implements AutoCloseable {
   }
 
   /// Opens an archive in which a file may appear twice. The caller must compare such files.
-  static ZipArchive openAllowingRepeats(Path file, ArchiveReading reading) {
+  static ZipArchive openAllowingRepeats(Path file, ArchiveReadContext reading) {
     return open(file, reading, /* allowsRepeats= */ true);
   }
 
-  private static ZipArchive open(Path file, ArchiveReading reading, boolean allowsRepeats) {
+  private static ZipArchive open(Path file, ArchiveReadContext reading, boolean allowsRepeats) {
     requireFile(file);
     try {
       FileChannel channel = FileChannel.open(file);
@@ -102,7 +102,7 @@ public final class ZipArchive implements AutoCloseable {
 
   /// Whether it goes to a system that tells all names apart.
   public boolean isCaseSensitive() {
-    return reading.kind() == TreeKind.CASE_SENSITIVE;
+    return reading.kind() == ArchiveKind.CASE_SENSITIVE;
   }
 
   /// The members in the central directory's order.
@@ -112,12 +112,12 @@ public final class ZipArchive implements AutoCloseable {
 
   /// The member's content; size and CRC-32 are checked before the last byte is given.
   public InputStream read(ZipMember member) {
-    return new MemberInput(member, readPacked(member), reading);
+    return new ZipMemberInputStream(member, readPacked(member), reading);
   }
 
   public InputStream readPacked(ZipMember member) {
     long start = member.dataOffset();
-    return new ChannelInput(channel, start, start + member.compressedSize());
+    return new FileRangeInputStream(channel, start, start + member.compressedSize());
   }
 
   @Override
@@ -129,23 +129,23 @@ public final class ZipArchive implements AutoCloseable {
     }
   }
 
-  private List<ZipMember> readDirectory(ZipEnd end, boolean allowsRepeats) throws IOException {
+  private List<ZipMember> readDirectory(ZipEndRecord end, boolean allowsRepeats) throws IOException {
     int most = reading.limits().members();
     reading.refuseIf(end.entries() > most, "", "has more than the limit of " + most + " members");
-    MemberTree tree = new MemberTree(reading);
+    MemberPathValidator tree = new MemberPathValidator(reading);
     long left = reading.limits().unpackedBytesOf(channel.size());
     List<ZipMember> directory = new ArrayList<>();
     Set<String> files = new HashSet<>();
     long start = end.directoryOffset();
-    HeaderInput headers = new HeaderInput(channel, start, start + end.directorySize(), 1 << 16);
+    BufferedHeaderReader headers = new BufferedHeaderReader(channel, start, start + end.directorySize(), 1 << 16);
     for (long i = 0; i < end.entries(); i++) {
-      ZipMember member = new ZipHeaders(channel, reading).next(headers);
+      ZipMember member = new ZipHeaderReader(channel, reading).next(headers);
       if (!allowsRepeats || !member.regular() || files.add(member.name())) {
         tree.add(
             member.name(),
             member.directory()
-                ? MemberTree.Kind.FOLDER
-                : member.symlink() ? MemberTree.Kind.LINK : MemberTree.Kind.FILE);
+                ? MemberPathValidator.Kind.FOLDER
+                : member.symlink() ? MemberPathValidator.Kind.LINK : MemberPathValidator.Kind.FILE);
       }
       if (member.size() > left) {
         throw reading.refused(member.name(), "expands past the limit for an archive of this size");
@@ -178,7 +178,7 @@ public final class ZipArchive implements AutoCloseable {
       }
       long next = i + 1 < byOffset.size() ? byOffset.get(i + 1).localOffset() : directoryOffset;
       long limit = Math.min(next, directoryOffset);
-      ZipMember found = new ZipHeaders(channel, reading).located(member, limit);
+      ZipMember found = new ZipHeaderReader(channel, reading).located(member, limit);
       located.put(found.centralOffset(), found);
       position = found.descriptor() ? limit : found.dataOffset() + found.compressedSize();
     }

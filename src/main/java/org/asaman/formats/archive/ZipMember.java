@@ -67,7 +67,7 @@ public record ZipMember(
 
   /// Whether a data descriptor follows the content.
   public boolean descriptor() {
-    return (flags & ZipFormat.FLAG_DESCRIPTOR) != 0;
+    return (flags & ZipConstants.FLAG_DESCRIPTOR) != 0;
   }
 
   /// The same with what its local header says besides.

@@ -1,6 +1,6 @@
 package org.asaman.formats.archive;
 
-import static org.asaman.formats.archive.ZipFormat.MAX_32;
+import static org.asaman.formats.archive.ZipConstants.MAX_32;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -19,7 +19,7 @@ record ZipSizes(long size, long compressedSize, long offset, boolean big) {
 
   /// Checks a header's extra fields: each whole, no kind twice, none that gives another name, and
   /// ZIP64 values exactly where the header's own are saturated.
-  ZipSizes withExtras(ByteBuffer in, String member, ArchiveReading reading) {
+  ZipSizes withExtras(ByteBuffer in, String member, ArchiveReadContext reading) {
     Set<Integer> kinds = new HashSet<>();
     ZipSizes result = this;
     while (in.hasRemaining()) {
@@ -31,9 +31,9 @@ record ZipSizes(long size, long compressedSize, long offset, boolean big) {
         throw reading.refused(member, String.format("has extra field 0x%04x twice", kind));
       }
       reading.refuseIf(
-          kind == ZipFormat.EXTRA_UNICODE_PATH, member, "has a second name in an extra field");
+          kind == ZipConstants.EXTRA_UNICODE_PATH, member, "has a second name in an extra field");
       ByteBuffer value = in.slice(in.position(), length).order(ByteOrder.LITTLE_ENDIAN);
-      if (kind == ZipFormat.EXTRA_ZIP64) {
+      if (kind == ZipConstants.EXTRA_ZIP64) {
         result = zip64(value, member, reading);
       }
       in.position(in.position() + length);
@@ -43,7 +43,7 @@ record ZipSizes(long size, long compressedSize, long offset, boolean big) {
     return result;
   }
 
-  private ZipSizes zip64(ByteBuffer value, String member, ArchiveReading reading) {
+  private ZipSizes zip64(ByteBuffer value, String member, ArchiveReadContext reading) {
     if (repeats(value)) {
       return this;
     }

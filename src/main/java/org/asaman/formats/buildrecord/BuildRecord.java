@@ -12,8 +12,8 @@ import java.util.SortedMap;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.Wording;
-import org.asaman.formats.wheel.Change;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.wheel.CanonicalizationChange;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
@@ -170,7 +170,7 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
       Optional<String> asOfReason,
       List<String> undated,
       String rawSha256,
-      List<Change> changes,
+      List<CanonicalizationChange> changes,
       List<String> remarks,
       Optional<String> built,
       List<String> stripped) {}
@@ -208,8 +208,8 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
       }
       JsonNode json = JSON.readTree(Files.readString(file));
       if (json instanceof ObjectNode old
-          && old.path("schema").asString("").equals(FirstFormat.SCHEMA)) {
-        FirstFormat.upgrade(old, SCHEMA);
+          && old.path("schema").asString("").equals(BuildRecordV1Converter.SCHEMA)) {
+        BuildRecordV1Converter.upgrade(old, SCHEMA);
       }
       if (!json.path("schema").asString("").equals(SCHEMA)) {
         throw new AsamanException(refused(file, "is not a build record of the form " + SCHEMA));
@@ -218,7 +218,7 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
     } catch (JacksonException e) {
       throw new AsamanException(refused(file, "is not a build record"), e);
     } catch (IOException e) {
-      throw new AsamanException(refused(file, "cannot be read (" + Wording.why(e) + ")"), e);
+      throw new AsamanException(refused(file, "cannot be read (" + ProblemFormatter.why(e) + ")"), e);
     }
   }
 

@@ -75,7 +75,7 @@ public record Config(
         .reduce(
             file.isEmpty()
                 ? PackageConfig.NONE
-                : PackageConfig.empty(SettingsFile.withoutTable(file)),
+                : PackageConfig.empty(PackageSettingsFile.withoutTable(file)),
             PackageConfig::with);
   }
 

@@ -20,14 +20,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.InlineScript;
 import org.asaman.formats.project.ProjectRoot;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.snapshot.FileSnapshot;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads the settings beside a requirements file: `asaman.toml`, or `[tool.asaman]` of a
 /// pyproject.toml.
@@ -99,9 +99,9 @@ public record ConfigReader(Path folder) {
   public static Config in(Path folder, Consumer<Path> trust) {
     Path own = folder.resolve(FILE);
     Path pyproject = folder.resolve(PYPROJECT);
-    Optional<Table> tool =
+    Optional<TomlTableReader> tool =
         mayHoldSettings(pyproject, trust)
-            ? Table.readSettings(pyproject, LIMIT)
+            ? TomlTableReader.readSettings(pyproject, LIMIT)
                 .tableIfAny("tool")
                 .flatMap(t -> t.tableIfAny("asaman"))
                 .filter(table -> table.keys().isEmpty() || !BACKEND_KEYS.containsAll(table.keys()))
@@ -120,14 +120,14 @@ public record ConfigReader(Path folder) {
               "keep one of them"));
     }
     trust.accept(own);
-    return new ConfigReader(folder).read(Table.readSettings(own, LIMIT), KEYS);
+    return new ConfigReader(folder).read(TomlTableReader.readSettings(own, LIMIT), KEYS);
   }
 
   /// The settings that a file would have with this text.
   public static Config parse(Path file, String text) {
     ConfigReader reader =
         new ConfigReader(Optional.ofNullable(file.getParent()).orElse(Path.of("")));
-    Table root = Table.parse(file.toString(), text, "");
+    TomlTableReader root = TomlTableReader.parse(file.toString(), text, "");
     return file.endsWith(FILE)
         ? reader.read(root, KEYS)
         : reader.read(root.at("tool.asaman"), PYPROJECT_KEYS);
@@ -138,7 +138,7 @@ public record ConfigReader(Path folder) {
     if (!Files.isRegularFile(FileSnapshot.track(pyproject))) {
       return Files.isSymbolicLink(pyproject);
     }
-    byte[] bytes = Attempt.read(pyproject, () -> FileSnapshot.read(pyproject, (int) LIMIT + 1));
+    byte[] bytes = ExceptionTranslator.read(pyproject, () -> FileSnapshot.read(pyproject, (int) LIMIT + 1));
     // Without its zeros, a file in UTF-16 shows the word too.
     if (bytes.length <= LIMIT
         && !new String(bytes, ISO_8859_1).replace("\0", "").contains("asaman")) {
@@ -148,10 +148,10 @@ public record ConfigReader(Path folder) {
     return true;
   }
 
-  private Config read(Table table, String keys) {
+  private Config read(TomlTableReader table, String keys) {
     table.allowOnly(keys, "");
-    Table packages = table.tableOrEmpty("packages");
-    Table sync = table.tableOrEmpty("sync");
+    TomlTableReader packages = table.tableOrEmpty("packages");
+    TomlTableReader sync = table.tableOrEmpty("sync");
     return new Config(
         table.file(),
         packages.keys().stream()
@@ -172,7 +172,7 @@ public record ConfigReader(Path folder) {
             .toList());
   }
 
-  private List<String> options(Table table) {
+  private List<String> options(TomlTableReader table) {
     List<String> words = new ArrayList<>();
     Optional<String> _ =
         table.parsedIfAny("build-deps", text -> oneOf(text, List.of("binary", "source")));
@@ -197,7 +197,7 @@ public record ConfigReader(Path folder) {
     return text;
   }
 
-  private static Optional<String> python(Table table) {
+  private static Optional<String> python(TomlTableReader table) {
     Optional<String> python = table.textIfAny("python");
     if (python.isPresent() && !python.get().matches("[A-Za-z0-9.]+")) {
       throw table.refuse(
@@ -211,11 +211,11 @@ public record ConfigReader(Path folder) {
     return text.contains("://") ? text : folder.resolve(text).toString();
   }
 
-  private TrustConfig trust(Table table) {
+  private TrustConfig trust(TomlTableReader table) {
     table.allowOnly("quorum builder", "");
     List<TrustConfig.Builder> builders = new ArrayList<>();
     Set<String> known = new HashSet<>();
-    for (Table one : table.tables("builder")) {
+    for (TomlTableReader one : table.tables("builder")) {
       boolean revoked = one.isTrue("revoked");
       TrustConfig.Builder builder = builder(one, revoked);
       if (!revoked && !known.add(builder.name())) {
@@ -249,7 +249,7 @@ public record ConfigReader(Path folder) {
     return new TrustConfig((int) quorum, builders);
   }
 
-  private TrustConfig.Builder builder(Table table, boolean revoked) {
+  private TrustConfig.Builder builder(TomlTableReader table, boolean revoked) {
     table.allowOnly("name key evidence format from until projects revoked", "");
     List<VerifyingKey> keys = new ArrayList<>();
     for (String line : table.textOrTexts("key")) {
@@ -275,7 +275,7 @@ public record ConfigReader(Path folder) {
         Set.copyOf(table.parsedAll("projects", ProjectName::of)));
   }
 
-  private String evidence(Table table) {
+  private String evidence(TomlTableReader table) {
     String text = table.text("evidence");
     return text.contains("://") ? table.address("evidence").toString() : place(text);
   }
@@ -299,7 +299,7 @@ public record ConfigReader(Path folder) {
     return choices.get(words.indexOf(text));
   }
 
-  private RemoteConfig remote(Table table) {
+  private RemoteConfig remote(TomlTableReader table) {
     table.allowOnly("address cache headers properties ca cert key jobs", "");
     if (table.has("address") == table.has("cache")) {
       throw table.refuse("address", "a server has either an 'address' or a 'cache'", "");
@@ -316,12 +316,12 @@ public record ConfigReader(Path folder) {
         table.numberIfAny("jobs"));
   }
 
-  private static SortedMap<String, String> texts(Table table, String key) {
+  private static SortedMap<String, String> texts(TomlTableReader table, String key) {
     return new TreeMap<>(table.tableOrEmpty(key).pairs());
   }
 
   /// Reads the table of one package, which may have only these keys.
-  Config.Entry entry(Table packages, String key, String keys) {
+  Config.Entry entry(TomlTableReader packages, String key, String keys) {
     Requirement which;
     try {
       which = Requirement.parse(key);
@@ -333,7 +333,7 @@ public record ConfigReader(Path folder) {
       throw packages.refuse(
           key, "'" + key + "' has more than a name and versions", "write [packages.\"NAME==1.0\"]");
     }
-    Table table = packages.table(key);
+    TomlTableReader table = packages.table(key);
     table.allowOnly(keys, "");
     return new Config.Entry(which.name(), which.specifier(), new PackageTable(table, this).parse());
   }
@@ -352,7 +352,7 @@ public record ConfigReader(Path folder) {
     }
   }
 
-  static Optional<Duration> timeout(Table table) {
+  static Optional<Duration> timeout(TomlTableReader table) {
     OptionalLong seconds = table.numberIfAny("timeout");
     if (seconds.isEmpty()) {
       return Optional.empty();

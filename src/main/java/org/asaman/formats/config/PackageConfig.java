@@ -21,7 +21,7 @@ import org.asaman.formats.config.PackageSetting.Stage;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.snapshot.FileSnapshot;
 
 /// What the user's settings change in the build of one package; [#facts] lists all of it that can
@@ -31,7 +31,7 @@ import org.asaman.formats.snapshot.FileSnapshot;
 /// @param autoBuildTag whether the finished wheel gets a build tag from its content. This is a
 ///   setting of the whole project and changes no build, so asaman's lock does not list it
 public record PackageConfig(
-    SortedMap<String, Object> values, boolean autoBuildTag, SettingsFile file) {
+    SortedMap<String, Object> values, boolean autoBuildTag, PackageSettingsFile file) {
 
   /// A unified diff that is applied to a source before it is built.
   ///
@@ -66,9 +66,9 @@ public record PackageConfig(
   }
 
   /// Nothing changed.
-  public static final PackageConfig NONE = empty(SettingsFile.USUAL);
+  public static final PackageConfig NONE = empty(PackageSettingsFile.USUAL);
 
-  static PackageConfig empty(SettingsFile file) {
+  static PackageConfig empty(PackageSettingsFile file) {
     return new PackageConfig(Collections.emptySortedMap(), /* autoBuildTag= */ false, file);
   }
 
@@ -205,7 +205,7 @@ public record PackageConfig(
             .with(PackageSettings.CONFIG_SETTINGS, new TreeMap<>(line.configSettings()))
             .with(
                 PackageSettings.DIRECTORY,
-                line.target() instanceof Target.Git git ? git.source().directory() : ""));
+                line.target() instanceof RequirementTarget.Git git ? git.source().directory() : ""));
   }
 
   PackageConfig withAutoBuildTag(boolean on) {

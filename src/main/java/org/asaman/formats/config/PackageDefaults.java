@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// The settings that asaman brings for packages that need them. They have the form of the user's
 /// own, each with a reason.
@@ -42,9 +42,9 @@ public final class PackageDefaults {
   public PackageDefaults(List<String> texts, String platform) {
     ConfigReader reader = new ConfigReader(Path.of(""));
     for (String text : texts) {
-      Table packages = Table.parse("asaman's defaults", text, "").tableOrEmpty("packages");
+      TomlTableReader packages = TomlTableReader.parse("asaman's defaults", text, "").tableOrEmpty("packages");
       for (String key : packages.keys()) {
-        Table table = packages.table(key);
+        TomlTableReader table = packages.table(key);
         if (!table.has("platform") || table.text("platform").equals(platform)) {
           defaults.add(
               new Default(

@@ -43,7 +43,7 @@ public record PackageSetting<T>(
   /// @param lines formats a value that is not the default. The default is never recorded, so a new
   ///   setting leaves existing locks valid
   /// @param reorder sorts a value as a lock lists it, if its order has no meaning
-  record Locked<T>(Function<T, Stream<String>> lines, BiFunction<LockedOrder, T, T> reorder)
+  record Locked<T>(Function<T, Stream<String>> lines, BiFunction<LockOrderSorter, T, T> reorder)
       implements Locking<T> {
     /// For a value that is never reordered.
     Locked(Function<T, Stream<String>> lines) {

@@ -17,7 +17,7 @@ import org.asaman.formats.config.PackageConfig.Patch;
 import org.asaman.formats.config.PackageSetting.Locked;
 import org.asaman.formats.config.PackageSetting.NotLocked;
 import org.asaman.formats.config.PackageSetting.Stage;
-import org.asaman.formats.toml.TomlText;
+import org.asaman.formats.toml.TomlLiterals;
 import org.asaman.formats.wheel.BuildTag;
 
 /// Declares every per-package setting. Parsing, merging and locking follow from these declarations.
@@ -73,7 +73,7 @@ public final class PackageSettings {
               lines(
                   options,
                   (key, values) ->
-                      "config-settings " + TomlText.key(key) + " = " + TomlText.array(values))));
+                      "config-settings " + TomlLiterals.key(key) + " = " + TomlLiterals.array(values))));
 
   public static final PackageSetting<List<Patch>> PATCHES =
       declare(
@@ -92,7 +92,7 @@ public final class PackageSettings {
           PackageTable::sources,
           PackageSettings::append,
           new Locked<>(
-              sources -> sources.stream().map(ExtraSource::fact), LockedOrder::sortSources));
+              sources -> sources.stream().map(ExtraSource::fact), LockOrderSorter::sortSources));
 
   /// The subdirectory of the source that is built, '/'-separated.
   public static final PackageSetting<String> DIRECTORY =
@@ -144,7 +144,7 @@ public final class PackageSettings {
           new Locked<>(paths ->
               lines(
                   paths.orElseThrow(),
-                  (from, to) -> "include " + TomlText.string(from) + " = " + TomlText.string(to))));
+                  (from, to) -> "include " + TomlLiterals.string(from) + " = " + TomlLiterals.string(to))));
 
   /// Libraries, or conda-forge packages, that are not bundled.
   public static final PackageSetting<Optional<List<String>>> SYSTEM_LIBRARIES =
@@ -222,7 +222,7 @@ public final class PackageSettings {
 
   private static Locked<Optional<List<String>>> lockedAsUnorderedArray(String key) {
     return new Locked<>(
-        value -> value.stream().map(names -> key + " " + TomlText.array(names)),
+        value -> value.stream().map(names -> key + " " + TomlLiterals.array(names)),
         (order, value) -> value.map(names -> order.sortArray(key, names)));
   }
 

@@ -8,21 +8,21 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.Printable;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Requirement;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.wheel.BuildTag;
 
 /// Parses and validates the values of one `[packages.NAME]` table.
 ///
 /// @param reader resolves paths relative to the settings file
-public record PackageTable(Table toml, ConfigReader reader) {
+public record PackageTable(TomlTableReader toml, ConfigReader reader) {
   private static final long MAX_PATCH_BYTES = 16L << 20;
 
   PackageConfig parse() {
-    PackageConfig config = PackageConfig.empty(SettingsFile.withTable(toml.file()));
+    PackageConfig config = PackageConfig.empty(PackageSettingsFile.withTable(toml.file()));
     for (PackageSetting<?> setting : PackageSettings.all()) {
       if (toml.has(setting.key())) {
         config = parseInto(config, setting);
@@ -42,7 +42,7 @@ public record PackageTable(Table toml, ConfigReader reader) {
   }
 
   SortedMap<String, String> environment(String key) {
-    Table variables = toml.tableOrEmpty(key);
+    TomlTableReader variables = toml.tableOrEmpty(key);
     SortedMap<String, String> environment = new TreeMap<>(variables.pairs());
     environment.forEach((name, value) -> {
       try {
@@ -55,7 +55,7 @@ public record PackageTable(Table toml, ConfigReader reader) {
   }
 
   SortedMap<String, List<String>> configSettings(String key) {
-    Table values = toml.tableOrEmpty(key);
+    TomlTableReader values = toml.tableOrEmpty(key);
     SortedMap<String, List<String>> settings = new TreeMap<>();
     values.keys().forEach(name -> settings.put(name, values.textOrTexts(name)));
     return settings;
@@ -73,7 +73,7 @@ public record PackageTable(Table toml, ConfigReader reader) {
       }
       return new PackageConfig.Patch(name, file, Digest.of(PackageConfig.Patch.read(file)));
     } catch (IOException e) {
-      throw toml.refuse("patches", "'" + name + "' cannot be read (" + Wording.why(e) + ")", "");
+      throw toml.refuse("patches", "'" + name + "' cannot be read (" + ProblemFormatter.why(e) + ")", "");
     }
   }
 
@@ -81,7 +81,7 @@ public record PackageTable(Table toml, ConfigReader reader) {
     return toml.tables(key).stream().map(this::source).toList();
   }
 
-  private PackageConfig.ExtraSource source(Table table) {
+  private PackageConfig.ExtraSource source(TomlTableReader table) {
     table.allowOnly("to url path hashes unpack", "");
     if (table.has("url") == table.has("path")) {
       throw table.refuse("url", "a source has either a 'url' or a 'path'", "");
@@ -99,7 +99,7 @@ public record PackageTable(Table toml, ConfigReader reader) {
     return sourcePath(toml, key);
   }
 
-  private static String sourcePath(Table table, String key) {
+  private static String sourcePath(TomlTableReader table, String key) {
     String text = table.text(key);
     if (!ConfigReader.isPlainPath(text)) {
       throw table.refuse(key, "'" + text + "' is not a plain path inside the source", "");
@@ -123,7 +123,7 @@ public record PackageTable(Table toml, ConfigReader reader) {
   }
 
   SortedMap<String, String> includedPaths(String key) {
-    Table table = toml.tableOrEmpty(key);
+    TomlTableReader table = toml.tableOrEmpty(key);
     SortedMap<String, String> paths = new TreeMap<>(table.pairs());
     paths.forEach((from, to) -> {
       if (!ConfigReader.isPlainPath(from) || !ConfigReader.isPlainPath(to)) {
@@ -163,7 +163,7 @@ public record PackageTable(Table toml, ConfigReader reader) {
 
   private static String matching(String text, String regex, String expected) {
     if (!text.matches(regex)) {
-      throw new IllegalArgumentException("'" + Printable.cut(text, 100) + "' is not " + expected);
+      throw new IllegalArgumentException("'" + PrintableText.cut(text, 100) + "' is not " + expected);
     }
     return text;
   }

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
-import org.asaman.formats.applock.Selection;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// What a project has chosen for one lock or requirements file, in `[tool.asaman.sync."FILE"]`.
 ///
@@ -22,7 +22,7 @@ import org.asaman.formats.toml.Table;
 public record SyncTable(
     String name,
     Path input,
-    Selection selection,
+    DependencySelection selection,
     Set<OnlyBinary> onlyBinary,
     List<String> pythons,
     boolean inBuildOrder,
@@ -37,8 +37,8 @@ public record SyncTable(
   private static final long USUAL_RULES = 2;
 
   static SyncTable read(
-      Path folder, Table all, String name, Function<Table, List<String>> options) {
-    Table table = all.table(name);
+      Path folder, TomlTableReader all, String name, Function<TomlTableReader, List<String>> options) {
+    TomlTableReader table = all.table(name);
     if (!ConfigReader.isPlainPath(name)) {
       throw all.refuse(
           name,
@@ -52,7 +52,7 @@ public record SyncTable(
     return new SyncTable(
         name,
         folder.resolve(name),
-        new Selection(
+        new DependencySelection(
             false,
             new TreeSet<>(table.texts("groups")),
             new TreeSet<>(table.texts("extras")),

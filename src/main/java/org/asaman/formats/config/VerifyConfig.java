@@ -13,13 +13,13 @@ import org.asaman.formats.requirements.Version;
 ///
 /// @param require the weakest result that is good enough, if that is said
 /// @param switches those that are on
-/// @param accepted the decisions of [AcceptedFile]
+/// @param accepted the decisions of [AcceptedFindingsFile]
 public record VerifyConfig(
-    Optional<ResultWord> require,
-    Set<VerifySwitch> switches,
+    Optional<ResultLabel> require,
+    Set<VerifyFlag> switches,
     List<Allowed> allow,
     RepositoryConfig repository,
-    List<Accepted> accepted) {
+    List<AcceptedFinding> accepted) {
   public static final VerifyConfig NONE =
       new VerifyConfig(Optional.empty(), Set.of(), List.of(), RepositoryConfig.NONE, List.of());
 
@@ -32,7 +32,7 @@ public record VerifyConfig(
   public record Allowed(
       ProjectName name,
       Optional<Version> version,
-      ResultWord result,
+      ResultLabel result,
       Optional<String> sha256,
       String reason,
       List<PathPattern> paths) {
@@ -44,12 +44,12 @@ public record VerifyConfig(
   }
 
   /// The exception that accepts the result of a wheel.
-  public Optional<Allowed> exception(Release release, ResultWord result, String sha256) {
+  public Optional<Allowed> exception(Release release, ResultLabel result, String sha256) {
     return exception(release.name(), Optional.of(release.version()), result, sha256);
   }
 
   private Optional<Allowed> exception(
-      ProjectName name, Optional<Version> version, ResultWord result, String sha256) {
+      ProjectName name, Optional<Version> version, ResultLabel result, String sha256) {
     return allow.stream()
         .filter(one -> one.name.equals(name) && one.version.equals(version) && one.result == result)
         .filter(one -> one.sha256.map(sha256::equals).orElse(true))
@@ -58,11 +58,11 @@ public record VerifyConfig(
 
   /// The exception that accepts any version of a dependency from a repository, a URL or a path.
   public Optional<Allowed> exceptionWithoutVersion(ProjectName name) {
-    return exception(name, Optional.empty(), ResultWord.UNKNOWN, "");
+    return exception(name, Optional.empty(), ResultLabel.UNKNOWN, "");
   }
 
   /// These settings, with what the command line turns on.
-  public VerifyConfig with(VerifySwitch option, boolean given) {
+  public VerifyConfig with(VerifyFlag option, boolean given) {
     return given
         ? new VerifyConfig(
             require,
@@ -73,7 +73,7 @@ public record VerifyConfig(
         : this;
   }
 
-  public VerifyConfig with(List<Accepted> decisions) {
+  public VerifyConfig with(List<AcceptedFinding> decisions) {
     return new VerifyConfig(require, switches, allow, repository, decisions);
   }
 
@@ -95,7 +95,7 @@ public record VerifyConfig(
         require, switches, exceptions, repository.repositories(), Set.copyOf(repository.hosts()));
   }
 
-  public boolean isOn(VerifySwitch option) {
+  public boolean isOn(VerifyFlag option) {
     return switches.contains(option);
   }
 

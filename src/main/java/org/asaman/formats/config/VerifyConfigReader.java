@@ -10,21 +10,21 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads `[tool.asaman.verify]`.
 ///
 /// @param folder where relative paths start
 record VerifyConfigReader(Path folder) {
-  VerifyConfig read(Table table) {
+  VerifyConfig read(TomlTableReader table) {
     table.allowOnly(
-        Stream.of(VerifySwitch.values())
-            .map(VerifySwitch::toString)
+        Stream.of(VerifyFlag.values())
+            .map(VerifyFlag::toString)
             .collect(Collectors.joining(" ", "require allow ", " repositories repository-hosts")),
         "");
     return new VerifyConfig(
-        table.parsedIfAny("require", text -> ConfigReader.oneOf(text, ResultWord.requirable())),
-        Stream.of(VerifySwitch.values())
+        table.parsedIfAny("require", text -> ConfigReader.oneOf(text, ResultLabel.requirable())),
+        Stream.of(VerifyFlag.values())
             .filter(one -> table.isTrue(one.toString()))
             .collect(Collectors.toSet()),
         table.tables("allow").stream().map(VerifyConfigReader::exception).toList(),
@@ -34,8 +34,8 @@ record VerifyConfigReader(Path folder) {
         List.of());
   }
 
-  private static VerifyConfig.Allowed exception(Table table) {
-    if (table.textIfAny("result").equals(Optional.of(ResultWord.GENERATED.toString()))) {
+  private static VerifyConfig.Allowed exception(TomlTableReader table) {
+    if (table.textIfAny("result").equals(Optional.of(ResultLabel.GENERATED.toString()))) {
       return generated(table);
     }
     table.allowOnly("package result sha256 reason", "");
@@ -46,13 +46,13 @@ record VerifyConfigReader(Path folder) {
     return new VerifyConfig.Allowed(
         release.map(Release::name).orElseGet(() -> table.parsed("package", ProjectName::of)),
         release.map(Release::version),
-        table.parsed("result", text -> ConfigReader.oneOf(text, ResultWord.allowable())),
+        table.parsed("result", text -> ConfigReader.oneOf(text, ResultLabel.allowable())),
         table.textIfAny("sha256"),
         table.parsed("reason", VerifyConfigReader::reason),
         List.of());
   }
 
-  private static VerifyConfig.Allowed generated(Table table) {
+  private static VerifyConfig.Allowed generated(TomlTableReader table) {
     table.allowOnly("package result paths reason", "");
     if (table.text("package").contains("=")) {
       throw table.refuse(
@@ -65,13 +65,13 @@ record VerifyConfigReader(Path folder) {
     return new VerifyConfig.Allowed(
         table.parsed("package", ProjectName::of),
         Optional.empty(),
-        ResultWord.GENERATED,
+        ResultLabel.GENERATED,
         Optional.empty(),
         table.parsed("reason", VerifyConfigReader::reason),
         paths);
   }
 
-  private Map<ProjectName, String> repositories(Table table) {
+  private Map<ProjectName, String> repositories(TomlTableReader table) {
     Map<ProjectName, String> repositories = new TreeMap<>();
     for (String key : table.keys()) {
       ProjectName name = table.parsed(key, _ -> ProjectName.of(key));

@@ -138,8 +138,8 @@ public record SigningKey(PrivateKey secret, VerifyingKey verifying) {
           switch (block.getKey()) {
             case "PRIVATE KEY" -> content;
             case "ENCRYPTED PRIVATE KEY" -> decrypted(file, content, passphrase.get());
-            case "EC PRIVATE KEY" -> KeyForms.ofSec1(content);
-            case "OPENSSH PRIVATE KEY" -> KeyForms.ofSsh(content);
+            case "EC PRIVATE KEY" -> PrivateKeyConverter.ofSec1(content);
+            case "OPENSSH PRIVATE KEY" -> PrivateKeyConverter.ofSsh(content);
             default -> new byte[0]; // the public half, or the parameters of a curve
           };
       if (secret.length > 0) {
@@ -167,7 +167,7 @@ public record SigningKey(PrivateKey secret, VerifyingKey verifying) {
   /// @param stated the public half that stands beside it: Java does not write it into the key
   private static SigningKey of(byte[] encoded, Optional<byte[]> stated)
       throws GeneralSecurityException {
-    boolean edwards = VerifyingKey.startsWith(encoded, KeyForms.ED25519);
+    boolean edwards = VerifyingKey.startsWith(encoded, PrivateKeyConverter.ED25519);
     PrivateKey secret =
         KeyFactory.getInstance(edwards ? "Ed25519" : "EC")
             .generatePrivate(new PKCS8EncodedKeySpec(encoded));
@@ -202,6 +202,6 @@ public record SigningKey(PrivateKey secret, VerifyingKey verifying) {
       throw new IllegalArgumentException(VerifyingKey.OTHER);
     }
     return VerifyingKey.of(
-        KeyForms.join(VerifyingKey.P256, Arrays.copyOfRange(encoded, start, encoded.length)));
+        PrivateKeyConverter.join(VerifyingKey.P256, Arrays.copyOfRange(encoded, start, encoded.length)));
   }
 }

@@ -26,12 +26,12 @@ public final class AsamanException extends RuntimeException {
   private final transient Problem problem;
 
   public AsamanException(Problem problem) {
-    super(Wording.oneLine(problem));
+    super(ProblemFormatter.oneLine(problem));
     this.problem = problem;
   }
 
   public AsamanException(Problem problem, Throwable cause) {
-    super(Wording.oneLine(problem), cause);
+    super(ProblemFormatter.oneLine(problem), cause);
     this.problem = problem;
   }
 
@@ -42,7 +42,7 @@ public final class AsamanException extends RuntimeException {
 
   /// A file or folder of which something failed, and why.
   public static AsamanException badFile(Object file, String what, IOException cause, String hint) {
-    String why = Wording.why(cause);
+    String why = ProblemFormatter.why(cause);
     return new AsamanException(
         new Problem.BadFile(
             file.toString(), what + " (" + why + ")", REMEDIES.getOrDefault(why, hint)),

@@ -3,7 +3,7 @@ package org.asaman.formats.problem;
 import java.util.List;
 import java.util.Optional;
 
-/// Something that went wrong, as data: [Wording] makes the lines of it.
+/// Something that went wrong, as data: [ProblemFormatter] makes the lines of it.
 ///
 /// Every case says what, where and what to do. Texts are fragments without a full stop; `hint` may
 /// be empty.
@@ -126,7 +126,7 @@ public sealed interface Problem {
       List<String> lines,
       String log,
       String hint,
-      Optional<BuildAdvice> advice)
+      Optional<SuggestedBuildSettings> advice)
       implements Problem {
     public BuildFailed {
       lines = List.copyOf(lines); // and not the end of a long log with all of it

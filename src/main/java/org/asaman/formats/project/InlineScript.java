@@ -10,10 +10,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// A script that holds its own metadata in a comment (PEP 723).
-public record InlineScript(Path file, Table metadata) {
+public record InlineScript(Path file, TomlTableReader metadata) {
   /// uv adds this to the script's name.
   public static final String LOCK = ".lock";
 
@@ -72,7 +72,7 @@ public record InlineScript(Path file, Table metadata) {
             .limit(last)
             .map(line -> line.replaceFirst("^# ?", ""))
             .collect(Collectors.joining("\n", "\n".repeat(first), "\n"));
-    return Optional.of(new InlineScript(file, Table.parse(file.toString(), toml, "")));
+    return Optional.of(new InlineScript(file, TomlTableReader.parse(file.toString(), toml, "")));
   }
 
   private static void requireNoSettings(Path file, List<String> lines, int from) {

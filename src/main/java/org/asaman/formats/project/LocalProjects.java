@@ -11,11 +11,11 @@ import org.asaman.formats.requirements.DirectReference;
 import org.asaman.formats.requirements.LocalFolder;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
-import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.requirements.Whence;
+import org.asaman.formats.requirements.DirectSource;
 import org.asaman.formats.snapshot.FileSnapshot;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// Recognises the user's own projects among dependencies from folders and repositories.
 public final class LocalProjects {
@@ -35,12 +35,12 @@ public final class LocalProjects {
   }
 
   /// An own project, or another folder whose `pyproject.toml` names it. Empty for all else.
-  public Optional<Target> identify(DirectReference reference) {
+  public Optional<RequirementTarget> identify(DirectReference reference) {
     Optional<Path> folder = reference.folder(workingFolder).map(RealPath::of);
     if (folder.isEmpty()) {
       return isThisCheckout(reference)
           ? Optional.of(
-              new Target.OwnProject(
+              new RequirementTarget.OwnProject(
                   reference.name(),
                   reference.marker(),
                   Optional.of(LocalFolder.editableAt(roots.getFirst()))))
@@ -51,14 +51,14 @@ public final class LocalProjects {
     if ((declared.isEmpty() || declared.equals(name))
         && (isInWorkspace(folder.get()) || (reference.editable() && isInside(folder.get())))) {
       return Optional.of(
-          new Target.OwnProject(
+          new RequirementTarget.OwnProject(
               name,
               reference.marker(),
               Optional.of(new LocalFolder(folder.get(), reference.editable()))));
     }
     return name.map(known ->
-        new Target.Elsewhere(
-            known, version(folder.get()), reference.marker(), new Whence(reference.place())));
+        new RequirementTarget.Elsewhere(
+            known, version(folder.get()), reference.marker(), new DirectSource(reference.place())));
   }
 
   /// `pip freeze` prints an editable project as its remote and its current commit. The name alone
@@ -88,7 +88,7 @@ public final class LocalProjects {
             fromPyproject(
                     root,
                     file -> {
-                      Table sources = file.at("tool.uv.sources");
+                      TomlTableReader sources = file.at("tool.uv.sources");
                       return sources.keys().stream()
                           .filter(sources::isTable)
                           .flatMap(name -> sources.table(name).textIfAny("path").stream())
@@ -160,11 +160,11 @@ public final class LocalProjects {
   }
 
   /// A file that is missing or invalid declares nothing.
-  private static <T> Optional<T> fromPyproject(Path folder, Function<Table, Optional<T>> reader) {
+  private static <T> Optional<T> fromPyproject(Path folder, Function<TomlTableReader, Optional<T>> reader) {
     Path file = folder.resolve("pyproject.toml");
     try {
       return Files.isRegularFile(FileSnapshot.track(file))
-          ? reader.apply(Table.readSettings(file, LIMIT))
+          ? reader.apply(TomlTableReader.readSettings(file, LIMIT))
           : Optional.empty();
     } catch (AsamanException | IllegalArgumentException _) {
       return Optional.empty();

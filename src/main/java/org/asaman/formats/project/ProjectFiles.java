@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.snapshot.FileSnapshot;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// Finds the files that say what a project installs.
 public final class ProjectFiles {
@@ -80,13 +80,13 @@ public final class ProjectFiles {
     if (!Files.isRegularFile(FileSnapshot.track(file))) {
       return "";
     }
-    return Attempt.read(
+    return ExceptionTranslator.read(
         file, () -> new String(FileSnapshot.read(file, most), UTF_8).replaceFirst("^\uFEFF", ""));
   }
 
   /// The [#start] of a file, up to the size of the largest lock.
   public static String text(Path file) {
-    return start(file, (int) Table.LOCK_LIMIT);
+    return start(file, (int) TomlTableReader.LOCK_LIMIT);
   }
 
   private static Optional<Path> first(Path folder, String... names) {
@@ -98,7 +98,7 @@ public final class ProjectFiles {
     if (!FileSnapshot.isDirectory(folder)) {
       return List.of();
     }
-    return Attempt.read(folder.toAbsolutePath(), () -> FolderListing.matching(folder, glob))
+    return ExceptionTranslator.read(folder.toAbsolutePath(), () -> FolderListing.matching(folder, glob))
         .stream()
         .filter(FileSnapshot::isRegularFile)
         .sorted()

@@ -4,47 +4,47 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.formats.problem.Attempt;
-import org.asaman.formats.python.Node.Kind;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.python.PythonAstNode.Kind;
 
 /// Parses Python source, as far as a reader of `setup.py` needs it. Runs nothing.
 public final class PythonParser {
-  private static final Node EMPTY = Node.of(Kind.BLOCK, "");
-  private static final Node UNKNOWN = Node.of(Kind.OTHER, "");
+  private static final PythonAstNode EMPTY = PythonAstNode.of(Kind.BLOCK, "");
+  private static final PythonAstNode UNKNOWN = PythonAstNode.of(Kind.OTHER, "");
 
-  private final ExpressionParser in;
+  private final PythonExpressionParser in;
 
-  private PythonParser(List<Token> tokens) {
-    in = new ExpressionParser(tokens);
+  private PythonParser(List<PythonToken> tokens) {
+    in = new PythonExpressionParser(tokens);
   }
 
   /// The block of all statements; empty if the source has a form that this does not know.
-  public static Optional<Node> parse(String source) {
-    return Attempt.parse(
-        () -> new PythonParser(PythonTokens.of(source)).statements(Token.Kind.END));
+  public static Optional<PythonAstNode> parse(String source) {
+    return ExceptionTranslator.parse(
+        () -> new PythonParser(PythonTokenizer.of(source)).statements(PythonToken.Kind.END));
   }
 
-  private Node statements(Token.Kind end) {
-    List<Node> parts = new ArrayList<>();
+  private PythonAstNode statements(PythonToken.Kind end) {
+    List<PythonAstNode> parts = new ArrayList<>();
     while (in.peek().kind() != end) {
       parts.addAll(compound().map(List::of).orElseGet(this::line));
     }
-    return new Node(Kind.BLOCK, "", parts);
+    return new PythonAstNode(Kind.BLOCK, "", parts);
   }
 
-  private Node block() {
+  private PythonAstNode block() {
     in.expect(":");
-    if (in.peek().kind() != Token.Kind.NEWLINE) {
-      return new Node(Kind.BLOCK, "", line());
+    if (in.peek().kind() != PythonToken.Kind.NEWLINE) {
+      return new PythonAstNode(Kind.BLOCK, "", line());
     }
     in.next();
-    in.require(in.next().kind() == Token.Kind.INDENT);
-    Node block = in.nested(() -> statements(Token.Kind.DEDENT));
+    in.require(in.next().kind() == PythonToken.Kind.INDENT);
+    PythonAstNode block = in.nested(() -> statements(PythonToken.Kind.DEDENT));
     in.next();
     return block;
   }
 
-  private Optional<Node> compound() {
+  private Optional<PythonAstNode> compound() {
     in.skip("async");
     if (Stream.of("if", "for", "while", "try", "with", "def", "class").noneMatch(in.peek()::is)) {
       return Optional.empty();
@@ -53,77 +53,77 @@ public final class PythonParser {
         switch (in.next().text()) {
           case "if" -> conditional();
           case "for" -> {
-            Node target = in.targets();
+            PythonAstNode target = in.targets();
             in.expect("in");
             yield loop(target, in.expressions());
           }
-          case "while" -> loop(UNKNOWN, Node.of(Kind.OTHER, "", in.expression()));
+          case "while" -> loop(UNKNOWN, PythonAstNode.of(Kind.OTHER, "", in.expression()));
           case "try" -> attempt();
           case "with" -> with();
           case "def" -> {
             String name = in.next().text();
             in.expect("(");
-            Node parameters = new Node(Kind.LIST, "", in.elements(")"));
+            PythonAstNode parameters = new PythonAstNode(Kind.LIST, "", in.elements(")"));
             if (in.skip("->")) {
               in.expression();
             }
-            yield Node.of(Kind.FUNCTION, name, parameters, block());
+            yield PythonAstNode.of(Kind.FUNCTION, name, parameters, block());
           }
           default -> {
             String name = in.next().text();
             if (in.skip("(")) {
               in.elements(")");
             }
-            yield Node.of(Kind.CLASS, name, block());
+            yield PythonAstNode.of(Kind.CLASS, name, block());
           }
         });
   }
 
-  private Node conditional() {
-    Node condition = in.expression();
-    Node then = block();
-    return Node.of(
+  private PythonAstNode conditional() {
+    PythonAstNode condition = in.expression();
+    PythonAstNode then = block();
+    return PythonAstNode.of(
         Kind.IF, "", condition, then, in.skip("elif") ? in.nested(this::conditional) : otherwise());
   }
 
-  private Node otherwise() {
+  private PythonAstNode otherwise() {
     return in.skip("else") ? block() : EMPTY;
   }
 
-  private Node loop(Node target, Node items) {
-    return Node.of(
+  private PythonAstNode loop(PythonAstNode target, PythonAstNode items) {
+    return PythonAstNode.of(
         Kind.BLOCK,
         "",
-        Node.of(Kind.FOR, "", target, items, block()),
-        Node.of(Kind.IF, "", UNKNOWN, otherwise(), EMPTY));
+        PythonAstNode.of(Kind.FOR, "", target, items, block()),
+        PythonAstNode.of(Kind.IF, "", UNKNOWN, otherwise(), EMPTY));
   }
 
-  private Node attempt() {
-    Node tried = block();
-    List<Node> handlers = new ArrayList<>();
+  private PythonAstNode attempt() {
+    PythonAstNode tried = block();
+    List<PythonAstNode> handlers = new ArrayList<>();
     while (in.skip("except")) {
       while (!in.peek().is(":")) {
         in.next();
       }
       handlers.add(block());
     }
-    handlers.addFirst(Node.of(Kind.BLOCK, "", tried, otherwise()));
+    handlers.addFirst(PythonAstNode.of(Kind.BLOCK, "", tried, otherwise()));
     handlers.add(1, in.skip("finally") ? block() : EMPTY);
-    return new Node(Kind.TRY, "", handlers);
+    return new PythonAstNode(Kind.TRY, "", handlers);
   }
 
-  private Node with() {
-    List<Node> parts = new ArrayList<>();
+  private PythonAstNode with() {
+    List<PythonAstNode> parts = new ArrayList<>();
     do {
-      Node value = in.expression();
-      parts.add(in.skip("as") ? Node.of(Kind.ASSIGN, "", in.expression(), value) : value);
+      PythonAstNode value = in.expression();
+      parts.add(in.skip("as") ? PythonAstNode.of(Kind.ASSIGN, "", in.expression(), value) : value);
     } while (in.skip(","));
     parts.add(block());
-    return new Node(Kind.BLOCK, "", parts);
+    return new PythonAstNode(Kind.BLOCK, "", parts);
   }
 
-  private List<Node> line() {
-    List<Node> parts = new ArrayList<>();
+  private List<PythonAstNode> line() {
+    List<PythonAstNode> parts = new ArrayList<>();
     do {
       if (in.peek().is("import") || in.peek().is("from")) {
         parts.addAll(imports());
@@ -131,53 +131,53 @@ public final class PythonParser {
         parts.add(simple());
       }
     } while (in.skip(";") && !in.atEnd());
-    in.require(in.next().kind() == Token.Kind.NEWLINE);
+    in.require(in.next().kind() == PythonToken.Kind.NEWLINE);
     return parts;
   }
 
-  private Node simple() {
+  private PythonAstNode simple() {
     if (Stream.of("return", "break", "continue").anyMatch(in.peek()::is)) {
-      return Node.of(
-          Kind.JUMP, in.next().text(), in.atEnd() ? Node.of(Kind.NAME, "None") : in.expressions());
+      return PythonAstNode.of(
+          Kind.JUMP, in.next().text(), in.atEnd() ? PythonAstNode.of(Kind.NAME, "None") : in.expressions());
     }
     if (in.skip("del")) {
-      return Node.of(Kind.ASSIGN, "", in.expressions(), UNKNOWN);
+      return PythonAstNode.of(Kind.ASSIGN, "", in.expressions(), UNKNOWN);
     }
     if (Stream.of("pass", "raise", "assert", "global", "nonlocal", "@").anyMatch(in.peek()::is)) {
       String word = in.next().text();
-      List<Node> parts = new ArrayList<>();
+      List<PythonAstNode> parts = new ArrayList<>();
       while (!in.atEnd()) {
         in.skip("from");
         parts.add(in.expressions());
       }
-      return new Node(Kind.OTHER, word, parts);
+      return new PythonAstNode(Kind.OTHER, word, parts);
     }
-    List<Node> parts = new ArrayList<>(List.of(in.expressions()));
+    List<PythonAstNode> parts = new ArrayList<>(List.of(in.expressions()));
     if (in.skip(":")) {
-      parts.set(0, Node.of(Kind.BLOCK, "annotated", parts.getFirst(), in.expression()));
+      parts.set(0, PythonAstNode.of(Kind.BLOCK, "annotated", parts.getFirst(), in.expression()));
     }
     String sign = in.peek().text();
-    if (in.peek().kind() == Token.Kind.SIGN && sign.length() > 1 && sign.endsWith("=")) {
+    if (in.peek().kind() == PythonToken.Kind.SIGN && sign.length() > 1 && sign.endsWith("=")) {
       in.next();
-      return Node.of(
+      return PythonAstNode.of(
           Kind.ASSIGN, sign.substring(0, sign.length() - 1), parts.getFirst(), in.expressions());
     }
     while (in.skip("=")) {
       parts.add(in.expressions());
     }
-    return parts.size() == 1 ? parts.getFirst() : new Node(Kind.ASSIGN, "", parts);
+    return parts.size() == 1 ? parts.getFirst() : new PythonAstNode(Kind.ASSIGN, "", parts);
   }
 
-  private List<Node> imports() {
+  private List<PythonAstNode> imports() {
     String module = in.skip("from") ? dotted() + "." : "";
     in.expect("import");
     in.skip("(");
-    List<Node> names = new ArrayList<>();
+    List<PythonAstNode> names = new ArrayList<>();
     do {
       String name = in.skip("*") ? "*" : dotted();
-      Node full = Node.of(Kind.NAME, module + name);
+      PythonAstNode full = PythonAstNode.of(Kind.NAME, module + name);
       // `import a.b` binds `a`, which stands for itself like every name that is not set.
-      names.add(Node.of(Kind.IMPORT, in.skip("as") ? in.next().text() : name, full));
+      names.add(PythonAstNode.of(Kind.IMPORT, in.skip("as") ? in.next().text() : name, full));
     } while (in.skip(",") && !in.atEnd());
     in.skip(")");
     return names;
@@ -186,7 +186,7 @@ public final class PythonParser {
   private String dotted() {
     StringBuilder name = new StringBuilder();
     while (in.peek().is(".")
-        || (in.peek().kind() == Token.Kind.NAME
+        || (in.peek().kind() == PythonToken.Kind.NAME
             && !in.peek().is("import")
             && !in.peek().is("as"))) {
       name.append(in.next().text());

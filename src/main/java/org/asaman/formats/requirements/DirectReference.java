@@ -33,7 +33,7 @@ public record DirectReference(
     if (!editable
         && !URL.matcher(place).matches()
         && !PATH.matcher(place).matches()
-        && (place.contains(" ") || !ArchiveName.isArchive(place))) {
+        && (place.contains(" ") || !ArchiveExtensions.isArchive(place))) {
       return Optional.empty();
     }
     Matcher egg = EGG.matcher(place);
@@ -74,7 +74,7 @@ public record DirectReference(
   }
 
   /// The dependency by its stated name, or else by that of its archive, repository or folder.
-  public Target.Elsewhere dependency() {
+  public RequirementTarget.Elsewhere dependency() {
     String path = place.replaceFirst("^[^/]*//[^/]*", "").replaceFirst("\\?.*", "");
     if (place.matches("(git|hg|svn|bzr)[+:].*")) {
       path = path.replaceFirst("@[^@]*+$", "");
@@ -83,12 +83,12 @@ public record DirectReference(
     String last = decoded(path.substring(path.lastIndexOf('/') + 1));
     Matcher archive = ARCHIVE.matcher(last);
     boolean versioned = last.length() <= 255 && archive.matches();
-    return new Target.Elsewhere(
+    return new RequirementTarget.Elsewhere(
         name.or(() -> ProjectName.tryParse(versioned ? archive.group(1) : last))
             .orElseThrow(() -> new IllegalArgumentException("names no project; write NAME @ URL")),
         versioned ? Version.tryParse(archive.group(2)) : Optional.empty(),
         marker,
-        new Whence(place));
+        new DirectSource(place));
   }
 
   public static String decoded(String text) {

@@ -74,6 +74,6 @@ public record GitSource(
   /// Without a login.
   @Override
   public String toString() {
-    return "git+" + new Whence(address).text() + "@" + commit;
+    return "git+" + new DirectSource(address).text() + "@" + commit;
   }
 }

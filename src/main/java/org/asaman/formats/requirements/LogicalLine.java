@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 record LogicalLine(int number, String written, String text) {
   private static final Pattern COMMENT =
       Pattern.compile(
-          "(?:^|(?<!S)S++)#.*$".replace("S", "[" + PythonText.SPACE + "]"), Pattern.DOTALL);
+          "(?:^|(?<!S)S++)#.*$".replace("S", "[" + PythonWhitespace.SPACE + "]"), Pattern.DOTALL);
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{([A-Z0-9_]+)}");
 
   /// The lines that say something.
@@ -23,11 +23,11 @@ record LogicalLine(int number, String written, String text) {
     StringBuilder joined = new StringBuilder();
     int number = 0;
     int start = 1;
-    for (String line : PythonText.lines(content)) {
+    for (String line : PythonWhitespace.lines(content)) {
       number++;
-      boolean comment = PythonText.strip(line).startsWith("#");
+      boolean comment = PythonWhitespace.strip(line).startsWith("#");
       if (line.endsWith("\\") && !comment) {
-        joined.append(PythonText.strip(line, c -> c == '\\'));
+        joined.append(PythonWhitespace.strip(line, c -> c == '\\'));
         continue;
       }
       // The space lets the comment be seen after what it is joined to.
@@ -43,7 +43,7 @@ record LogicalLine(int number, String written, String text) {
   private static void add(
       List<LogicalLine> lines, int number, String joined, Map<String, String> environment) {
     String written =
-        PythonText.strip(joined.contains("#") ? COMMENT.matcher(joined).replaceFirst("") : joined);
+        PythonWhitespace.strip(joined.contains("#") ? COMMENT.matcher(joined).replaceFirst("") : joined);
     if (!written.isEmpty()) {
       String text =
           written.contains("${")
@@ -55,7 +55,7 @@ record LogicalLine(int number, String written, String text) {
 
   /// The variable's value; one that is not set, or empty, stays as written.
   private static String value(MatchResult variable, Map<String, String> environment) {
-    String value = OwnSecrets.other(environment, variable.group(1)).orElse("");
+    String value = SecretEnvironmentVariables.other(environment, variable.group(1)).orElse("");
     return Matcher.quoteReplacement(value.isEmpty() ? variable.group() : value);
   }
 }

@@ -13,7 +13,7 @@ public sealed interface Marker {
   Map<String, String> ANY_PLATFORM = Map.of("*", "*");
 
   static Marker parse(String text) {
-    return new MarkerParser(new Scanner(text)).parse();
+    return new MarkerParser(new Pep508Scanner(text)).parse();
   }
 
   /// Whether the condition holds; `environment` has PEP 508's eleven variables and perhaps `extra`.

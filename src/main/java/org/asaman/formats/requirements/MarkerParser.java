@@ -9,7 +9,7 @@ import org.asaman.formats.requirements.Marker.Operand;
 import org.asaman.formats.requirements.Marker.Sequence;
 
 /// Reads PEP 508's marker grammar by recursive descent.
-record MarkerParser(Scanner scanner) {
+record MarkerParser(Pep508Scanner scanner) {
   private static final int DEEPEST = 200;
   private static final String BEFORE = "(?<![\\p{L}\\p{N}_])";
   private static final String AFTER = "(?![\\p{L}\\p{N}_])";
@@ -85,7 +85,7 @@ record MarkerParser(Scanner scanner) {
     }
     String string =
         scanner.take(STRING).orElseThrow(() -> scanner.expected("a variable or a quoted string"));
-    return Operand.literal(PythonString.unescape(string.substring(1, string.length() - 1)));
+    return Operand.literal(PythonStringLiteral.unescape(string.substring(1, string.length() - 1)));
   }
 
   private String operator() {

@@ -7,4 +7,4 @@ import java.util.List;
 /// @param text the line as written: the values of environment variables, which may be secret, are
 ///   not in it
 /// @param options with them; a `--find-links` folder beside the file is an absolute path
-public record OptionLine(Origin origin, String text, List<LineOption.Use> options) {}
+public record OptionLine(LineLocation origin, String text, List<RequirementsOption.Use> options) {}

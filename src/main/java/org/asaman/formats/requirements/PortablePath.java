@@ -4,7 +4,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 
 /// Paths as files and addresses write them: the same on every system.
 public final class PortablePath {
@@ -26,6 +26,6 @@ public final class PortablePath {
 
   /// A path from a file or a program. Empty for no text, or one with control characters.
   public static Optional<Path> parse(String text) {
-    return text.matches("\\P{Cc}+") ? Attempt.parse(() -> Path.of(text)) : Optional.empty();
+    return text.matches("\\P{Cc}+") ? ExceptionTranslator.parse(() -> Path.of(text)) : Optional.empty();
   }
 }

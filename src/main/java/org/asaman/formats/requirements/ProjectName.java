@@ -3,8 +3,8 @@ package org.asaman.formats.requirements;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.asaman.formats.problem.Attempt;
-import org.asaman.formats.problem.Printable;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.PrintableText;
 
 /// A project's name, normalised as PEP 503 says: lower case, runs of `-`, `_` and `.` are one `-`.
 public record ProjectName(String value) implements Comparable<ProjectName> {
@@ -20,7 +20,7 @@ public record ProjectName(String value) implements Comparable<ProjectName> {
   public ProjectName {
     if (value.length() > MOST_CHARACTERS || !VALID.matcher(value).matches()) {
       throw new IllegalArgumentException(
-          "'" + Printable.cut(value, MOST_SHOWN) + "' is not a project name (PEP 508)");
+          "'" + PrintableText.cut(value, MOST_SHOWN) + "' is not a project name (PEP 508)");
     }
     value = normalise(value);
   }
@@ -31,7 +31,7 @@ public record ProjectName(String value) implements Comparable<ProjectName> {
 
   /// Empty if the text is no name.
   public static Optional<ProjectName> tryParse(String text) {
-    return Attempt.parse(() -> of(text));
+    return ExceptionTranslator.parse(() -> of(text));
   }
 
   /// The PEP 503 form of any text, valid name or not: also that of an extra.

@@ -27,7 +27,7 @@ public record Requirement(
   private static final Pattern URL = Pattern.compile("[^ \\t]+");
 
   public static Requirement parse(String text) {
-    Scanner scanner = new Scanner(text);
+    Pep508Scanner scanner = new Pep508Scanner(text);
     scanner.skipSpaces();
     String name = scanner.take(IDENTIFIER).orElseThrow(() -> scanner.expected("a project name"));
     scanner.skipSpaces();
@@ -65,7 +65,7 @@ public record Requirement(
     return with;
   }
 
-  private static SortedSet<String> extras(Scanner scanner) {
+  private static SortedSet<String> extras(Pep508Scanner scanner) {
     if (!scanner.skip('[')) {
       return new TreeSet<>();
     }
@@ -81,7 +81,7 @@ public record Requirement(
   }
 
   /// Tokens between commas; a last comma may be followed by none.
-  private static List<String> list(Scanner scanner, Pattern token) {
+  private static List<String> list(Pep508Scanner scanner, Pattern token) {
     List<String> tokens = new ArrayList<>();
     boolean more = true;
     while (more) {
@@ -94,7 +94,7 @@ public record Requirement(
     return tokens;
   }
 
-  private static Optional<String> url(Scanner scanner) {
+  private static Optional<String> url(Pep508Scanner scanner) {
     if (!scanner.skip('@')) {
       return Optional.empty();
     }
@@ -102,7 +102,7 @@ public record Requirement(
     return Optional.of(scanner.take(URL).orElseThrow(() -> scanner.expected("a URL")));
   }
 
-  private static SpecifierSet specifier(Scanner scanner) {
+  private static SpecifierSet specifier(Pep508Scanner scanner) {
     boolean parenthesis = scanner.skip('(');
     scanner.skipSpaces();
     List<String> clauses = list(scanner, Specifier.PATTERN);

@@ -3,7 +3,7 @@ package org.asaman.formats.requirements;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
 
 /// One requirement of a requirements file with all that its line says.
@@ -14,25 +14,25 @@ import org.asaman.formats.problem.Problem;
 /// @param files the names that a lock gives to the files with these hashes
 /// @param index the index that a lock names for it
 public record RequirementLine(
-    Origin origin,
-    Target target,
+    LineLocation origin,
+    RequirementTarget target,
     List<Hash> hashes,
     Map<String, List<String>> configSettings,
     List<LockedFile> files,
     Optional<LockedIndex> index) {
   public RequirementLine(
-      Origin origin, Target target, List<Hash> hashes, Map<String, List<String>> configSettings) {
+      LineLocation origin, RequirementTarget target, List<Hash> hashes, Map<String, List<String>> configSettings) {
     this(origin, target, hashes, configSettings, List.of(), Optional.empty());
   }
 
   /// Whether nobody but this machine can ever give another version or other bytes for it.
   public boolean isFixed() {
     return switch (target) {
-      case Target.Named(Requirement named) ->
+      case RequirementTarget.Named(Requirement named) ->
           !hashes.isEmpty() && named.specifier().pin().isPresent();
-      case Target.Url _ -> !hashes.isEmpty();
-      case Target.ArchivePath _, Target.Git _ -> true;
-      case Target.NoArchive _ -> false;
+      case RequirementTarget.Url _ -> !hashes.isEmpty();
+      case RequirementTarget.ArchivePath _, RequirementTarget.Git _ -> true;
+      case RequirementTarget.NoArchive _ -> false;
     };
   }
 
@@ -40,7 +40,7 @@ public record RequirementLine(
   ///
   /// @throws org.asaman.formats.problem.AsamanException if it compares what cannot be compared
   public boolean appliesTo(Map<String, String> markerEnvironment) {
-    return Attempt.parse(
+    return ExceptionTranslator.parse(
         () -> target.marker().map(m -> m.evaluate(markerEnvironment)).orElse(true),
         reason -> origin.refuse(reason, ""));
   }
@@ -48,7 +48,7 @@ public record RequirementLine(
   /// Whether nothing in it says which bytes are meant, though a hash could.
   public boolean lacksHash() {
     return hashes.isEmpty()
-        && !(target instanceof Target.NoArchive || target instanceof Target.Git);
+        && !(target instanceof RequirementTarget.NoArchive || target instanceof RequirementTarget.Git);
   }
 
   /// The project that it names, or else the one in the name of its archive.
@@ -65,16 +65,16 @@ public record RequirementLine(
   /// Whether a line to build says which file is its sdist. Among several hashes without names, most
   /// are those of wheels.
   public boolean pinsSdist() {
-    return !(target instanceof Target.Named)
+    return !(target instanceof RequirementTarget.Named)
         || (files.isEmpty()
             ? hashes.size() == 1
-            : files.stream().anyMatch(file -> ArchiveName.isSdist(file.name())));
+            : files.stream().anyMatch(file -> ArchiveExtensions.isSdist(file.name())));
   }
 
   /// Whether it names its files, and none is an sdist.
   public boolean listsOnlyWheels() {
-    return target.fileName().filter(ArchiveName::isWheel).isPresent()
-        || (!files.isEmpty() && files.stream().noneMatch(file -> ArchiveName.isSdist(file.name())));
+    return target.fileName().filter(ArchiveExtensions::isWheel).isPresent()
+        || (!files.isEmpty() && files.stream().noneMatch(file -> ArchiveExtensions.isSdist(file.name())));
   }
 
   /// The hashes that a wheel of it may have.
@@ -82,7 +82,7 @@ public record RequirementLine(
     return files.isEmpty()
         ? hashes
         : files.stream()
-            .filter(file -> ArchiveName.isWheel(file.name()))
+            .filter(file -> ArchiveExtensions.isWheel(file.name()))
             .map(LockedFile::hash)
             .toList();
   }
@@ -103,15 +103,15 @@ public record RequirementLine(
   public Optional<Problem> unbuildable(boolean hashesRequired) {
     Optional<String> archive = target.fileName();
     if (archive.isPresent()
-        && !ArchiveName.isSdist(archive.get())
-        && !ArchiveName.isWheel(archive.get())) {
+        && !ArchiveExtensions.isSdist(archive.get())
+        && !ArchiveExtensions.isWheel(archive.get())) {
       return Optional.of(
           origin.problem(
               "'" + archive.get() + "' is not an archive that can be read",
               "its name must end in .tar.gz, .tgz, .tar.bz2, .tar.xz or .zip"));
     }
     if (hashesRequired
-        && target instanceof Target.Named(Requirement requirement)
+        && target instanceof RequirementTarget.Named(Requirement requirement)
         && requirement.specifier().pin().isEmpty()) {
       return Optional.of(
           origin.problem(
@@ -129,10 +129,10 @@ public record RequirementLine(
 
   /// The line under a constraint on the same project: both specifiers must be met; where both list
   /// hashes, only those in both count.
-  RequirementLine under(Requirement constraint, Origin constraintOrigin, List<Hash> allowed) {
-    Target constrained =
-        target instanceof Target.Named(Requirement r)
-            ? new Target.Named(
+  RequirementLine under(Requirement constraint, LineLocation constraintOrigin, List<Hash> allowed) {
+    RequirementTarget constrained =
+        target instanceof RequirementTarget.Named(Requirement r)
+            ? new RequirementTarget.Named(
                 new Requirement(
                     r.name(),
                     r.extras(),

@@ -20,8 +20,8 @@ public record RequirementsFile(
     List<RequirementLine> constraints,
     List<OptionLine> optionLines) {
 
-  public GlobalOptions options() {
-    return GlobalOptions.of(optionLines);
+  public RequirementsFileOptions options() {
+    return RequirementsFileOptions.of(optionLines);
   }
 
   /// The lines that count in this environment, each under the constraints on its project that count
@@ -48,7 +48,7 @@ public record RequirementsFile(
   public RequirementLine constrained(RequirementLine line, Map<String, String> markerEnvironment) {
     RequirementLine constrained = line;
     for (RequirementLine constraint : constraints) {
-      if (constraint.target() instanceof Target.Named(Requirement allowed)
+      if (constraint.target() instanceof RequirementTarget.Named(Requirement allowed)
           && line.target().name().filter(allowed.name()::equals).isPresent()
           && constraint.appliesTo(markerEnvironment)) {
         constrained = constrained.under(allowed, constraint.origin(), constraint.hashes());
@@ -76,7 +76,7 @@ public record RequirementsFile(
     } catch (AsamanException e) {
       return new RequirementLine(
           line.origin(),
-          new Target.Odd(line.target().name(), Optional.empty(), e.problem()),
+          new RequirementTarget.Odd(line.target().name(), Optional.empty(), e.problem()),
           List.of(),
           Map.of());
     }

@@ -47,14 +47,14 @@ public record Specifier(Operator operator, String version) {
                   + "(?:\\.\\*|%P(?:\\+[a-z0-9]+(?:[-_.][a-z0-9]+)*+)?)?"
                   + "|~=%S*%E[0-9]+(?:\\.[0-9]+)++%P"
                   + "|(?:<=|>=|<|>)%S*%E[0-9]+(?:\\.[0-9]+)*+%P")
-              .replace("[^;)%S]", "[^;)" + PythonText.SPACE + "]")
-              .replace("%S", "[" + PythonText.SPACE + "]")
+              .replace("[^;)%S]", "[^;)" + PythonWhitespace.SPACE + "]")
+              .replace("%S", "[" + PythonWhitespace.SPACE + "]")
               .replace("%E", "v?(?:[0-9]+!)?")
               .replace("%P", PUBLIC),
           Pattern.CASE_INSENSITIVE);
 
   public static Specifier parse(String text) {
-    String spec = PythonText.strip(text);
+    String spec = PythonWhitespace.strip(text);
     Matcher m = PATTERN.matcher(spec);
     if (!m.matches()) {
       boolean single = spec.startsWith("=") && !spec.startsWith("==");
@@ -64,7 +64,7 @@ public record Specifier(Operator operator, String version) {
     }
     Operator operator = Operator.startOf(spec);
     Specifier specifier =
-        new Specifier(operator, PythonText.strip(spec.substring(operator.sign.length())));
+        new Specifier(operator, PythonWhitespace.strip(spec.substring(operator.sign.length())));
     if (operator != Operator.ARBITRARY) {
       Version.parse(specifier.prefix());
     }

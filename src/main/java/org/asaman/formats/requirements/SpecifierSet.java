@@ -34,7 +34,7 @@ public record SpecifierSet(List<Specifier> clauses) {
   public static SpecifierSet parse(String text) {
     return new SpecifierSet(
         Arrays.stream(text.split(","))
-            .map(PythonText::strip)
+            .map(PythonWhitespace::strip)
             .filter(Predicate.not(String::isEmpty))
             .map(Specifier::parse)
             .toList());

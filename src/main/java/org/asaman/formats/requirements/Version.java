@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.asaman.formats.problem.Printable;
+import org.asaman.formats.problem.PrintableText;
 import org.jspecify.annotations.Nullable;
 
 /// A version as PEP 440 reads, orders and spells it.
@@ -40,7 +40,7 @@ public record Version(
                   + "(?<post>-(?<postN>[0-9]+)|[._-]?(?:post|rev|r)[._-]?(?<postM>[0-9]+)?)?"
                   + "(?<dev>[._-]?dev[._-]?(?<devN>[0-9]+)?)?"
                   + "(?:\\+(?<local>[a-z0-9]+(?:[._-][a-z0-9]+)*+))?S*")
-              .replace("S*", "[" + PythonText.SPACE + "]*"),
+              .replace("S*", "[" + PythonWhitespace.SPACE + "]*"),
           Pattern.CASE_INSENSITIVE);
   private static final Pattern DIGITS = Pattern.compile("[0-9]+");
 
@@ -75,7 +75,7 @@ public record Version(
     return tryParse(text)
         .orElseThrow(() ->
             new IllegalArgumentException(
-                "'" + Printable.cut(text, MOST_SHOWN) + "' is not a version (PEP 440)"));
+                "'" + PrintableText.cut(text, MOST_SHOWN) + "' is not a version (PEP 440)"));
   }
 
   public static Optional<Version> tryParse(String text) {

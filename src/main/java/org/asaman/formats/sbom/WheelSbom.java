@@ -13,11 +13,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.formats.archive.Limits;
+import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Printable;
+import org.asaman.formats.problem.PrintableText;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -26,7 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// without the right form is left out.
 ///
 /// @param dependencies the components that each one uses, as far as the files say
-public record WheelSbom(List<Component> components, Map<Component, List<Component>> dependencies) {
+public record WheelSbom(List<SbomComponent> components, Map<SbomComponent, List<SbomComponent>> dependencies) {
   private static final int MOST_FILES = 20;
   private static final int MOST_BYTES = 16 << 20;
   private static final int LONGEST_TEXT = 1024;
@@ -37,7 +37,7 @@ public record WheelSbom(List<Component> components, Map<Component, List<Componen
   /// Reads the files of a wheel. One that cannot be read names nothing.
   public static WheelSbom read(Path wheel) {
     WheelSbom sbom = new WheelSbom(new ArrayList<>(), new LinkedHashMap<>());
-    try (ZipArchive archive = ZipArchive.open(wheel, Limits.DEFAULT)) {
+    try (ZipArchive archive = ZipArchive.open(wheel, ArchiveLimits.DEFAULT)) {
       for (ZipMember member :
           archive.members().stream()
               .filter(file -> file.name().matches("[^/]+\\.dist-info/sboms/.*\\.json"))
@@ -56,7 +56,7 @@ public record WheelSbom(List<Component> components, Map<Component, List<Componen
   }
 
   private void add(JsonNode document) {
-    Map<String, Component> byReference = new HashMap<>();
+    Map<String, SbomComponent> byReference = new HashMap<>();
     addComponents(document, byReference);
     for (JsonNode entry : document.path("dependencies")) {
       Optional.ofNullable(byReference.get(text(entry.path("ref"))))
@@ -71,7 +71,7 @@ public record WheelSbom(List<Component> components, Map<Component, List<Componen
     }
   }
 
-  private void addComponents(JsonNode parent, Map<String, Component> byReference) {
+  private void addComponents(JsonNode parent, Map<String, SbomComponent> byReference) {
     Stream.of(
             parent.path("components").valueStream(),
             parent.path("packages").valueStream(),
@@ -79,7 +79,7 @@ public record WheelSbom(List<Component> components, Map<Component, List<Componen
         .flatMap(nodes -> nodes)
         .filter(JsonNode::isObject)
         .forEach(node -> {
-          Component component = component(node);
+          SbomComponent component = component(node);
           if (!component.name().isEmpty()) {
             components.add(component);
             byReference.put(text(node.path("bom-ref")), component);
@@ -89,7 +89,7 @@ public record WheelSbom(List<Component> components, Map<Component, List<Componen
   }
 
   /// Reads a component of CycloneDX, or a package of SPDX.
-  private static Component component(JsonNode node) {
+  private static SbomComponent component(JsonNode node) {
     List<String> identifiers =
         Stream.concat(
                 Stream.of(node.path("purl"), node.path("cpe")),
@@ -107,7 +107,7 @@ public record WheelSbom(List<Component> components, Map<Component, List<Componen
         hashes.put(algorithm, hex);
       }
     }
-    return new Component(
+    return new SbomComponent(
         text(node.path("name")),
         text(node.has("version") ? node.path("version") : node.path("versionInfo")),
         identifiers.stream()
@@ -117,23 +117,23 @@ public record WheelSbom(List<Component> components, Map<Component, List<Componen
         identifiers.stream().filter(CPE.asMatchPredicate()).toList(),
         Stream.concat(
                 node.path("licenses").valueStream().map(WheelSbom::license),
-                Stream.of(Component.License.expression(text(node.path("licenseDeclared")))))
+                Stream.of(SbomComponent.License.expression(text(node.path("licenseDeclared")))))
             .filter(license -> !license.text().isEmpty() && !license.text().equals("NOASSERTION"))
             .toList(),
         hashes,
         !text(node.path("scope")).equals("excluded"));
   }
 
-  private static Component.License license(JsonNode node) {
+  private static SbomComponent.License license(JsonNode node) {
     return node.has("expression")
-        ? Component.License.expression(text(node.path("expression")))
-        : new Component.License(
+        ? SbomComponent.License.expression(text(node.path("expression")))
+        : new SbomComponent.License(
             text(node.at(node.path("license").has("id") ? "/license/id" : "/license/name")),
             node.path("license").has("id"));
   }
 
   private static String text(JsonNode node) {
     String text = node.stringValue("");
-    return text.length() <= LONGEST_TEXT ? Printable.of(text) : "";
+    return text.length() <= LONGEST_TEXT ? PrintableText.of(text) : "";
   }
 }

@@ -107,7 +107,7 @@ public final class FileSnapshot {
 
   /// Records whether a path exists and what type it has, and returns it. Its content may change.
   public static Path trackType(Path path) {
-    add(new Lookup.FileType(path.toAbsolutePath()));
+    add(new FileSystemQuery.FileType(path.toAbsolutePath()));
     return path;
   }
 
@@ -128,11 +128,11 @@ public final class FileSnapshot {
 
   /// Records which entries of a folder match a glob, and returns the folder.
   public static Path trackListing(Path folder, String glob) {
-    add(new Lookup.Listing(folder.toAbsolutePath(), glob));
+    add(new FileSystemQuery.Listing(folder.toAbsolutePath(), glob));
     return folder;
   }
 
-  private static void add(Lookup lookup) {
+  private static void add(FileSystemQuery lookup) {
     FileSnapshot snapshot = current();
     if (snapshot != null) {
       snapshot.lookups.computeIfAbsent(lookup.text(), _ -> lookup.answer());
@@ -140,8 +140,8 @@ public final class FileSnapshot {
   }
 
   /// Visits every lookup of this command, with its first answer.
-  public static void forEachLookup(BiConsumer<Lookup, SortedMap<Path, String>> visitor) {
-    CURRENT.get().lookups.forEach((text, answer) -> visitor.accept(Lookup.parse(text), answer));
+  public static void forEachLookup(BiConsumer<FileSystemQuery, SortedMap<Path, String>> visitor) {
+    CURRENT.get().lookups.forEach((text, answer) -> visitor.accept(FileSystemQuery.parse(text), answer));
   }
 
   /// Every file that this command has read or looked for.

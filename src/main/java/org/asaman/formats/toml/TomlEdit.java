@@ -45,11 +45,11 @@ public record TomlEdit(List<String> table, Map<String, Object> values) {
   }
 
   public String applyTo(Path file, String text) {
-    Table parent = Table.parse(file.toString(), text, "correct it");
+    TomlTableReader parent = TomlTableReader.parse(file.toString(), text, "correct it");
     for (String key : table) {
       parent = parent.tableOrEmpty(key); // refuses a key that holds something else
     }
-    FoldedText source = FoldedText.forEditing(text);
+    TomlCommentCollapser source = TomlCommentCollapser.forEditing(text);
     String changed = edited(source.text(), root -> root.getOrCreateTable(table));
     for (Map.Entry<String, Object> entry : values.entrySet()) {
       changed = apply(entry.getKey(), entry.getValue(), source, changed);
@@ -81,12 +81,12 @@ public record TomlEdit(List<String> table, Map<String, Object> values) {
   /// tomlj gives each key of an inline table a line if a list in it has a comment. TOML 1.0 forbids
   /// those line breaks.
   private static String joinInlineTables(String text) {
-    TomlLexer lexer = FoldedText.lexer(text);
+    TomlLexer lexer = TomlCommentCollapser.lexer(text);
     List<String> lines = new ArrayList<>();
     int number = 0;
     for (String line : text.split("\n", -1)) {
       number++;
-      if (FoldedText.modeAt(lexer, number) == TomlLexer.InlineTableMode
+      if (TomlCommentCollapser.modeAt(lexer, number) == TomlLexer.InlineTableMode
           && !line.strip().startsWith("#")) {
         lines.add(lines.removeLast().stripTrailing() + " " + line.stripLeading());
       } else {
@@ -96,7 +96,7 @@ public record TomlEdit(List<String> table, Map<String, Object> values) {
     return String.join("\n", lines);
   }
 
-  private String apply(String name, Object value, FoldedText source, String text) {
+  private String apply(String name, Object value, TomlCommentCollapser source, String text) {
     List<String> key = Stream.concat(table.stream(), Stream.of(name)).toList();
     List<String> place = new ArrayList<>(key);
     String changed =
@@ -126,8 +126,8 @@ public record TomlEdit(List<String> table, Map<String, Object> values) {
               }
             });
     // The comments inside a value that is gone move above its key.
-    Set<String> lines = new LinkedHashSet<>(FoldedText.placeholders(text));
-    FoldedText.placeholders(changed).forEach(lines::remove);
+    Set<String> lines = new LinkedHashSet<>(TomlCommentCollapser.placeholders(text));
+    TomlCommentCollapser.placeholders(changed).forEach(lines::remove);
     if (value instanceof Change change) {
       lines.add(change.comment());
     }
@@ -188,7 +188,7 @@ public record TomlEdit(List<String> table, Map<String, Object> values) {
   }
 
   private static void addComment(
-      MutableTomlTable root, List<String> key, Set<String> lines, FoldedText source) {
+      MutableTomlTable root, List<String> key, Set<String> lines, TomlCommentCollapser source) {
     TomlComment above = Objects.requireNonNull(root.entry(key)).comment(Placement.ABOVE);
     List<String> comment = new ArrayList<>(above == null ? List.of() : above.lines());
     List<String> present = comment.stream().map(line -> source.unfold("# " + line)).toList();

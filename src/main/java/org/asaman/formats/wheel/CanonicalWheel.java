@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.formats.archive.CanonicalZip;
-import org.asaman.formats.archive.Limits;
+import org.asaman.formats.archive.CanonicalZipWriter;
+import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
@@ -28,25 +28,25 @@ import org.asaman.formats.problem.AsamanException;
 /// of that.
 ///
 /// @param changes what is different from the wheel it was made of; empty if no byte is
-public record CanonicalWheel(Path file, Digest digest, List<Change> changes) {
+public record CanonicalWheel(Path file, Digest digest, List<CanonicalizationChange> changes) {
 
   /// Writes the canonical form into a folder, under the wheel's own name: whole or not at all, and
   /// for this user alone.
   ///
   /// @param epochSecond the time of every file; ZIP knows none before 1980
-  public static CanonicalWheel write(Wheel wheel, Path folder, long epochSecond) {
+  public static CanonicalWheel write(ValidatedWheel wheel, Path folder, long epochSecond) {
     return write(wheel, folder, epochSecond, Optional.empty());
   }
 
   /// The same with another build tag, in its name and in its WHEEL file.
   public static CanonicalWheel write(
-      Wheel wheel, Path folder, long epochSecond, Optional<BuildTag> tag) {
+      ValidatedWheel wheel, Path folder, long epochSecond, Optional<BuildTag> tag) {
     Path file = folder.resolve(tag.map(wheel.name()::with).orElse(wheel.name()).fileName());
     try {
       Files.createDirectories(folder);
       Path temporary = Files.createTempFile(folder, ".wheel-", ".tmp");
       try {
-        SortedMap<String, Sbom> sboms = Sbom.rewritten(wheel, epochSecond);
+        SortedMap<String, CanonicalSbom> sboms = CanonicalSbom.rewritten(wheel, epochSecond);
         SortedMap<String, Digest> files = new TreeMap<>(wheel.files());
         Map<String, byte[]> replaced = new HashMap<>();
         sboms.forEach((path, sbom) -> replaced.put(path, sbom.content()));
@@ -62,9 +62,9 @@ public record CanonicalWheel(Path file, Digest digest, List<Change> changes) {
                     .getBytes(UTF_8)));
         replaced.forEach((path, content) -> files.put(path, Digest.of(content)));
         byte[] recordFile = RecordFile.canonical(wheel.distInfo(), files);
-        CanonicalZip.write(temporary, items(wheel, replaced, recordFile), epochSecond);
+        CanonicalZipWriter.write(temporary, items(wheel, replaced, recordFile), epochSecond);
         Digest digest = Digest.ofFile(temporary);
-        List<Change> changes = Changes.between(wheel, temporary, sboms, recordFile);
+        List<CanonicalizationChange> changes = CanonicalizationDiff.between(wheel, temporary, sboms, recordFile);
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
         return new CanonicalWheel(file, digest, changes);
       } finally {
@@ -77,25 +77,25 @@ public record CanonicalWheel(Path file, Digest digest, List<Change> changes) {
 
   /// The files in canonical order: by name, `.dist-info` last, RECORD the last of all. Signatures
   /// of RECORD are left out: what they sign is gone.
-  private static List<CanonicalZip.Item> items(
-      Wheel wheel, Map<String, byte[]> replaced, byte[] recordFile) {
+  private static List<CanonicalZipWriter.Item> items(
+      ValidatedWheel wheel, Map<String, byte[]> replaced, byte[] recordFile) {
     Set<String> withoutHash = RecordFile.withoutHash(wheel.distInfo());
     Comparator<String> order =
         Comparator.comparing((String path) -> path.startsWith(wheel.distInfo() + "/"))
             .thenComparing(RecordFile.BYTEWISE);
-    List<CanonicalZip.Item> items = new ArrayList<>();
+    List<CanonicalZipWriter.Item> items = new ArrayList<>();
     wheel.members().stream()
         .filter(member -> member.regular() && !withoutHash.contains(member.name()))
         .sorted(Comparator.comparing(ZipMember::name, order))
         .forEach(member -> {
           byte[] other = replaced.get(member.name());
-          CanonicalZip.Content content =
-              other == null ? () -> wheel.read(member) : CanonicalZip.Content.of(other);
-          items.add(new CanonicalZip.Item(member.name(), member.executable(), content));
+          CanonicalZipWriter.Content content =
+              other == null ? () -> wheel.read(member) : CanonicalZipWriter.Content.of(other);
+          items.add(new CanonicalZipWriter.Item(member.name(), member.executable(), content));
         });
     items.add(
-        new CanonicalZip.Item(
-            RecordFile.path(wheel.distInfo()), CanonicalZip.Content.of(recordFile)));
+        new CanonicalZipWriter.Item(
+            RecordFile.path(wheel.distInfo()), CanonicalZipWriter.Content.of(recordFile)));
     return items;
   }
 
@@ -105,17 +105,17 @@ public record CanonicalWheel(Path file, Digest digest, List<Change> changes) {
   public static Optional<Long> timeOf(Path file, Path scratch) {
     try {
       long time;
-      try (ZipArchive archive = ZipArchive.open(file, Limits.DEFAULT)) {
+      try (ZipArchive archive = ZipArchive.open(file, ArchiveLimits.DEFAULT)) {
         List<ZipMember> members = archive.members();
         if (members.isEmpty() || !looksCanonical(members)) {
           return Optional.empty();
         }
         time = members.getFirst().modified().toEpochSecond(ZoneOffset.UTC);
       }
-      try (Wheel wheel = Wheel.open(file, Limits.DEFAULT)) {
+      try (ValidatedWheel wheel = ValidatedWheel.open(file, ArchiveLimits.DEFAULT)) {
         // ZIP has even seconds only, but a bill of materials has the exact time.
         for (long exact : List.of(time, time + 1)) {
-          if (Sbom.rewritten(wheel, exact).entrySet().stream()
+          if (CanonicalSbom.rewritten(wheel, exact).entrySet().stream()
               .allMatch(sbom ->
                   Digest.of(sbom.getValue().content()).equals(wheel.files().get(sbom.getKey())))) {
             return write(wheel, scratch, exact).changes().isEmpty()

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.formats.python.IniFile;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// The commands and plug-ins of an `entry_points.txt`.
 ///
@@ -61,7 +61,7 @@ public record EntryPoints(Map<String, Map<String, String>> groups) {
             "[" + group + "] " + entry.getKey().strip() + " = " + target(entry.getValue()));
   }
 
-  public static Stream<String> lines(Table groups) {
+  public static Stream<String> lines(TomlTableReader groups) {
     return groups.keys().stream().flatMap(group -> lines(group, groups.table(group).pairs()));
   }
 

@@ -36,7 +36,7 @@ public final class RecordFile {
   /// Reads the content of a RECORD file, strictly.
   public static List<Entry> parse(byte[] content, int most) {
     List<Entry> entries = new ArrayList<>();
-    for (List<String> fields : Csv.rows(utf8(content), most)) {
+    for (List<String> fields : RecordCsv.rows(utf8(content), most)) {
       int line = entries.size() + 1;
       if (fields.size() != 3) {
         throw new IllegalArgumentException("line " + line + ": is not a path, a hash and a size");
@@ -66,10 +66,10 @@ public final class RecordFile {
     StringBuilder text = new StringBuilder();
     files.forEach((path, digest) -> {
       if (path.equals(path(distInfo))) {
-        text.append(Csv.row(List.of(path, "", "")));
+        text.append(RecordCsv.row(List.of(path, "", "")));
       } else if (!withoutHash.contains(path)) {
         String hash = "sha256=" + base64(HexFormat.of().parseHex(digest.hash()));
-        text.append(Csv.row(List.of(path, hash, Long.toString(digest.size()))));
+        text.append(RecordCsv.row(List.of(path, hash, Long.toString(digest.size()))));
       }
     });
     return text.toString().getBytes(StandardCharsets.UTF_8);

@@ -10,7 +10,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
 
 /// Where the files of a wheel lie: one `.dist-info` folder, at most one `.data` folder, the rest.
-record WheelLayout(WheelName name, List<ZipMember> members, WheelFaults faults) {
+record WheelLayout(WheelName name, List<ZipMember> members, WheelErrorCollector faults) {
   private static final String DIST_INFO = ".dist-info";
   private static final String DATA = ".data";
 

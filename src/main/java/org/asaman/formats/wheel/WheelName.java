@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.regex.Pattern;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
@@ -19,7 +19,7 @@ public record WheelName(
     ProjectName name,
     Version version,
     Optional<BuildTag> build,
-    SortedSet<Tag> tags,
+    SortedSet<WheelTag> tags,
     String fileName) {
 
   private static final String SUFFIX = ".whl";
@@ -50,7 +50,7 @@ public record WheelName(
         ProjectName.of(parts.getFirst()),
         Version.parse(parts.get(1)),
         parts.size() == 6 ? Optional.of(BuildTag.parse(parts.get(2))) : Optional.empty(),
-        Tag.parseSet(String.join("-", parts.subList(tagsFrom, parts.size()))),
+        WheelTag.parseSet(String.join("-", parts.subList(tagsFrom, parts.size()))),
         fileName);
   }
 
@@ -81,11 +81,11 @@ public record WheelName(
   }
 
   public boolean isFreeThreaded() {
-    return tags.stream().allMatch(Tag::isFreeThreaded);
+    return tags.stream().allMatch(WheelTag::isFreeThreaded);
   }
 
   public boolean isForAnyPlatform() {
-    return tags().stream().allMatch(Tag::isAnyPlatform);
+    return tags().stream().allMatch(WheelTag::isAnyPlatform);
   }
 
   @Override
@@ -95,6 +95,6 @@ public record WheelName(
 
   /// Empty if the file is not named like a wheel.
   public static Optional<WheelName> tryParse(String fileName) {
-    return Attempt.parse(() -> parse(fileName));
+    return ExceptionTranslator.parse(() -> parse(fileName));
   }
 }

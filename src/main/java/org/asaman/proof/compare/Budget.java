@@ -2,7 +2,7 @@ package org.asaman.proof.compare;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.asaman.formats.archive.Limits;
+import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.proof.model.Difference;
 
 /// What one comparison may find and unpack.
@@ -37,9 +37,9 @@ final class Budget {
     return ++archives <= MOST_ARCHIVES && nestedBytes < MOST_NESTED_BYTES;
   }
 
-  Limits nestedLimits() {
+  ArchiveLimits nestedLimits() {
     long left = Math.max(0, MOST_NESTED_BYTES - nestedBytes);
-    return new Limits(left, 20_000, Limits.DEFAULT.ratio());
+    return new ArchiveLimits(left, 20_000, ArchiveLimits.DEFAULT.ratio());
   }
 
   void unpacked(long bytes) {

@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.asaman.formats.archive.Limits;
+import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.requirements.ArchiveName;
+import org.asaman.formats.requirements.ArchiveExtensions;
 import org.asaman.proof.model.Difference;
 
 /// Holds two wheels or two sdists against each other.
@@ -59,7 +59,7 @@ public record Comparer(boolean functions) {
     String rightName = String.valueOf(right.getFileName());
     boolean wheels = leftName.endsWith(".whl") && rightName.endsWith(".whl");
     AsamanException.refuseIf(
-        !wheels && !(ArchiveName.isSdist(leftName) && ArchiveName.isSdist(rightName)),
+        !wheels && !(ArchiveExtensions.isSdist(leftName) && ArchiveExtensions.isSdist(rightName)),
         left + " and " + right + " are neither two wheels nor two sdists by their names",
         "name two .whl files, or two of .tar.gz, .tgz, .tar.bz2, .tar.xz and .zip");
     return wheels;
@@ -70,12 +70,12 @@ public record Comparer(boolean functions) {
       String what = Files.exists(file) ? "is not a file" : "not found";
       throw AsamanException.badFile(file, what, "");
     }
-    return Attempt.read(file, () -> Digest.ofFile(file));
+    return ExceptionTranslator.read(file, () -> Digest.ofFile(file));
   }
 
   private static OpenArchive open(Path file) {
     try {
-      return OpenArchive.open(file, Limits.DEFAULT);
+      return OpenArchive.open(file, ArchiveLimits.DEFAULT);
     } catch (AsamanException e) {
       if (e.problem() instanceof Problem.BadArchive(String _, String member, String what)) {
         String where = member.isEmpty() ? "" : "member '" + member + "' ";

@@ -9,9 +9,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.formats.archive.GzipInput;
+import org.asaman.formats.archive.StrictGzipInputStream;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Printable;
+import org.asaman.formats.problem.PrintableText;
 import org.asaman.proof.model.Difference;
 
 /// Explains in what two contents differ: by what they are, else as text, else as bytes.
@@ -108,8 +108,8 @@ record Explainer(Budget budget, boolean functions) {
 
   /// Two single files that are packed by gzip.
   private boolean unzipped(String told, String path, byte[] left, byte[] right, int depth) {
-    try (GzipInput leftInput = new GzipInput(new ByteArrayInputStream(left));
-        GzipInput rightInput = new GzipInput(new ByteArrayInputStream(right))) {
+    try (StrictGzipInputStream leftInput = new StrictGzipInputStream(new ByteArrayInputStream(left));
+        StrictGzipInputStream rightInput = new StrictGzipInputStream(new ByteArrayInputStream(right))) {
       byte[] leftContent = leftInput.readNBytes(OpenArchive.MOST_BYTES);
       byte[] rightContent = rightInput.readNBytes(OpenArchive.MOST_BYTES);
       if (leftInput.read() >= 0 || rightInput.read() >= 0) {
@@ -127,7 +127,7 @@ record Explainer(Budget budget, boolean functions) {
         return !leftHeader.equals(rightHeader);
       }
       String inner = path.substring(path.lastIndexOf('/') + 1, path.length() - ".gz".length());
-      explain(told + "!/" + Printable.of(inner), inner, leftContent, rightContent, depth + 1);
+      explain(told + "!/" + PrintableText.of(inner), inner, leftContent, rightContent, depth + 1);
       return true;
     } catch (IOException _) {
       return false;

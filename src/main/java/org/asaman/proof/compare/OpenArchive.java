@@ -6,9 +6,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.asaman.formats.archive.Limits;
+import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 
 /// One of two archives that are compared.
 abstract sealed class OpenArchive implements AutoCloseable permits OpenZip, OpenTar {
@@ -31,8 +31,8 @@ abstract sealed class OpenArchive implements AutoCloseable permits OpenZip, Open
     this.format = format;
   }
 
-  static OpenArchive open(Path file, Limits limits) {
-    return Attempt.read(
+  static OpenArchive open(Path file, ArchiveLimits limits) {
+    return ExceptionTranslator.read(
         file,
         () ->
             Names.isZip(String.valueOf(file.getFileName()))
@@ -46,7 +46,7 @@ abstract sealed class OpenArchive implements AutoCloseable permits OpenZip, Open
 
   /// The content of a file of [#MOST_BYTES] at most.
   byte[] read(String path) {
-    return Attempt.read(file, () -> bytes(path));
+    return ExceptionTranslator.read(file, () -> bytes(path));
   }
 
   abstract byte[] bytes(String path) throws IOException;

@@ -13,22 +13,22 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.commons.io.function.Uncheck;
-import org.asaman.formats.archive.GzipInput;
-import org.asaman.formats.archive.Limits;
-import org.asaman.formats.archive.MemberSink;
-import org.asaman.formats.archive.SourceArchive;
-import org.asaman.formats.archive.TarFacts;
+import org.asaman.formats.archive.StrictGzipInputStream;
+import org.asaman.formats.archive.ArchiveLimits;
+import org.asaman.formats.archive.ArchiveMemberSink;
+import org.asaman.formats.archive.SourceArchiveReader;
+import org.asaman.formats.archive.TarMemberMetadata;
 import org.asaman.formats.digest.Digest;
 
 /// A tar archive, packed or not.
-final class OpenTar extends OpenArchive implements MemberSink {
+final class OpenTar extends OpenArchive implements ArchiveMemberSink {
   /// The contents of all files, one after the other, and where each begins.
   private final FileChannel contents;
 
   private final Map<String, Long> beginnings = new HashMap<>();
-  private TarFacts facts = TarFacts.EMPTY;
+  private TarMemberMetadata facts = TarMemberMetadata.EMPTY;
 
-  OpenTar(Path file, Limits limits) throws IOException {
+  OpenTar(Path file, ArchiveLimits limits) throws IOException {
     super(file, format(file));
     contents =
         FileChannel.open(
@@ -38,12 +38,12 @@ final class OpenTar extends OpenArchive implements MemberSink {
             StandardOpenOption.DELETE_ON_CLOSE);
     try {
       if (format.equals("tar")) {
-        SourceArchive.readTar(file, limits, this);
+        SourceArchiveReader.readTar(file, limits, this);
       } else {
-        SourceArchive.readCaseSensitive(file.toString(), file, limits, this);
+        SourceArchiveReader.readCaseSensitive(file.toString(), file, limits, this);
       }
       if (format.equals("tar.gz")) {
-        try (GzipInput in = new GzipInput(new BufferedInputStream(Files.newInputStream(file)))) {
+        try (StrictGzipInputStream in = new StrictGzipInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
           header = in.header();
         }
       }
@@ -89,7 +89,7 @@ final class OpenTar extends OpenArchive implements MemberSink {
   }
 
   @Override
-  public void tarFacts(String path, TarFacts told) {
+  public void tarFacts(String path, TarMemberMetadata told) {
     facts = told;
   }
 

@@ -14,11 +14,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.archive.Limits;
+import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 
 /// A zip archive, such as a wheel.
 final class OpenZip extends OpenArchive {
@@ -31,7 +31,7 @@ final class OpenZip extends OpenArchive {
   private final ZipArchive archive;
   private final Map<String, ZipMember> entries = new HashMap<>();
 
-  OpenZip(Path file, Limits limits) throws IOException {
+  OpenZip(Path file, ArchiveLimits limits) throws IOException {
     super(file, "zip");
     archive = ZipArchive.open(file, limits);
     try {
@@ -61,7 +61,7 @@ final class OpenZip extends OpenArchive {
   }
 
   private Digest digest(InputStream content) {
-    return Attempt.read(
+    return ExceptionTranslator.read(
         file, () -> content, in -> Digest.copy(in, OutputStream.nullOutputStream()));
   }
 

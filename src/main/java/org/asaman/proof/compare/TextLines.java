@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.proof.model.Difference;
 
 /// Texts, line by line.
@@ -30,7 +30,7 @@ public final class TextLines {
 
   /// The same, with CRLF read as LF. Empty unless both files are texts.
   public static List<Difference> ignoringLineEnds(String member, byte[] left, byte[] right) {
-    return Attempt.orEmpty(() ->
+    return ExceptionTranslator.orEmpty(() ->
             differences(
                 member, text(left).replace("\r\n", "\n"), text(right).replace("\r\n", "\n")))
         .orElse(List.of());

@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import org.asaman.formats.evidence.SigningKey;
-import org.asaman.formats.evidence.Statement;
+import org.asaman.formats.evidence.InTotoStatement;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.proof.model.Rule;
 import tools.jackson.databind.node.ObjectNode;
@@ -48,11 +48,11 @@ public record Author(Optional<SigningKey> key, String program, Instant time) {
     return key.map(own -> own.verifying().name()).orElse("unsigned");
   }
 
-  String text(Statement statement) {
+  String text(InTotoStatement statement) {
     return key.map(statement::signed).orElseGet(statement::text);
   }
 
   String suffix() {
-    return key.isPresent() ? Statement.SUFFIX : UNSIGNED;
+    return key.isPresent() ? InTotoStatement.SUFFIX : UNSIGNED;
   }
 }

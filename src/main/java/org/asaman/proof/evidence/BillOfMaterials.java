@@ -18,18 +18,18 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.asaman.engine.index.Hashes;
-import org.asaman.engine.host.concurrent.Parallel;
+import org.asaman.engine.index.FileHasher;
+import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.toolchain.conda.CondaPackage;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.LocalProjects;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.sbom.Component;
-import org.asaman.formats.wheel.WheelMetadata;
+import org.asaman.formats.sbom.SbomComponent;
+import org.asaman.formats.wheel.WheelMetadataReader;
 import org.asaman.proof.model.RepositoryOutcome;
 import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.SerializationFeature;
@@ -54,12 +54,12 @@ public final class BillOfMaterials {
   private static final int LONGEST_LICENCE = 100;
 
   private final Application application;
-  private final Map<Part, Component> packages = new HashMap<>();
+  private final Map<Part, SbomComponent> packages = new HashMap<>();
   private final Map<Part, List<Requirement>> declared = new HashMap<>();
   private final Map<ShippedWheel, EmbeddedComponents> wheels = new LinkedHashMap<>();
 
   /// The libraries and crates of all wheels, by their references in the document.
-  private final SortedMap<String, Component> embedded = new TreeMap<>();
+  private final SortedMap<String, SbomComponent> embedded = new TreeMap<>();
 
   /// The application that the wheels belong to. Its version is empty if it states none.
   ///
@@ -83,12 +83,12 @@ public final class BillOfMaterials {
     shipped.forEach(wheel -> byReference.putIfAbsent(wheel.wheel().id(), wheel));
     List<ShippedWheel> sorted = List.copyOf(byReference.values());
     Iterator<EmbeddedComponents> contents =
-        Parallel.build(Runtime.getRuntime().availableProcessors(), sorted, EmbeddedComponents::new)
+        ParallelTasks.build(Runtime.getRuntime().availableProcessors(), sorted, EmbeddedComponents::new)
             .iterator();
     for (ShippedWheel wheel : sorted) {
       wheels.put(wheel, contents.next());
       declared.put(
-          wheel.wheel(), wheel.wheel().file().map(WheelMetadata::requirements).orElse(List.of()));
+          wheel.wheel(), wheel.wheel().file().map(WheelMetadataReader::requirements).orElse(List.of()));
       Stream.concat(Stream.of(wheel.wheel()), wheel.tools().stream())
           .forEach(part -> packages.computeIfAbsent(part, BillOfMaterials::component));
     }
@@ -109,7 +109,7 @@ public final class BillOfMaterials {
   /// distribution.
   public List<String> librariesWithoutCpe() {
     return embedded.values().stream()
-        .filter(Component::lacksCpe)
+        .filter(SbomComponent::lacksCpe)
         .map(component ->
             component.name() + (component.version().isEmpty() ? " (version unknown)" : ""))
         .distinct()
@@ -138,11 +138,11 @@ public final class BillOfMaterials {
     write(
         metadata.putObject("tools").putArray("components").addObject(),
         APPLICATION,
-        Component.of("asaman", asamanVersion, ""));
+        SbomComponent.of("asaman", asamanVersion, ""));
     write(
             metadata.putObject("component"),
             APPLICATION,
-            Component.of(application.name(), application.version(), ""))
+            SbomComponent.of(application.name(), application.version(), ""))
         .put("bom-ref", APPLICATION);
 
     ArrayNode components = document.putArray("components");
@@ -170,9 +170,9 @@ public final class BillOfMaterials {
   }
 
   /// Two builds of one library differ in their hashes. A crate has only one content.
-  private static String reference(Component component) {
+  private static String reference(SbomComponent component) {
     return component.is("cargo")
-        ? Component.purl("cargo", component.name(), component.version())
+        ? SbomComponent.purl("cargo", component.name(), component.version())
         : (component.purl().isEmpty()
                 ? (component.name() + " " + component.version()).strip()
                 : component.purl())
@@ -189,7 +189,7 @@ public final class BillOfMaterials {
       String id = wheel.wheel().id();
       usedBy.apply(id).addAll(referencesOf(required.getOrDefault(id, Set.of())::contains));
       content.all().stream()
-          .filter(Component::shipped)
+          .filter(SbomComponent::shipped)
           .forEach(component -> usedBy.apply(id).add(reference(component)));
       content
           .dependencies()
@@ -246,7 +246,7 @@ public final class BillOfMaterials {
 
   /// A marker that cannot be evaluated may hold.
   private static boolean mayApply(Requirement requirement, Set<String> extras) {
-    return Attempt.parse(() -> requirement.appliesTo(Marker.ANY_PLATFORM, extras)).orElse(true);
+    return ExceptionTranslator.parse(() -> requirement.appliesTo(Marker.ANY_PLATFORM, extras)).orElse(true);
   }
 
   private void writeWheel(ObjectNode node, ShippedWheel wheel) {
@@ -269,7 +269,7 @@ public final class BillOfMaterials {
     }
   }
 
-  private void writeEmbedded(ObjectNode node, String reference, Component component) {
+  private void writeEmbedded(ObjectNode node, String reference, SbomComponent component) {
     write(node, "library", component).put("bom-ref", reference);
     wheels.values().stream()
         .flatMap(content -> content.occurrences().stream())
@@ -286,7 +286,7 @@ public final class BillOfMaterials {
   }
 
   private void writeBuild(ArrayNode builds, ShippedWheel wheel) {
-    List<Component> tools =
+    List<SbomComponent> tools =
         Stream.concat(
                 wheel.tools().stream().map(packages::get),
                 wheel.toolchain().stream().map(BillOfMaterials::component))
@@ -325,7 +325,7 @@ public final class BillOfMaterials {
         });
   }
 
-  private static ObjectNode write(ObjectNode node, String type, Component component) {
+  private static ObjectNode write(ObjectNode node, String type, SbomComponent component) {
     node.put("type", type).put("name", component.name());
     if (!component.version().isEmpty()) {
       node.put("version", component.version());
@@ -343,7 +343,7 @@ public final class BillOfMaterials {
         .hashes()
         .forEach((algorithm, hex) ->
             node.withArray("hashes").addObject().put("alg", algorithm).put("content", hex));
-    for (Component.License license : component.licenses()) {
+    for (SbomComponent.License license : component.licenses()) {
       // The schema allows an expression only if it stands alone.
       ObjectNode entry = node.withArray("licenses").addObject();
       if (license.isExpression() && component.licenses().size() == 1) {
@@ -359,34 +359,34 @@ public final class BillOfMaterials {
     node.withArray("properties").addObject().put("name", name).put("value", value);
   }
 
-  private static Component component(CondaPackage pin) {
-    return Component.of(
+  private static SbomComponent component(CondaPackage pin) {
+    return SbomComponent.of(
             pin.name(),
             pin.version().orElse(""),
             pin.version()
                 .map(version ->
-                    Component.purl("conda", pin.name(), version) + "?channel=conda-forge")
+                    SbomComponent.purl("conda", pin.name(), version) + "?channel=conda-forge")
                 .orElse(""))
         .withHash("SHA-256", pin.content().hash());
   }
 
-  private static Component component(Part part) {
-    Component component =
-        Component.of(part.name(), part.version(), part.reference())
+  private static SbomComponent component(Part part) {
+    SbomComponent component =
+        SbomComponent.of(part.name(), part.version(), part.reference())
             .withHash("SHA-256", part.sha256());
     return part.file()
         .map(file ->
             component
-                .withHash("SHA-512", Hashes.of(file, List.of("sha512")).getFirst().hex())
-                .withLicenses(licenses(WheelMetadata.of(file))))
+                .withHash("SHA-512", FileHasher.of(file, List.of("sha512")).getFirst().hex())
+                .withLicenses(licenses(WheelMetadataReader.of(file))))
         .orElse(component);
   }
 
   /// What the package says of its licence: the SPDX expression, else names in words.
-  private static List<Component.License> licenses(MetadataHeaders metadata) {
+  private static List<SbomComponent.License> licenses(MetadataHeaders metadata) {
     List<String> expression = metadata.all("License-Expression");
     if (!expression.isEmpty()) {
-      return List.of(Component.License.expression(expression.getFirst()));
+      return List.of(SbomComponent.License.expression(expression.getFirst()));
     }
     return Stream.concat(
             metadata.all("Classifier").stream()
@@ -397,7 +397,7 @@ public final class BillOfMaterials {
                 .filter(text -> text.length() <= LONGEST_LICENCE && !text.contains("\n")))
         .filter(name -> !name.isBlank() && !name.equals("UNKNOWN"))
         .distinct()
-        .map(Component.License::named)
+        .map(SbomComponent.License::named)
         .toList();
   }
 }

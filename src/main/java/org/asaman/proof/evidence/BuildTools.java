@@ -14,13 +14,13 @@ import org.asaman.engine.build.output.WheelFolder;
 import org.asaman.engine.build.repair.RepairTools;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.evidence.RefusedException;
-import org.asaman.formats.evidence.Statement;
+import org.asaman.formats.evidence.RejectedStatementException;
+import org.asaman.formats.evidence.InTotoStatement;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.sbom.Component;
+import org.asaman.formats.sbom.SbomComponent;
 import org.asaman.formats.sbom.UpstreamProject;
 import org.asaman.formats.sbom.WheelSbom;
 import org.asaman.formats.wheel.WheelName;
@@ -40,8 +40,8 @@ public record BuildTools(
     boolean isPublished,
     List<String> packages,
     boolean isComplete,
-    List<Component> candidates,
-    List<Component> declared) {
+    List<SbomComponent> candidates,
+    List<SbomComponent> declared) {
   private static final Pattern PURL = Pattern.compile("pkg:([a-z]+)/(?:[^@/]*/)?([^@]+)@([^?]+).*");
 
   /// Describes a wheel of a synced project by its pins and, if its file is there, by its content.
@@ -53,24 +53,24 @@ public record BuildTools(
       return unknown(fileName, wheel.sha256(), wheel.file());
     }
     boolean isPure = WheelName.tryParse(fileName).filter(WheelName::isForAnyPlatform).isPresent();
-    List<Component> embedded = new EmbeddedComponents(shipped).all();
+    List<SbomComponent> embedded = new EmbeddedComponents(shipped).all();
     List<String> packages =
         Stream.of(
                 shipped.tools().stream()
-                    .map(tool -> Component.purl("pypi", tool.name(), tool.version())),
+                    .map(tool -> SbomComponent.purl("pypi", tool.name(), tool.version())),
                 RepairTools.PINS.stream()
                     .filter(_ -> repairs && !isPure)
                     .map(tool ->
-                        Component.purl("pypi", tool.name().value(), tool.version().toString())),
-                embedded.stream().map(Component::purl))
+                        SbomComponent.purl("pypi", tool.name().value(), tool.version().toString())),
+                embedded.stream().map(SbomComponent::purl))
             .flatMap(purls -> purls)
             .toList();
     // Only the file shows what a build has bundled, or linked statically from its own source.
     boolean hidesLibraries = !isPure && wheel.file().isEmpty();
-    List<Component> candidates =
+    List<SbomComponent> candidates =
         shipped.toolchain().stream()
             .filter(_ -> hidesLibraries)
-            .map(pin -> Component.of(pin.name(), pin.version().orElse(""), ""))
+            .map(pin -> SbomComponent.of(pin.name(), pin.version().orElse(""), ""))
             .toList();
 
     return new BuildTools(
@@ -98,11 +98,11 @@ public record BuildTools(
   public static Optional<BuildTools> read(Path file) {
     String fileName = String.valueOf(file.getFileName());
     try {
-      Statement statement;
+      InTotoStatement statement;
       if (file.toString().endsWith(BuildRecord.SUFFIX)) {
         statement = Provenance.of(BuildRecord.read(file), Author.now(Optional.empty(), ""));
-      } else if (file.toString().endsWith(Statement.SUFFIX)) {
-        statement = Statement.unverified(Files.readAllBytes(file));
+      } else if (file.toString().endsWith(InTotoStatement.SUFFIX)) {
+        statement = InTotoStatement.unverified(Files.readAllBytes(file));
       } else if (file.toString().endsWith(".whl")) {
         return Optional.of(
             unknown(
@@ -118,14 +118,14 @@ public record BuildTools(
           files
               .valueStream()
               .skip(1) // the source distribution
-              .map(tool -> Statement.text(tool, "/uri"))
+              .map(tool -> InTotoStatement.text(tool, "/uri"))
               .filter(uri -> PURL.matcher(uri).matches())
               .toList();
       return Optional.of(
           published.isObject()
               ? new BuildTools(
-                  Statement.text(published, "/name"),
-                  Statement.text(published, "/digest/sha256"),
+                  InTotoStatement.text(published, "/name"),
+                  InTotoStatement.text(published, "/digest/sha256"),
                   true,
                   packages,
                   true,
@@ -139,7 +139,7 @@ public record BuildTools(
                   files.isArray(),
                   List.of(),
                   List.of()));
-    } catch (RefusedException _) {
+    } catch (RejectedStatementException _) {
       return EvidenceFolder.isStatement(fileName)
           ? Optional.of(unknown(fileName, "", Optional.empty()))
           : Optional.empty();
@@ -181,7 +181,7 @@ public record BuildTools(
     return describe(candidates, wanted);
   }
 
-  private static List<String> describe(List<Component> components, Requirement wanted) {
+  private static List<String> describe(List<SbomComponent> components, Requirement wanted) {
     return components.stream()
         .filter(
             part -> hasName(part.purl(), part.name(), wanted) && isMeant(part.version(), wanted))

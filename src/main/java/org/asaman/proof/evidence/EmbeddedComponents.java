@@ -18,16 +18,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.toolchain.conda.WrapFile;
-import org.asaman.formats.archive.Limits;
+import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Attempt;
-import org.asaman.formats.problem.Printable;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.sbom.Component;
+import org.asaman.formats.sbom.SbomComponent;
 import org.asaman.formats.sbom.UpstreamProject;
 import org.asaman.formats.sbom.WheelSbom;
 import org.asaman.formats.wheel.BundledLibrary;
@@ -46,7 +46,7 @@ final class EmbeddedComponents {
 
   private final ShippedWheel wheel;
   private final WheelSbom sbom;
-  private final List<Component> components = new ArrayList<>();
+  private final List<SbomComponent> components = new ArrayList<>();
   private final List<Occurrence> occurrences = new ArrayList<>();
 
   /// For each bundled file, the stems of the libraries that it loads.
@@ -57,7 +57,7 @@ final class EmbeddedComponents {
   /// A file of the wheel that holds a library.
   ///
   /// @param sha256 of that file, if it is the library alone
-  record Occurrence(Component library, String path, Optional<String> sha256) {}
+  record Occurrence(SbomComponent library, String path, Optional<String> sha256) {}
 
   EmbeddedComponents(ShippedWheel wheel) {
     this.wheel = wheel;
@@ -78,10 +78,10 @@ final class EmbeddedComponents {
         .forEach(crate ->
             components.add(
                 complete(
-                    Component.of(
+                    SbomComponent.of(
                         crate.name(),
                         crate.version(),
-                        Component.purl("cargo", crate.name(), crate.version())))));
+                        SbomComponent.purl("cargo", crate.name(), crate.version())))));
     for (WrapFile wrap : wheel.wraps()) {
       // An archive without a version holds only Meson's build files for another archive.
       Matcher name = ARCHIVE.matcher(wrap.name());
@@ -93,7 +93,7 @@ final class EmbeddedComponents {
     wheel.wheel().file().ifPresent(this::searchFiles);
   }
 
-  List<Component> all() {
+  List<SbomComponent> all() {
     return components;
   }
 
@@ -103,8 +103,8 @@ final class EmbeddedComponents {
 
   /// The crates and libraries that each one uses, by the wheel's own SBOM and by what its bundled
   /// files load.
-  Map<Component, List<Component>> dependencies() {
-    Map<Component, List<Component>> edges = new LinkedHashMap<>();
+  Map<SbomComponent, List<SbomComponent>> dependencies() {
+    Map<SbomComponent, List<SbomComponent>> edges = new LinkedHashMap<>();
     sbom.dependencies()
         .forEach((user, used) -> {
           if (!isTheWheel(user)) {
@@ -118,7 +118,7 @@ final class EmbeddedComponents {
         });
     for (Occurrence user : occurrences) {
       List<String> stems = loaded.getOrDefault(user.path(), List.of());
-      List<Component> used =
+      List<SbomComponent> used =
           occurrences.stream()
               .filter(file ->
                   loaded.containsKey(file.path())
@@ -140,18 +140,18 @@ final class EmbeddedComponents {
     return hasMachineCode;
   }
 
-  private boolean isTheWheel(Component component) {
+  private boolean isTheWheel(SbomComponent component) {
     return (component.is("pypi") || component.purl().isEmpty())
         && ProjectName.normalise(component.name())
             .equals(ProjectName.normalise(wheel.wheel().name()));
   }
 
   /// Readers of evidence find the licence of a build record under `license.name`.
-  private static List<Component.License> licenses(BuildRecord.Owner owner) {
-    return owner.license().map(Component.License::named).stream().toList();
+  private static List<SbomComponent.License> licenses(BuildRecord.Owner owner) {
+    return owner.license().map(SbomComponent.License::named).stream().toList();
   }
 
-  private Component withRecordedLicense(Component library) {
+  private SbomComponent withRecordedLicense(SbomComponent library) {
     return wheel.grafts().stream()
         .flatMap(graft -> graft.owner().stream())
         .filter(
@@ -162,7 +162,7 @@ final class EmbeddedComponents {
   }
 
   /// Adds the hash from the lock, and a library's upstream name and CPE.
-  private Component complete(Component component) {
+  private SbomComponent complete(SbomComponent component) {
     if (component.is("cargo")) {
       return wheel.crates().stream()
           .filter(crate ->
@@ -171,7 +171,7 @@ final class EmbeddedComponents {
           .map(crate -> component.withHash("SHA-256", crate.sha256()))
           .orElse(component);
     }
-    Component pinned =
+    SbomComponent pinned =
         wheel.toolchain().stream()
             .filter(pin ->
                 component.is("conda")
@@ -188,22 +188,22 @@ final class EmbeddedComponents {
         .orElse(pinned);
   }
 
-  private Component library(String name, String version) {
+  private SbomComponent library(String name, String version) {
     return complete(
-        Component.of(
+        SbomComponent.of(
             name,
             version,
             version.isEmpty()
                 ? ""
-                : Component.purl("generic", name.toLowerCase(Locale.ROOT), version)));
+                : SbomComponent.purl("generic", name.toLowerCase(Locale.ROOT), version)));
   }
 
   /// Adds the libraries that the wheel's SBOM does not name: bundled files, and known libraries
   /// that are linked into a module.
   private void searchFiles(Path file) {
-    List<Component> declared =
+    List<SbomComponent> declared =
         components.stream().filter(component -> !component.is("cargo")).toList();
-    try (ZipArchive archive = ZipArchive.open(file, Limits.DEFAULT)) {
+    try (ZipArchive archive = ZipArchive.open(file, ArchiveLimits.DEFAULT)) {
       for (ZipMember member : archive.members()) {
         Optional<BuildRecord.Graft> graft =
             wheel.grafts().stream()
@@ -218,7 +218,7 @@ final class EmbeddedComponents {
           addBundled(archive, member, graft, declared);
         } else if (isElf(archive, member)) {
           hasMachineCode = true;
-          for (Component library : linkedInto(searchable(archive, member))) {
+          for (SbomComponent library : linkedInto(searchable(archive, member))) {
             add(new Occurrence(library, member.name(), Optional.empty()), declared, true);
           }
         }
@@ -238,9 +238,9 @@ final class EmbeddedComponents {
   }
 
   /// Counts a file for the declared library of the same project, or else for a new component.
-  private void add(Occurrence file, List<Component> declared, boolean mayBeNew) {
-    Optional<Component> known =
-        Attempt.parse(() -> ProjectName.of(file.library().name()))
+  private void add(Occurrence file, List<SbomComponent> declared, boolean mayBeNew) {
+    Optional<SbomComponent> known =
+        ExceptionTranslator.parse(() -> ProjectName.of(file.library().name()))
             .flatMap(name ->
                 declared.stream()
                     .filter(library -> UpstreamProject.isMeant(name, library.name()))
@@ -260,7 +260,7 @@ final class EmbeddedComponents {
     }
   }
 
-  private List<Component> linkedInto(byte[] file) {
+  private List<SbomComponent> linkedInto(byte[] file) {
     return MachineCode.librariesIn(file).stream()
         .map(text -> {
           Matcher parts = NAME_AND_VERSION.matcher(text);
@@ -275,25 +275,25 @@ final class EmbeddedComponents {
       ZipArchive archive,
       ZipMember member,
       Optional<BuildRecord.Graft> graft,
-      List<Component> declared)
+      List<SbomComponent> declared)
       throws IOException {
     byte[] content = searchable(archive, member);
     loaded.put(
         member.name(), MachineCode.neededBy(content).stream().map(BundledLibrary::stemOf).toList());
     // The SBOM of a hermetic build names all bundled libraries.
     boolean mayBeNew = declared.stream().noneMatch(component -> component.is("conda"));
-    List<Component> strings = mayBeNew ? linkedInto(content) : List.of();
+    List<SbomComponent> strings = mayBeNew ? linkedInto(content) : List.of();
     String stem = BundledLibrary.stemOf(member.name());
     String name =
-        UpstreamProject.ofFile(stem).map(UpstreamProject::name).orElse(Printable.of(stem));
-    Component library =
+        UpstreamProject.ofFile(stem).map(UpstreamProject::name).orElse(PrintableText.of(stem));
+    SbomComponent library =
         graft
             .flatMap(BuildRecord.Graft::owner)
             .map(owner ->
-                complete(Component.of(owner.name(), owner.version(), Provenance.purl(owner)))
+                complete(SbomComponent.of(owner.name(), owner.version(), Provenance.purl(owner)))
                     .withLicenses(licenses(owner)))
             .or(() -> strings.stream().filter(found -> found.name().equals(name)).findFirst())
-            .orElse(Component.of(name, "", ""));
+            .orElse(SbomComponent.of(name, "", ""));
     try (InputStream in = archive.read(member)) {
       String sha256 = Digest.copy(in, OutputStream.nullOutputStream()).hash();
       add(

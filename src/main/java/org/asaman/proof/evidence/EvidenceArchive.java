@@ -14,9 +14,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.Store;
-import org.asaman.engine.host.files.WholeFile;
-import org.asaman.formats.archive.CanonicalZip;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.files.AtomicFile;
+import org.asaman.formats.archive.CanonicalZipWriter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PortablePath;
@@ -36,10 +36,10 @@ public final class EvidenceArchive {
       The pages in evidence/ have a command for the statements on each wheel.\
       """;
 
-  private final SortedMap<String, CanonicalZip.Content> members = new TreeMap<>();
+  private final SortedMap<String, CanonicalZipWriter.Content> members = new TreeMap<>();
   private final List<ShippedWheel> wheels = new ArrayList<>();
   private final Source source;
-  private final Store store;
+  private final CacheStore store;
   private final Path folder;
   private final Author author;
 
@@ -49,7 +49,7 @@ public final class EvidenceArchive {
     Optional<Path> file(String project, String name, String sha256, Optional<URI> url);
   }
 
-  public EvidenceArchive(Store store, Source source, Author author) {
+  public EvidenceArchive(CacheStore store, Source source, Author author) {
     this.store = store;
     this.source = source;
     this.author = author;
@@ -62,7 +62,7 @@ public final class EvidenceArchive {
   }
 
   public void add(String name, String text) {
-    members.put(name, CanonicalZip.Content.of(text.getBytes(UTF_8)));
+    members.put(name, CanonicalZipWriter.Content.of(text.getBytes(UTF_8)));
   }
 
   /// Adds a wheel, with its source distribution if that is known.
@@ -117,13 +117,13 @@ public final class EvidenceArchive {
           .key()
           .ifPresent(key -> {
             byte[] signature = key.sign(sums.toString().getBytes(UTF_8));
-            members.put("SHA256SUMS.sig", CanonicalZip.Content.of(signature));
+            members.put("SHA256SUMS.sig", CanonicalZipWriter.Content.of(signature));
           });
-      List<CanonicalZip.Item> items = new ArrayList<>();
-      members.forEach((name, content) -> items.add(new CanonicalZip.Item(name, content)));
+      List<CanonicalZipWriter.Item> items = new ArrayList<>();
+      members.forEach((name, content) -> items.add(new CanonicalZipWriter.Item(name, content)));
       Path whole = store.temporaryFolder("archive").resolve("evidence.zip");
-      CanonicalZip.write(whole, items, epochSecond);
-      WholeFile.write(target, out -> Files.copy(whole, out));
+      CanonicalZipWriter.write(whole, items, epochSecond);
+      AtomicFile.write(target, out -> Files.copy(whole, out));
     } catch (IOException e) {
       throw AsamanException.badFile(target, "cannot be written", e, "name another file with -o");
     }

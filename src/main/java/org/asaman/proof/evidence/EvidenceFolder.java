@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.host.files.WholeFile;
+import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.SigningKey;
-import org.asaman.formats.evidence.Statement;
+import org.asaman.formats.evidence.InTotoStatement;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.RepositoryOutcome;
@@ -105,7 +105,7 @@ public record EvidenceFolder(Path root, Author author) {
       withdraw(wheel);
       return;
     }
-    Statement summary = Summary.of(wheel, sha256, result, own, votes, repository, author);
+    InTotoStatement summary = Summary.of(wheel, sha256, result, own, votes, repository, author);
     write(path(wheel, Summary.WORD, author.name(), author.suffix()), author.text(summary));
     index(wheel);
   }
@@ -152,12 +152,12 @@ public record EvidenceFolder(Path root, Author author) {
     write(path, out -> out.write(text.getBytes(UTF_8)));
   }
 
-  private void write(String path, WholeFile.Content content) {
+  private void write(String path, AtomicFile.Content content) {
     Path target = root.resolve(path);
     try {
       requireInside(target);
       Files.createDirectories(target.resolveSibling(""));
-      WholeFile.publish(target, content);
+      AtomicFile.publish(target, content);
     } catch (IOException e) {
       throw failed(e);
     }

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.asaman.formats.evidence.RefusedException;
-import org.asaman.formats.evidence.Statement;
+import org.asaman.formats.evidence.RejectedStatementException;
+import org.asaman.formats.evidence.InTotoStatement;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.resource.Resource;
 import tools.jackson.databind.JsonNode;
@@ -40,7 +40,7 @@ record EvidencePage(Path folder, List<String> parts, Optional<VerifyingKey> key)
         parts.isEmpty()
             ? key.map(EvidencePage::settings).orElse("")
             : names.stream()
-                .filter(name -> name.endsWith(Statement.SUFFIX))
+                .filter(name -> name.endsWith(InTotoStatement.SUFFIX))
                 .map(this::check)
                 .collect(Collectors.joining());
     return Resource.text("proof/evidence/evidence.html")
@@ -56,15 +56,15 @@ record EvidencePage(Path folder, List<String> parts, Optional<VerifyingKey> key)
 
   /// What a statement says, in a few words.
   private String what(String name) {
-    if (!name.endsWith(Statement.SUFFIX)) {
+    if (!name.endsWith(InTotoStatement.SUFFIX)) {
       return "";
     }
     try {
       JsonNode predicate =
-          Statement.unverified(Files.readAllBytes(folder.resolve(name))).predicate();
-      String result = Statement.text(predicate, "/runDetails/byproducts/0/annotations/result");
+          InTotoStatement.unverified(Files.readAllBytes(folder.resolve(name))).predicate();
+      String result = InTotoStatement.text(predicate, "/runDetails/byproducts/0/annotations/result");
       String repository =
-          Statement.text(predicate, "/runDetails/byproducts/0/annotations/repository/result");
+          InTotoStatement.text(predicate, "/runDetails/byproducts/0/annotations/repository/result");
       return "<br>"
           + (name.startsWith(SUMMARY)
               ? "The published wheel matches its source distribution"
@@ -73,13 +73,13 @@ record EvidencePage(Path folder, List<String> parts, Optional<VerifyingKey> key)
                   : "How the wheel was rebuilt. Result: <b>" + escaped(result) + "</b>")
           + (repository.isEmpty() ? "" : ". Repository: <b>" + escaped(repository) + "</b>")
           + (isOwn(name) ? "" : " (signed by another builder)");
-    } catch (IOException | RefusedException _) {
+    } catch (IOException | RejectedStatementException _) {
       return "<br>cannot be read";
     }
   }
 
   private boolean isOwn(String name) {
-    return key.filter(own -> name.endsWith("-" + own.name() + Statement.SUFFIX)).isPresent();
+    return key.filter(own -> name.endsWith("-" + own.name() + InTotoStatement.SUFFIX)).isPresent();
   }
 
   private static String settings(VerifyingKey key) {
@@ -103,12 +103,12 @@ record EvidencePage(Path folder, List<String> parts, Optional<VerifyingKey> key)
     if (!isOwn(name)) {
       return ""; // others publish their keys themselves
     }
-    String pem = name.substring(start.length()).replace(Statement.SUFFIX, ".pem");
+    String pem = name.substring(start.length()).replace(InTotoStatement.SUFFIX, ".pem");
     String file =
         start.equals(SUMMARY)
             ? parts.getLast()
             : start.equals(BUILD)
-                ? name.replace(Statement.SUFFIX, EvidenceFolder.WHEEL)
+                ? name.replace(InTotoStatement.SUFFIX, EvidenceFolder.WHEEL)
                 : "--check-claims=false"; // nobody else has the rebuilt wheel
     return """
     <h3>Check %1$s</h3>

@@ -2,7 +2,7 @@ package org.asaman.proof.evidence;
 
 import java.nio.file.Path;
 import java.util.Optional;
-import org.asaman.formats.sbom.Component;
+import org.asaman.formats.sbom.SbomComponent;
 import org.asaman.proof.model.RepositoryOutcome;
 
 /// A wheel, or a build tool.
@@ -16,7 +16,7 @@ public record Part(
     Optional<Path> file,
     Optional<RepositoryOutcome> repository) {
   String reference() {
-    return Component.purl("pypi", name, version);
+    return SbomComponent.purl("pypi", name, version);
   }
 
   /// As another part of the same document names it: a release may have several wheels.

@@ -1,7 +1,7 @@
 package org.asaman.proof.evidence;
 
-import static org.asaman.formats.evidence.Refusal.unless;
-import static org.asaman.formats.evidence.Statement.text;
+import static org.asaman.formats.evidence.StatementRejection.unless;
+import static org.asaman.formats.evidence.InTotoStatement.text;
 
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -11,12 +11,12 @@ import java.util.stream.Stream;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.evidence.OssRebuild;
-import org.asaman.formats.evidence.Refusal;
-import org.asaman.formats.evidence.RefusedException;
-import org.asaman.formats.evidence.Statement;
+import org.asaman.formats.evidence.OssRebuildAttestation;
+import org.asaman.formats.evidence.StatementRejection;
+import org.asaman.formats.evidence.RejectedStatementException;
+import org.asaman.formats.evidence.InTotoStatement;
 import org.asaman.formats.evidence.VerifyingKey;
-import org.asaman.formats.sbom.Component;
+import org.asaman.formats.sbom.SbomComponent;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
@@ -98,7 +98,7 @@ public record Provenance(
   }
 
   /// The statement on a wheel of `asaman build`.
-  static Statement of(BuildRecord record, Author author) {
+  static InTotoStatement of(BuildRecord record, Author author) {
     BuildRecord.Inputs inputs = record.inputs();
     ArrayNode files = JsonMapper.shared().createArrayNode();
     inputs.buildRequirements().forEach(tool -> add(files, tool));
@@ -127,16 +127,16 @@ public record Provenance(
     ObjectNode predicate =
         predicate(
             Kind.BUILD,
-            Component.purl("pypi", inputs.name(), inputs.version()),
+            SbomComponent.purl("pypi", inputs.name(), inputs.version()),
             sdist,
             record.inputsJson(),
             files,
             author);
-    return new Statement(record.wheel().filename(), record.wheel().sha256(), TYPE, predicate);
+    return new InTotoStatement(record.wheel().filename(), record.wheel().sha256(), TYPE, predicate);
   }
 
   /// The statement on a published wheel that was built again.
-  static Statement of(Recipe recipe, Rebuilt rebuilt, Published published, Author author) {
+  static InTotoStatement of(Recipe recipe, Rebuilt rebuilt, Published published, Author author) {
     ArrayNode files = JsonMapper.shared().createArrayNode();
     recipe
         .tools()
@@ -144,7 +144,7 @@ public record Provenance(
             add(
                 files,
                 tool.filename(),
-                Component.purl("pypi", tool.name(), tool.version()),
+                SbomComponent.purl("pypi", tool.name(), tool.version()),
                 tool.sha256()));
     recipe.toolchain().ifPresent(pinned -> add(files, pinned));
     rebuilt.libraries().forEach(graft -> add(files, graft));
@@ -156,7 +156,7 @@ public record Provenance(
     ObjectNode predicate =
         predicate(
             Kind.REBUILD,
-            Component.purl("pypi", recipe.name(), recipe.version()),
+            SbomComponent.purl("pypi", recipe.name(), recipe.version()),
             recipe.sdist(),
             recipe.json(),
             files,
@@ -182,7 +182,7 @@ public record Provenance(
         .ifPresent(outcome ->
             RepositoryFacts.of(outcome)
                 .forEach(compared.withObject("/annotations/repository")::put));
-    return new Statement(rebuilt.filename(), rebuilt.sha256(), TYPE, predicate);
+    return new InTotoStatement(rebuilt.filename(), rebuilt.sha256(), TYPE, predicate);
   }
 
   private static final String ACTION = "action";
@@ -208,7 +208,7 @@ public record Provenance(
   }
 
   private static void add(ArrayNode files, BuildRecord.Requirement tool) {
-    add(files, tool.filename(), Component.purl("pypi", tool.name(), tool.version()), tool.sha256());
+    add(files, tool.filename(), SbomComponent.purl("pypi", tool.name(), tool.version()), tool.sha256());
   }
 
   private static void add(ArrayNode files, BuildRecord.Graft library) {
@@ -217,10 +217,10 @@ public record Provenance(
 
   static String purl(BuildRecord.Owner owner) {
     return owner.type().equals("conda")
-        ? Component.purl(owner.type(), owner.name(), owner.version())
+        ? SbomComponent.purl(owner.type(), owner.name(), owner.version())
             + "?channel="
             + owner.distribution()
-        : Component.purl(owner.type(), owner.distribution() + "/" + owner.name(), owner.version());
+        : SbomComponent.purl(owner.type(), owner.distribution() + "/" + owner.name(), owner.version());
   }
 
   /// @param crate as records name it: `NAME VERSION sha256:HASH`
@@ -229,7 +229,7 @@ public record Provenance(
     add(
         files,
         words[0] + "-" + words[1] + ".crate",
-        Component.purl("cargo", words[0], words[1]),
+        SbomComponent.purl("cargo", words[0], words[1]),
         words[2].replaceFirst("^sha256:", ""));
   }
 
@@ -246,21 +246,21 @@ public record Provenance(
   }
 
   /// Reads what a builder signed.
-  static Provenance read(byte[] content, VerifyingKey key, Kind kind) throws RefusedException {
-    Statement statement = Statement.read(content, key);
-    unless(statement.predicateType().equals(TYPE), Refusal.PREDICATE);
+  static Provenance read(byte[] content, VerifyingKey key, Kind kind) throws RejectedStatementException {
+    InTotoStatement statement = InTotoStatement.read(content, key);
+    unless(statement.predicateType().equals(TYPE), StatementRejection.PREDICATE);
     JsonNode predicate = statement.predicate();
-    unless(text(predicate, "/buildDefinition/buildType").equals(kind.type()), Refusal.BUILD_TYPE);
-    unless(text(predicate, "/runDetails/builder/id").equals(Author.id(key)), Refusal.BUILDER);
+    unless(text(predicate, "/buildDefinition/buildType").equals(kind.type()), StatementRejection.BUILD_TYPE);
+    unless(text(predicate, "/runDetails/builder/id").equals(Author.id(key)), StatementRejection.BUILDER);
     unless(
         predicate
             .at("/buildDefinition/resolvedDependencies")
             .valueStream()
             .filter(file -> text(file, "/name").equals(ACTION))
             .anyMatch(file -> isSha256(text(file, "/digest/sha256"))),
-        Refusal.ACTION);
+        StatementRejection.ACTION);
     String source = text(predicate, "/buildDefinition/externalParameters/source/digest/sha256");
-    unless(isSha256(source), Refusal.SOURCE);
+    unless(isSha256(source), StatementRejection.SOURCE);
     return new Provenance(
         statement.file(),
         statement.sha256(),
@@ -274,8 +274,8 @@ public record Provenance(
   }
 
   /// Reads what OSS Rebuild signed.
-  static Provenance ofOssRebuild(byte[] content, VerifyingKey key) throws RefusedException {
-    OssRebuild said = OssRebuild.read(content, key);
+  static Provenance ofOssRebuild(byte[] content, VerifyingKey key) throws RejectedStatementException {
+    OssRebuildAttestation said = OssRebuildAttestation.read(content, key);
     return new Provenance(
         said.file(),
         said.sha256(),
@@ -300,20 +300,20 @@ public record Provenance(
     return text.matches("[0-9a-f]{64}");
   }
 
-  private static Instant time(String text) throws RefusedException {
+  private static Instant time(String text) throws RejectedStatementException {
     try {
       return Instant.parse(text);
     } catch (DateTimeParseException _) {
-      throw new RefusedException(Refusal.TIME);
+      throw new RejectedStatementException(StatementRejection.TIME);
     }
   }
 
-  private static Published published(JsonNode byproducts) throws RefusedException {
-    unless(byproducts.isArray() && byproducts.size() == 1, Refusal.RESULT);
+  private static Published published(JsonNode byproducts) throws RejectedStatementException {
+    unless(byproducts.isArray() && byproducts.size() == 1, StatementRejection.RESULT);
     JsonNode file = byproducts.path(0);
     Optional<Result> result = result(text(file, "/annotations/result"));
     String sha256 = text(file, "/digest/sha256");
-    unless(result.isPresent() && isSha256(sha256), Refusal.RESULT);
+    unless(result.isPresent() && isSha256(sha256), StatementRejection.RESULT);
     return new Published(
         text(file, "/name"),
         sha256,

@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.asaman.engine.source.crates.Crate;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.settings.IndexOptions;
-import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.WrapFile;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -46,7 +46,7 @@ public record ShippedWheel(
             new Recipe.ListedFile(
                 sdist.filename(),
                 sha256,
-                PackageIndex.publicUrl(sdist.url())
+                IndexClient.publicUrl(sdist.url())
                     .filter(url -> IndexOptions.path(url).isEmpty())));
   }
 }

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import org.asaman.formats.evidence.Statement;
-import org.asaman.formats.sbom.Component;
+import org.asaman.formats.evidence.InTotoStatement;
+import org.asaman.formats.sbom.SbomComponent;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
@@ -25,7 +25,7 @@ final class Summary {
 
   private Summary() {}
 
-  static Statement of(
+  static InTotoStatement of(
       WheelName wheel,
       String sha256,
       Optional<Result> result,
@@ -42,7 +42,7 @@ final class Summary {
     author.describe(predicate.putObject("verifier"));
     predicate.put("timeVerified", author.time().toString());
     predicate.put(
-        "resourceUri", Component.purl("pypi", wheel.name().value(), wheel.version().toString()));
+        "resourceUri", SbomComponent.purl("pypi", wheel.name().value(), wheel.version().toString()));
     predicate.putObject("policy").put("uri", "urn:asaman:policy:matches-source:1");
     ArrayNode inputs = predicate.putArray("inputAttestations");
     for (Votes.File statement : statements) {
@@ -63,6 +63,6 @@ final class Summary {
       RepositoryFacts.of(outcome).forEach(predicate.putObject("urn:asaman:repository:1")::put);
     });
     predicate.put("slsaVersion", "1.2");
-    return new Statement(wheel.fileName(), sha256, TYPE, predicate);
+    return new InTotoStatement(wheel.fileName(), sha256, TYPE, predicate);
   }
 }

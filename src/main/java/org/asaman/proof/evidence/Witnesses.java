@@ -1,6 +1,6 @@
 package org.asaman.proof.evidence;
 
-import static org.asaman.formats.evidence.Refusal.unless;
+import static org.asaman.formats.evidence.StatementRejection.unless;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -9,24 +9,24 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.settings.IndexOptions;
-import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.plan.buildrecord.ExpectedInputs;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.TrustConfig;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.evidence.OssRebuild;
-import org.asaman.formats.evidence.Refusal;
-import org.asaman.formats.evidence.RefusedException;
-import org.asaman.formats.evidence.Statement;
+import org.asaman.formats.evidence.OssRebuildAttestation;
+import org.asaman.formats.evidence.StatementRejection;
+import org.asaman.formats.evidence.RejectedStatementException;
+import org.asaman.formats.evidence.InTotoStatement;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.input.Original;
@@ -50,17 +50,17 @@ public record Witnesses(
     Result require,
     boolean machineCode,
     Strictness strictness,
-    PackageIndex index,
+    IndexClient index,
     Consumer<byte[]> keep,
     Set<String> silent,
     Set<String> useful,
-    Listener listener) {
+    ProgressListener listener) {
   public Witnesses(
       TrustConfig trust,
       Result require,
-      PackageIndex index,
+      IndexClient index,
       Consumer<byte[]> keep,
-      Listener listener) {
+      ProgressListener listener) {
     this(
         trust,
         require,
@@ -100,9 +100,9 @@ public record Witnesses(
       WheelName wheel,
       String sha256,
       String source,
-      Optional<ExpectedInputs> expected) {
+      Optional<ExpectedBuildInputs> expected) {
     /// A wheel that asaman built.
-    public static Question of(BuildRecord record, ExpectedInputs expected) {
+    public static Question of(BuildRecord record, ExpectedBuildInputs expected) {
       return new Question(
           Provenance.Kind.BUILD,
           expected.wheel(),
@@ -141,7 +141,7 @@ public record Witnesses(
   /// The latest statement that counts, of any key of the builder; else what is wrong with the last.
   private Vote vote(TrustConfig.Builder builder, Question question) {
     String name = builder.name();
-    Optional<RefusedException> refusal = Optional.empty();
+    Optional<RejectedStatementException> refusal = Optional.empty();
     Optional<Vote> latest = Optional.empty();
     Instant time = Instant.MIN;
     for (VerifyingKey key : builder.keys()) {
@@ -150,12 +150,12 @@ public record Witnesses(
       }
       String path =
           builder.ossRebuild()
-              ? EvidenceFolder.folder(question.wheel()) + "/" + OssRebuild.FILE
+              ? EvidenceFolder.folder(question.wheel()) + "/" + OssRebuildAttestation.FILE
               : EvidenceFolder.path(
-                  question.wheel(), question.kind().word, key.name(), Statement.SUFFIX);
+                  question.wheel(), question.kind().word, key.name(), InTotoStatement.SUFFIX);
       try {
         Optional<byte[]> content =
-            index.read(IndexOptions.below(builder.evidence(), path), Statement.LIMIT);
+            index.read(IndexOptions.below(builder.evidence(), path), InTotoStatement.LIMIT);
         if (content.isPresent()) {
           useful.add(name);
           Votes.File statement = new Votes.File(path, Digest.of(content.get()).hash());
@@ -170,7 +170,7 @@ public record Witnesses(
             latest = Optional.of(vote);
           }
         }
-      } catch (RefusedException e) {
+      } catch (RejectedStatementException e) {
         refusal = Optional.of(e);
       } catch (AsamanException e) {
         if (silent.add(name)) {
@@ -193,11 +193,11 @@ public record Witnesses(
   private static String reason(Problem problem) {
     return problem instanceof Problem.IndexFailed(String url, String what, String _)
         ? url + " " + what
-        : Wording.oneLine(problem);
+        : ProblemFormatter.oneLine(problem);
   }
 
   /// Downloads the different wheel that a builder made; empty if that fails.
-  public Optional<Digest> other(Vote vote, Store store) {
+  public Optional<Digest> other(Vote vote, CacheStore store) {
     return vote.other()
         .flatMap(wheel ->
             trust.builders().stream()
@@ -206,24 +206,24 @@ public record Witnesses(
                 .flatMap(builder -> fetch(builder, wheel, store)));
   }
 
-  private Optional<Digest> fetch(TrustConfig.Builder builder, Votes.File wheel, Store store) {
+  private Optional<Digest> fetch(TrustConfig.Builder builder, Votes.File wheel, CacheStore store) {
     Hash hash = Hash.sha256(wheel.sha256());
     DistributionFile file =
         new DistributionFile(
             wheel.sha256() + ".whl",
             IndexOptions.below(builder.evidence(), wheel.path()),
             List.of(hash));
-    return Attempt.get(() -> index.download(file, List.of(hash), store));
+    return ExceptionTranslator.get(() -> index.download(file, List.of(hash), store));
   }
 
   /// What a statement says of the wheel, once every field is found to be about it.
   private Vote judged(
       TrustConfig.Builder builder, Provenance said, Question asked, Votes.File statement)
-      throws RefusedException {
-    unless(builder.isTrustedAt(said.time()), Refusal.NOT_VALID_THEN);
-    unless(said.source().orElse(asked.source()).equals(asked.source()), Refusal.SOURCE);
+      throws RejectedStatementException {
+    unless(builder.isTrustedAt(said.time()), StatementRejection.NOT_VALID_THEN);
+    unless(said.source().orElse(asked.source()).equals(asked.source()), StatementRejection.SOURCE);
     String file = said.published().map(Provenance.Published::file).orElse(said.file());
-    unless(file.equals(asked.wheel().fileName()), Refusal.OTHER_FILE);
+    unless(file.equals(asked.wheel().fileName()), StatementRejection.OTHER_FILE);
     Result result = Result.MATCH;
     String what = "";
     boolean noted = false;
@@ -231,7 +231,7 @@ public record Witnesses(
     Optional<Votes.File> other = Optional.empty();
     if (said.published().isPresent()) {
       Provenance.Published published = said.published().get();
-      unless(published.sha256().equals(asked.sha256()), Refusal.OTHER_CONTENT);
+      unless(published.sha256().equals(asked.sha256()), StatementRejection.OTHER_CONTENT);
       Result signed =
           strictness.result(
               published.lenient().orElse(published.result()), published.lenient().isPresent());
@@ -240,7 +240,7 @@ public record Witnesses(
           signed.isAsGoodAs(Result.COMPILED)
               && (signed != Result.MATCH
                   || (strictness == Strictness.STRICT && !said.isPlainRebuild()));
-      unless(!byRules || strictness.trusts(published.rules()), Refusal.OLD_RULES);
+      unless(!byRules || strictness.trusts(published.rules()), StatementRejection.OLD_RULES);
       noted =
           signed != published.result()
               || (byRules && !Strictness.NOTES_FAIL.trusts(published.rules()));
@@ -256,18 +256,18 @@ public record Witnesses(
     } else if (!said.sha256().equals(asked.sha256())) {
       result = Result.DIFFERS;
       what = "built other bytes from the same source";
-      String path = statement.path().replace(Statement.SUFFIX, EvidenceFolder.WHEEL);
+      String path = statement.path().replace(InTotoStatement.SUFFIX, EvidenceFolder.WHEEL);
       other = Optional.of(new Votes.File(path, said.sha256()));
     } else if (asked.expected().isPresent()) {
-      ExpectedInputs expected = asked.expected().get();
+      ExpectedBuildInputs expected = asked.expected().get();
       unless(
           BuildRecord.inputsOf(said.parameters())
               .filter(inputs ->
                   expected.differences(inputs).isEmpty()
                       && expected.overriddenSettings(inputs).isEmpty())
               .isPresent(),
-          Refusal.SETTINGS);
-      unless(said.rules() >= RECORD_RULES || expected.locked().isPresent(), Refusal.RECORD_ALONE);
+          StatementRejection.SETTINGS);
+      unless(said.rules() >= RECORD_RULES || expected.locked().isPresent(), StatementRejection.RECORD_ALONE);
     }
     // A build from the repository, or one with notes, proves too little to be passed on.
     return new Vote(

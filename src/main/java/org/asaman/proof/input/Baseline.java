@@ -13,22 +13,22 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.Listener;
-import org.asaman.engine.source.git.Git;
-import org.asaman.engine.source.git.Revision;
-import org.asaman.engine.source.git.RevisionName;
-import org.asaman.engine.host.files.Owners;
-import org.asaman.formats.config.AcceptedFile;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.source.git.GitRunner;
+import org.asaman.engine.source.git.LocalGitRevision;
+import org.asaman.engine.source.git.AmbiguousRevisionCheck;
+import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.config.Config;
-import org.asaman.formats.applock.InputReader;
+import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.InlineScript;
 import org.asaman.formats.project.ProjectFiles;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// Finds the earlier state of an input file.
 ///
@@ -36,7 +36,7 @@ import org.asaman.formats.toml.Table;
 public record Baseline(String reference, Map<String, String> environment) {
   private static final List<String> SETTINGS =
       Stream.of(
-              List.of("asaman.toml", AcceptedFile.NAME, "pyproject.toml"),
+              List.of("asaman.toml", AcceptedFindingsFile.NAME, "pyproject.toml"),
               PackageManager.formats().flatMap(format -> format.settingsFiles().stream()).toList(),
               List.of(".python-version"))
           .flatMap(List::stream)
@@ -47,7 +47,7 @@ public record Baseline(String reference, Map<String, String> environment) {
   ///
   /// @param file it need not exist
   /// @param root holds the copies of the revision's files
-  public record Earlier(Path file, Path root, Optional<Revision> revision) {
+  public record Earlier(Path file, Path root, Optional<LocalGitRevision> revision) {
     /// Replaces the paths of copies with those of today's files.
     String relocate(String text) {
       return revision
@@ -59,8 +59,8 @@ public record Baseline(String reference, Map<String, String> environment) {
     }
 
     /// Copies the files that a requirements file includes, level by level.
-    public void completeIncludes(InputReader reader) {
-      if (revision.isPresent() && !InputReader.isLock(file)) {
+    public void completeIncludes(DependencyFileReader reader) {
+      if (revision.isPresent() && !DependencyFileReader.isLock(file)) {
         Set<Path> asked = new HashSet<>(Set.of(file));
         List<Path> open;
         do {
@@ -80,8 +80,8 @@ public record Baseline(String reference, Map<String, String> environment) {
       for (String name : List.of("asaman.toml", "pyproject.toml")) {
         Path path = beside.resolveSibling(name);
         if (Files.isRegularFile(path)) {
-          Table all = Table.readSettings(path, MOST_SETTINGS_BYTES);
-          Table packages =
+          TomlTableReader all = TomlTableReader.readSettings(path, MOST_SETTINGS_BYTES);
+          TomlTableReader packages =
               (name.equals("asaman.toml") ? all : all.tableOrEmpty("tool").tableOrEmpty("asaman"))
                   .tableOrEmpty("packages");
           revision
@@ -97,7 +97,7 @@ public record Baseline(String reference, Map<String, String> environment) {
                   root);
         }
       }
-      return Owners.settingsToVerify(beside);
+      return FileOwnership.settingsToVerify(beside);
     }
   }
 
@@ -105,18 +105,18 @@ public record Baseline(String reference, Map<String, String> environment) {
   ///
   /// @param input its folder is a real path
   /// @param scratch an empty folder
-  public Earlier of(Path input, Path scratch, Listener listener) throws IOException {
-    return of(input, scratch, listener, folder -> Revision.find(folder, reference, environment));
+  public Earlier of(Path input, Path scratch, ProgressListener listener) throws IOException {
+    return of(input, scratch, listener, folder -> LocalGitRevision.find(folder, reference, environment));
   }
 
   /// The file as the revision itself has it, and not as its merge base with `HEAD` does.
-  public Earlier atTip(Path input, Path scratch, Listener listener) throws IOException {
-    return of(input, scratch, listener, folder -> Revision.tip(folder, reference, environment));
+  public Earlier atTip(Path input, Path scratch, ProgressListener listener) throws IOException {
+    return of(input, scratch, listener, folder -> LocalGitRevision.tip(folder, reference, environment));
   }
 
-  private Earlier of(Path input, Path scratch, Listener listener, Function<Path, Revision> finder)
+  private Earlier of(Path input, Path scratch, ProgressListener listener, Function<Path, LocalGitRevision> finder)
       throws IOException {
-    Revision revision;
+    LocalGitRevision revision;
     try {
       revision = finder.apply(input.resolveSibling(""));
     } catch (AsamanException e) {
@@ -131,7 +131,7 @@ public record Baseline(String reference, Map<String, String> environment) {
       }
       throw new AsamanException(
           new Problem.Usage(
-              "--since needs a git revision or a regular file: " + Wording.oneLine(e.problem()),
+              "--since needs a git revision or a regular file: " + ProblemFormatter.oneLine(e.problem()),
               ""),
           e);
     }
@@ -153,7 +153,7 @@ public record Baseline(String reference, Map<String, String> environment) {
   }
 
   private boolean isFile() {
-    return Attempt.parse(() -> Path.of(reference)).filter(Files::isRegularFile).isPresent();
+    return ExceptionTranslator.parse(() -> Path.of(reference)).filter(Files::isRegularFile).isPresent();
   }
 
   /// The change under review could add a file named `main` to a clone that lacks this branch.
@@ -161,12 +161,12 @@ public record Baseline(String reference, Map<String, String> environment) {
     Path file = Path.of(reference);
     return !file.isAbsolute()
         && !reference.matches("\\..*|.*\\.(txt|in|lock|toml|old|bak|orig)\\b[^/]*")
-        && (RevisionName.in(reference).stream().anyMatch(RevisionName::isConventional)
-            || Revision.mayBeCommitted(file, environment));
+        && (AmbiguousRevisionCheck.in(reference).stream().anyMatch(AmbiguousRevisionCheck::isConventional)
+            || LocalGitRevision.mayBeCommitted(file, environment));
   }
 
-  private void requireOneMeaning(Git git) {
-    for (RevisionName name : RevisionName.in(reference)) {
+  private void requireOneMeaning(GitRunner git) {
+    for (AmbiguousRevisionCheck name : AmbiguousRevisionCheck.in(reference)) {
       List<String> meanings = name.conflicts(git);
       refuseIf(
           !meanings.isEmpty(),
@@ -186,7 +186,7 @@ public record Baseline(String reference, Map<String, String> environment) {
         "--since " + reference + " is the file to verify",
         "name an older copy or a git revision");
     boolean renamed =
-        InputReader.isLock(input) && !InputReader.isLock(older) && !reference.endsWith(".txt");
+        DependencyFileReader.isLock(input) && !DependencyFileReader.isLock(older) && !reference.endsWith(".txt");
     return new Earlier(
         renamed ? Files.copy(older, scratch.resolve(String.valueOf(input.getFileName()))) : older,
         scratch,

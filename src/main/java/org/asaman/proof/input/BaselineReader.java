@@ -17,26 +17,26 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.Listener;
-import org.asaman.engine.index.settings.Index;
-import org.asaman.engine.plan.packagemanager.ManagerSettings;
-import org.asaman.engine.plan.InputFiles;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
+import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.service.BuildService;
-import org.asaman.engine.host.files.Owners;
+import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.engine.host.cache.Store;
-import org.asaman.formats.config.AcceptedFile;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.VerifyConfig;
-import org.asaman.formats.config.VerifySwitch;
-import org.asaman.formats.applock.InputReader;
-import org.asaman.formats.applock.Selection;
+import org.asaman.formats.config.VerifyFlag;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectFiles;
-import org.asaman.formats.requirements.LineOption;
+import org.asaman.formats.requirements.RequirementsOption;
 import org.asaman.formats.requirements.OptionLine;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
@@ -50,9 +50,9 @@ import org.asaman.proof.model.Since;
 public final class BaselineReader {
   private final Baseline baseline;
   private final Interpreter python;
-  private final Selection selection;
+  private final DependencySelection selection;
   private final Set<Release> behindMarkers;
-  private final Listener listener;
+  private final ProgressListener listener;
   private final Set<SettingChange> loosened = new LinkedHashSet<>();
   private final List<RequirementLine> lines = new ArrayList<>();
   private final List<RequirementLine> direct = new ArrayList<>();
@@ -62,9 +62,9 @@ public final class BaselineReader {
   public BaselineReader(
       Baseline baseline,
       Interpreter python,
-      Selection selection,
+      DependencySelection selection,
       Set<Release> behindMarkers,
-      Listener listener) {
+      ProgressListener listener) {
     this.behindMarkers = behindMarkers;
     this.baseline = baseline;
     this.python = python;
@@ -72,11 +72,11 @@ public final class BaselineReader {
     this.listener = listener;
   }
 
-  public LockDiff compare(List<RequirementsInput> inputs, Store store) {
+  public LockDiff compare(List<RequirementsInput> inputs, CacheStore store) {
     List<Dependency> known = new ArrayList<>();
     Set<Release> renewed = new HashSet<>();
     Map<Path, Set<List<?>>> byProject = new HashMap<>();
-    Listener withoutRepeats = BuildService.once(listener);
+    ProgressListener withoutRepeats = BuildService.once(listener);
     for (RequirementsInput input : inputs) {
       try (ScratchFolder scratch = store.scratchFolder("since")) {
         Path absolute = input.path().toAbsolutePath();
@@ -115,7 +115,7 @@ public final class BaselineReader {
   }
 
   private static Path project(RequirementsInput input) {
-    return AcceptedFile.beside(ProjectFiles.besideSettings(input.path()))
+    return AcceptedFindingsFile.beside(ProjectFiles.besideSettings(input.path()))
         .toAbsolutePath()
         .normalize();
   }
@@ -133,7 +133,7 @@ public final class BaselineReader {
     listener.note(
         "settings are not compared, as " + baseline + " is a file and not a git revision");
     RequirementsInput old =
-        read(older, Owners.settings(ProjectFiles.besideSettings(input.path())).verify());
+        read(older, FileOwnership.settings(ProjectFiles.besideSettings(input.path())).verify());
     for (Path file : old.file().files()) {
       for (Path current : input.file().files()) {
         if (Files.exists(current) && Files.isSameFile(file, current)) {
@@ -149,7 +149,7 @@ public final class BaselineReader {
 
   private List<Dependency> ofRevision(RequirementsInput input, Path today, Baseline.Earlier earlier)
       throws IOException {
-    Config now = Owners.settingsToVerify(ProjectFiles.besideSettings(today));
+    Config now = FileOwnership.settingsToVerify(ProjectFiles.besideSettings(today));
     Config before;
     try {
       before = earlier.settings();
@@ -164,7 +164,7 @@ public final class BaselineReader {
         var _ = compareIndexes(input, List.of(), indexes);
         return allNew(input, baseline + " does not have it");
       }
-      earlier.completeIncludes(new InputReader(baseline.environment(), python::markers, selection));
+      earlier.completeIncludes(new DependencyFileReader(baseline.environment(), python::markers, selection));
       RequirementsInput old = read(earlier.file(), before.verify());
       if (!compareIndexes(
           input,
@@ -197,7 +197,7 @@ public final class BaselineReader {
             now.file().isEmpty()
                 ? earlier.relocate(
                     before.file().isEmpty()
-                        ? AcceptedFile.beside(earlier.file()).toString()
+                        ? AcceptedFindingsFile.beside(earlier.file()).toString()
                         : before.file())
                 : now.file());
     SettingsDiff settings =
@@ -211,11 +211,11 @@ public final class BaselineReader {
   }
 
   private RequirementsInput read(Path file, VerifyConfig settings) {
-    Selection chosen =
+    DependencySelection chosen =
         selection.withAll(
-            settings.isOn(VerifySwitch.ALL_GROUPS), settings.isOn(VerifySwitch.ALL_EXTRAS));
+            settings.isOn(VerifyFlag.ALL_GROUPS), settings.isOn(VerifyFlag.ALL_EXTRAS));
     RequirementsInput input =
-        new InputFiles(baseline.environment(), chosen)
+        new InputFileCache(baseline.environment(), chosen)
             .selectAllowingUnhashed(file, python.markers());
     lines.addAll(input.lines());
     return !behindMarkers.isEmpty()
@@ -243,7 +243,7 @@ public final class BaselineReader {
 
   /// Under `no-binary`, nobody verified the wheels of a dependency.
   private static Stream<Dependency> withWheels(RequirementsInput input) {
-    Predicate<ProjectName> noBinary = ManagerSettings.noBinary(input.file());
+    Predicate<ProjectName> noBinary = PackageManagerSettings.noBinary(input.file());
     return dependencies(input).filter(one -> !noBinary.test(one.release().name()));
   }
 
@@ -267,8 +267,8 @@ public final class BaselineReader {
     // A comparison need not recognize the public index, so a place that is no index stands for it.
     return Stream.concat(
         options,
-        ManagerSettings.indexes(
-                file, baseline.environment(), python.markers(), () -> Index.of(file.toString()))
+        PackageManagerSettings.indexes(
+                file, baseline.environment(), python.markers(), () -> IndexUrl.of(file.toString()))
             .stream()
             .flatMap(source ->
                 source
@@ -278,13 +278,13 @@ public final class BaselineReader {
   }
 
   private static Stream<String> indexOptions(RequirementsInput input) {
-    Set<LineOption> places =
+    Set<RequirementsOption> places =
         Set.of(
-            LineOption.INDEX_URL,
-            LineOption.EXTRA_INDEX_URL,
-            LineOption.NO_INDEX,
-            LineOption.FIND_LINKS,
-            LineOption.TRUSTED_HOST);
+            RequirementsOption.INDEX_URL,
+            RequirementsOption.EXTRA_INDEX_URL,
+            RequirementsOption.NO_INDEX,
+            RequirementsOption.FIND_LINKS,
+            RequirementsOption.TRUSTED_HOST);
     return input.file().optionLines().stream()
         .filter(line -> line.options().stream().anyMatch(use -> places.contains(use.option())))
         .map(OptionLine::text);
@@ -293,8 +293,8 @@ public final class BaselineReader {
   /// What a project says about its Python. Another Python installs other wheels of the same lock.
   private static List<String> pythons(Path file, Path top) throws IOException {
     List<String> stated = new ArrayList<>();
-    InputReader.requiresPython(file).ifPresent(versions -> stated.add(versions.toString()));
-    InputReader.preferredPython(file).ifPresent(stated::add);
+    DependencyFileReader.requiresPython(file).ifPresent(versions -> stated.add(versions.toString()));
+    DependencyFileReader.preferredPython(file).ifPresent(stated::add);
     for (Path folder = file.getParent();
         folder != null && folder.startsWith(top);
         folder = folder.getParent()) {
@@ -314,7 +314,7 @@ public final class BaselineReader {
         input,
         baseline
             + " cannot be compared ("
-            + earlier.relocate(Wording.oneLine(cause.problem()))
+            + earlier.relocate(ProblemFormatter.oneLine(cause.problem()))
             + ")");
   }
 

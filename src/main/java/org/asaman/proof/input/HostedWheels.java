@@ -9,13 +9,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import org.asaman.engine.buildenv.resolver.ReleaseDates;
+import org.asaman.engine.buildenv.resolver.ReleaseDateFinder;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.index.Project;
-import org.asaman.engine.index.Sdist;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.IndexProjectListing;
+import org.asaman.engine.index.SdistCandidate;
 import org.asaman.engine.index.SdistFinder;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -29,7 +29,7 @@ import org.asaman.proof.model.Publisher;
 import org.asaman.proof.recipe.Recipe;
 
 /// Finds and fetches the wheels that an index hosts.
-public record HostedWheels(Store store, PackageIndex index) {
+public record HostedWheels(CacheStore store, IndexClient index) {
   private static final ProjectName SETUPTOOLS = ProjectName.of("setuptools");
 
   /// Which of a release's wheels are meant.
@@ -62,7 +62,7 @@ public record HostedWheels(Store store, PackageIndex index) {
         .flatMap(file -> file.version(SETUPTOOLS).stream())
         .filter(version -> !version.isPrerelease())
         .max(Comparator.naturalOrder())
-        .or(() -> new ReleaseDates(store, index).newestAt(SETUPTOOLS, moment));
+        .or(() -> new ReleaseDateFinder(store, index).newestAt(SETUPTOOLS, moment));
   }
 
   /// The newest earlier release that has a source distribution.
@@ -211,7 +211,7 @@ public record HostedWheels(Store store, PackageIndex index) {
     Optional<DistributionFile> wheel =
         wheels.stream().filter(file -> file.filename().equals(name.fileName())).findFirst();
     try {
-      Sdist sdist =
+      SdistCandidate sdist =
           new SdistFinder(index).pinned(release.name(), release.version(), List.of()).getFirst();
       boolean alsoNative = wheels.stream().anyMatch(file -> !isPure(file));
       return new Files(wheel, sdist.file(), alsoNative);
@@ -238,11 +238,11 @@ public record HostedWheels(Store store, PackageIndex index) {
       throw new AsamanException(
           new Problem.BadArchive(file.filename(), "", "is a file that the index does not have"));
     }
-    URI url = PackageIndex.stated(file.url());
+    URI url = IndexClient.stated(file.url());
     return new DistributionFile(file.filename(), url, List.of(hash));
   }
 
-  private Project project(ProjectName name) {
+  private IndexProjectListing project(ProjectName name) {
     index.refuseQuarantined(name);
     return index
         .project(name)
@@ -283,7 +283,7 @@ public record HostedWheels(Store store, PackageIndex index) {
     return index.downloadKnown(project, wheel, store);
   }
 
-  private Publisher publisher(Project project, DistributionFile file) {
+  private Publisher publisher(IndexProjectListing project, DistributionFile file) {
     String name = index.publisher(file).orElse("");
     Instant uploaded = file.uploadTime().orElse(Instant.MAX);
     String before =

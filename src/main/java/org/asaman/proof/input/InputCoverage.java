@@ -8,16 +8,16 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.formats.applock.InputReader;
-import org.asaman.formats.applock.Omissions;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.OmittedPackages;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsReader;
-import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.ResultText;
@@ -25,7 +25,7 @@ import org.asaman.proof.model.VerificationResult;
 
 /// Collects what an installer may take from the input files and a run does not verify.
 public record InputCoverage(
-    List<RequirementsInput> inputs, Interpreter python, HostedWheels hosted, Listener listener) {
+    List<RequirementsInput> inputs, Interpreter python, HostedWheels hosted, ProgressListener listener) {
   /// Refuses files that list nothing, as a failed export leaves them.
   static void requireContent(List<RequirementsInput> inputs) {
     if (lackContent(inputs)) {
@@ -41,7 +41,7 @@ public record InputCoverage(
     return !inputs.isEmpty()
         && inputs.stream()
             .allMatch(input ->
-                !InputReader.isLock(input.path())
+                !DependencyFileReader.isLock(input.path())
                     && input.file().lines().isEmpty()
                     && input.file().files().stream().noneMatch(RequirementsReader::isExport));
   }
@@ -49,11 +49,11 @@ public record InputCoverage(
   /// Unlike a lock, a requirements file need not list what these projects depend on.
   private List<String> ownProjects() {
     return inputs.stream()
-        .filter(input -> !InputReader.isLock(input.path()))
+        .filter(input -> !DependencyFileReader.isLock(input.path()))
         .flatMap(input -> input.file().lines().stream())
         .map(RequirementLine::target)
-        .filter(Target.OwnProject.class::isInstance)
-        .map(Target::toString)
+        .filter(RequirementTarget.OwnProject.class::isInstance)
+        .map(RequirementTarget::toString)
         .toList();
   }
 
@@ -66,7 +66,7 @@ public record InputCoverage(
     warnOfHashes(leftOut);
     Set<String> groups = new TreeSet<>();
     for (RequirementsInput input : inputs) {
-      Omissions omitted = input.omissions();
+      OmittedPackages omitted = input.omissions();
       leftOut.addAll(entries(Coverage.Reason.MARKER, omitted.byMarker()));
       leftOut.addAll(entries(Coverage.Reason.GROUP, omitted.byGroup()));
       leftOut.addAll(entries(Coverage.Reason.EXTRA, omitted.byExtra()));
@@ -89,7 +89,7 @@ public record InputCoverage(
     boolean resolved =
         own.isEmpty()
             || inputs.stream()
-                .filter(input -> !InputReader.isLock(input.path()))
+                .filter(input -> !DependencyFileReader.isLock(input.path()))
                 .flatMap(input -> input.file().files().stream())
                 .anyMatch(RequirementsReader::isExport);
     if (nothingElse && !resolved) {
@@ -120,7 +120,7 @@ public record InputCoverage(
     }
   }
 
-  private void warnOfGroups(Path file, Omissions omitted) {
+  private void warnOfGroups(Path file, OmittedPackages omitted) {
     String synced =
         omitted.syncedGroups().isEmpty()
             ? ""
@@ -133,7 +133,7 @@ public record InputCoverage(
   private List<String> unlisted(List<Artifact> artifacts) {
     List<RequirementLine> lines =
         inputs.stream()
-            .filter(input -> !InputReader.isLock(input.path()))
+            .filter(input -> !DependencyFileReader.isLock(input.path()))
             .flatMap(input -> input.lines().stream())
             .toList();
     SortedMap<ProjectName, ProjectName> unlisted =

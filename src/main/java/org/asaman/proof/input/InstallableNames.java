@@ -16,18 +16,18 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.wheel.Tag;
+import org.asaman.formats.wheel.WheelTag;
 
 /// Reads the names of wheels as leniently as any installer does.
 public final class InstallableNames {
   private static final Pattern NUMBER = Pattern.compile("(^[a-z]+3|_pp\\d|_)\\+?0*(?=\\d)");
 
-  private final Map<String, List<Tag>> byPlatform;
+  private final Map<String, List<WheelTag>> byPlatform;
 
   InstallableNames(Interpreter python) {
-    Set<Tag> tags = new HashSet<>(python.tags());
-    tags.add(new Tag("cp3", "none", "any")); // pip before 20 takes it
-    byPlatform = tags.stream().collect(Collectors.groupingBy(Tag::platform));
+    Set<WheelTag> tags = new HashSet<>(python.tags());
+    tags.add(new WheelTag("cp3", "none", "any")); // pip before 20 takes it
+    byPlatform = tags.stream().collect(Collectors.groupingBy(WheelTag::platform));
   }
 
   /// The version of a wheel or source distribution. Older pip reads `1.0_1` as `1.0.post1`, and

@@ -11,7 +11,7 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.proof.model.Dependency;
 import org.asaman.proof.model.Since;
 
@@ -29,9 +29,9 @@ public record LockDiff(
   /// Whether a dependency that no index has is pinned to the same commit or hashes as before.
   public boolean isUnchanged(RequirementLine now) {
     boolean pinned =
-        now.target() instanceof Target.Elsewhere other
+        now.target() instanceof RequirementTarget.Elsewhere other
             ? other.whence().isPinned()
-            : now.target() instanceof Target.Url && !now.hashes().isEmpty();
+            : now.target() instanceof RequirementTarget.Url && !now.hashes().isEmpty();
     return pinned
         && direct.stream()
             .anyMatch(

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
@@ -54,11 +54,11 @@ public sealed interface Original {
     }
 
     public Digest digest() {
-      return Attempt.read(path, () -> Digest.ofFile(path));
+      return ExceptionTranslator.read(path, () -> Digest.ofFile(path));
     }
 
     public static OnDisk of(Path path) {
-      return Attempt.parse(
+      return ExceptionTranslator.parse(
           () -> new OnDisk(path, WheelName.of(path)),
           reason -> AsamanException.badFile(path, reason, ""));
     }

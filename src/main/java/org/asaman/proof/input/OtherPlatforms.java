@@ -7,33 +7,33 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.plan.RequirementsInput;
-import org.asaman.formats.applock.InputReader;
-import org.asaman.formats.applock.Selection;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
-import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.proof.model.Dependency;
 
 /// Finds the lines of an input that apply only to other systems or Pythons.
 final class OtherPlatforms {
   private OtherPlatforms() {}
 
-  static List<RequirementLine> lines(RequirementsInput input, Selection selection) {
+  static List<RequirementLine> lines(RequirementsInput input, DependencySelection selection) {
     List<Problem> problems = new ArrayList<>();
     RequirementsFile file =
-        InputReader.isLock(input.path())
-            ? new InputReader(Map.of(), () -> Marker.ANY_PLATFORM, selection)
+        DependencyFileReader.isLock(input.path())
+            ? new DependencyFileReader(Map.of(), () -> Marker.ANY_PLATFORM, selection)
                 .read(input.path(), problems)
             : input.file();
     AsamanException.throwIfAny(problems);
     Set<List<?>> here = input.lines().stream().map(OtherPlatforms::key).collect(Collectors.toSet());
     return file.lines().stream()
         .filter(line ->
-            !(line.target() instanceof Target.OwnProject) && line.appliesTo(Marker.ANY_PLATFORM))
+            !(line.target() instanceof RequirementTarget.OwnProject) && line.appliesTo(Marker.ANY_PLATFORM))
         .flatMap(line -> pinned(line, file))
         .filter(line -> !here.contains(key(line)))
         .toList();
@@ -52,7 +52,7 @@ final class OtherPlatforms {
         RequirementsFile limit =
             new RequirementsFile(file.path(), List.of(), List.of(), List.of(constraint), List.of());
         // After an error, no platform installs the line under this constraint.
-        Attempt.get(() -> limit.constrained(line, Marker.ANY_PLATFORM)).ifPresent(pins::add);
+        ExceptionTranslator.get(() -> limit.constrained(line, Marker.ANY_PLATFORM)).ifPresent(pins::add);
       }
     }
     pins.removeIf(pin -> Dependency.of(pin).isEmpty());

@@ -14,14 +14,14 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.config.Accepted;
-import org.asaman.formats.config.AcceptedFile;
+import org.asaman.formats.config.AcceptedFinding;
+import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.RepositoryConfig;
 import org.asaman.formats.config.TrustConfig;
 import org.asaman.formats.config.VerifyConfig;
-import org.asaman.formats.problem.Printable;
-import org.asaman.formats.problem.Secrets;
+import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.SecretRedactor;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Result;
@@ -47,7 +47,7 @@ final class SettingsDiff {
     this.file = file;
     this.relocate = relocate;
     lessAccepted =
-        onlyIn(before.verify(), after.verify()).map(Accepted::name).collect(Collectors.toSet());
+        onlyIn(before.verify(), after.verify()).map(AcceptedFinding::name).collect(Collectors.toSet());
     compareVerify(before.verify(), after.verify());
     compareRepositories(before.verify().repository(), after.verify().repository());
     compareTrust();
@@ -92,15 +92,15 @@ final class SettingsDiff {
   }
 
   /// The decisions that the other settings lack. A new reason makes no new decision.
-  private static Stream<Accepted> onlyIn(VerifyConfig settings, VerifyConfig others) {
-    Function<Accepted, List<?>> effect =
+  private static Stream<AcceptedFinding> onlyIn(VerifyConfig settings, VerifyConfig others) {
+    Function<AcceptedFinding, List<?>> effect =
         one -> List.of(one.name(), one.check(), one.subject(), one.seenIn());
     Set<List<?>> known = others.accepted().stream().map(effect).collect(Collectors.toSet());
     return settings.accepted().stream().filter(one -> !known.contains(effect.apply(one)));
   }
 
   static String withoutLogin(String text) {
-    return Secrets.hide(text).replaceAll("//\\S*@", "//").replaceAll("\\?\\S*", "");
+    return SecretRedactor.hide(text).replaceAll("//\\S*@", "//").replaceAll("\\?\\S*", "");
   }
 
   private void compareVerify(VerifyConfig old, VerifyConfig now) {
@@ -117,13 +117,13 @@ final class SettingsDiff {
                             .map(hash -> "sha256 " + hash)
                             .orElse(one.paths().isEmpty() ? "any file" : one.paths().toString()),
                         one.reason())));
-    String decisions = AcceptedFile.beside(Path.of(file)).toString();
+    String decisions = AcceptedFindingsFile.beside(Path.of(file)).toString();
     onlyIn(now, old)
         .collect(
             Collectors.groupingBy(
                 one -> List.of(one.name().value(), one.reason()),
                 LinkedHashMap::new,
-                Collectors.mapping(Accepted::what, Collectors.toList())))
+                Collectors.mapping(AcceptedFinding::what, Collectors.toList())))
         .forEach((key, all) ->
             loosened.add(
                 new SettingChange(
@@ -131,7 +131,7 @@ final class SettingsDiff {
                     decisions,
                     key.getFirst(),
                     "",
-                    Printable.cut(String.join(", ", all), 1000)
+                    PrintableText.cut(String.join(", ", all), 1000)
                         + (all.size() > 1 ? ", " + all.size() + " in all" : "")
                         + " ("
                         + key.getLast()

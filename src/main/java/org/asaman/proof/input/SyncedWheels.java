@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.plan.RequirementsInput;
-import org.asaman.engine.plan.buildrecord.RecordedBuild;
+import org.asaman.engine.plan.buildrecord.RecordedWheelRebuild;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.WheelName;
@@ -19,7 +19,7 @@ public record SyncedWheels(
   ///
   /// @param verdict how it compares with its rebuild; empty if none has run yet
   /// @param hint what the user should do if somebody has changed the wheel
-  public record Own(RecordedBuild build, Optional<Verdict> verdict, String hint) {}
+  public record Own(RecordedWheelRebuild build, Optional<Verdict> verdict, String hint) {}
 
   /// A wheel that `only-binary` takes.
   ///

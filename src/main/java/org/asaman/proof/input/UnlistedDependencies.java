@@ -11,20 +11,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.asaman.engine.service.event.Listener;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.wheel.WheelMetadata;
+import org.asaman.formats.wheel.WheelMetadataReader;
 import org.asaman.proof.model.Artifact;
 
 /// Finds what wheels need and their requirements files do not list. pip installs it all the same.
 public record UnlistedDependencies(
-    HostedWheels hosted, Map<String, String> markers, Listener listener) {
+    HostedWheels hosted, Map<String, String> markers, ProgressListener listener) {
   /// Most requirements have this form, and need no parsing.
   private static final Pattern OF_EXTRA = Pattern.compile("[^;@]++; ?extra == ['\"][\\w.-]++['\"]");
 
@@ -86,7 +86,7 @@ public record UnlistedDependencies(
 
   /// One requirement on each line. It is cached, so that later runs open no wheel.
   private String requiresDist(Artifact wheel, boolean download) {
-    Store store = hosted.store();
+    CacheStore store = hosted.store();
     Optional<String> known = store.cachedText(key(wheel.sha256()));
     if (known.isPresent()) {
       return known.get();
@@ -96,7 +96,7 @@ public record UnlistedDependencies(
     }
     Digest content =
         hosted.fetch(new Original.Published(wheel.filename(), wheel.sha256(), Optional.empty()));
-    return remember(store, wheel.sha256(), WheelMetadata.of(store.path(content)));
+    return remember(store, wheel.sha256(), WheelMetadataReader.of(store.path(content)));
   }
 
   private static Digest key(String sha256) {
@@ -104,7 +104,7 @@ public record UnlistedDependencies(
   }
 
   /// Keeps what a wheel requires, for those who have it open anyway.
-  public static String remember(Store store, String sha256, MetadataHeaders metadata) {
+  public static String remember(CacheStore store, String sha256, MetadataHeaders metadata) {
     String text =
         metadata.all("Requires-Dist").stream()
             .map(field -> field.replaceAll("\\R", " "))

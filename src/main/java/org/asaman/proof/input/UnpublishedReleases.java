@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.host.files.Owners;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.Hash;
@@ -16,7 +16,7 @@ import org.asaman.formats.requirements.Release;
 
 /// Pairs the wheels in a project's `dist` with the source distribution beside them, until the index
 /// has that release.
-record UnpublishedReleases(PackageIndex index, Store store) {
+record UnpublishedReleases(IndexClient index, CacheStore store) {
   Original.OnDisk withSource(Original.OnDisk wheel) {
     Release release = wheel.release();
     Predicate<DistributionFile> own =
@@ -27,14 +27,14 @@ record UnpublishedReleases(PackageIndex index, Store store) {
         .findFirst()
         .filter(_ -> index.everywhere(release.name()).stream().noneMatch(own))
         .map(sdist -> {
-          Owners.require(sdist, folder);
+          FileOwnership.require(sdist, folder);
           return new Original.OnDisk(wheel.path(), wheel.name(), Optional.of(listed(sdist, store)));
         })
         .orElse(wheel);
   }
 
   /// Describes a file as an index would.
-  static DistributionFile listed(Path file, Store store) {
+  static DistributionFile listed(Path file, CacheStore store) {
     Digest content = store.putFile(file);
     store.makeFindable(content);
     return new DistributionFile(

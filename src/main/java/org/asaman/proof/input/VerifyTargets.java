@@ -18,33 +18,33 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.Listener;
-import org.asaman.engine.plan.packagemanager.ManagerSettings;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
 import org.asaman.engine.plan.RequirementsInput;
-import org.asaman.engine.build.rebuild.RecipeBuilds;
-import org.asaman.engine.plan.buildrecord.RecordedWheel;
-import org.asaman.engine.plan.buildrecord.UserLocks;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.engine.plan.buildrecord.UserLockFinder;
 import org.asaman.engine.service.BuildService;
-import org.asaman.engine.host.files.NamedFiles;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.files.FileArguments;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.applock.InputDiscovery;
-import org.asaman.formats.applock.InputReader;
-import org.asaman.formats.applock.Selection;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectFiles;
-import org.asaman.formats.requirements.LineOption;
+import org.asaman.formats.requirements.RequirementsOption;
 import org.asaman.formats.requirements.PipedInput;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.SpecifierSet;
-import org.asaman.formats.requirements.Target;
-import org.asaman.formats.requirements.Whence;
+import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.DirectSource;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.proof.model.Artifact;
@@ -78,7 +78,7 @@ public final class VerifyTargets {
   public final List<Original> originals = new ArrayList<>();
 
   /// Wheels with their build records.
-  public final List<RecordedWheel> recorded = new ArrayList<>();
+  public final List<WheelWithBuildRecord> recorded = new ArrayList<>();
 
   public final List<VirtualEnvironment> environments = new ArrayList<>();
 
@@ -115,7 +115,7 @@ public final class VerifyTargets {
 
   /// Call it after [#resolve].
   public void leaveOutUnchanged(
-      BuildService.HostedBuilds builds, Selection selection, Store store, Listener listener) {
+      BuildService.HostedBuilds builds, DependencySelection selection, CacheStore store, ProgressListener listener) {
     diff =
         baseline.map(earlier ->
             new BaselineReader(earlier, builds.python(), selection, behindMarkers, listener)
@@ -189,7 +189,7 @@ public final class VerifyTargets {
       originals.add(new Original.ByRecipe(path, Recipe.read(path)));
     } else if (VirtualEnvironment.isEnvironment(path)) {
       refuseIf(
-          UserLocks.isOutput(path),
+          UserLockFinder.isOutput(path),
           path + " is both a folder of your wheels and a virtual environment",
           "see who put pyvenv.cfg or the wheels there, and remove them");
       environment(VirtualEnvironment.of(path));
@@ -218,7 +218,7 @@ public final class VerifyTargets {
     others.forEach(release ->
         unknown.add(
             VerificationResult.directReference(
-                release.name(), Optional.of(release.version()), Whence.UNKNOWN)));
+                release.name(), Optional.of(release.version()), DirectSource.UNKNOWN)));
   }
 
   /// The lock or requirements files that a folder stands for. A folder of downloaded wheels often
@@ -226,7 +226,7 @@ public final class VerifyTargets {
   public static List<Path> filesOf(Path folder) {
     boolean here = folder.toAbsolutePath().normalize().equals(Path.of("").toAbsolutePath());
     // Whoever built the wheels must not bring the files that judge them.
-    if (VirtualEnvironment.isEnvironment(folder) || (!here && UserLocks.isOutput(folder))) {
+    if (VirtualEnvironment.isEnvironment(folder) || (!here && UserLockFinder.isOutput(folder))) {
       return List.of();
     }
     List<Path> found = InputDiscovery.of(folder);
@@ -236,8 +236,8 @@ public final class VerifyTargets {
     boolean project =
         here
             || Files.exists(folder.resolve("pyproject.toml"))
-            || found.stream().anyMatch(InputReader::isLock);
-    return project && found.stream().noneMatch(InputReader::isGenerated) ? found : List.of();
+            || found.stream().anyMatch(DependencyFileReader::isLock);
+    return project && found.stream().noneMatch(DependencyFileReader::isGenerated) ? found : List.of();
   }
 
   private static boolean hasWheels(Path folder) {
@@ -267,7 +267,7 @@ public final class VerifyTargets {
     }
     folders.add(folder);
     for (Path file :
-        NamedFiles.inside(folder, WHEEL, "holds no wheel, lock or requirements file")) {
+        FileArguments.inside(folder, WHEEL, "holds no wheel, lock or requirements file")) {
       String name = String.valueOf(file.getFileName());
       if (WheelName.tryParse(name).isPresent()) {
         wheel(file, false);
@@ -309,7 +309,7 @@ public final class VerifyTargets {
       originals.add(Original.OnDisk.of(path));
       return;
     }
-    RecordedWheel wheel = RecordedWheel.read(path).withNamed(named);
+    WheelWithBuildRecord wheel = WheelWithBuildRecord.read(path).withNamed(named);
     if (recorded.stream()
         .anyMatch(other ->
             other.release().equals(wheel.release()) && python(other).equals(python(wheel)))) {
@@ -319,7 +319,7 @@ public final class VerifyTargets {
   }
 
   /// Adds what the files list, and the newest release of each project that was named alone.
-  public void resolve(BuildService.HostedBuilds builds, Listener listener) {
+  public void resolve(BuildService.HostedBuilds builds, ProgressListener listener) {
     for (ProjectName name : newest) {
       Release release = NewestRelease.of(name, builds.index(), builds.python());
       listener.note("verifying " + release.subject() + ", the newest release for this Python");
@@ -346,17 +346,17 @@ public final class VerifyTargets {
   }
 
   /// A wheel is left out only if no target leads to it.
-  private void findNoBinary(List<RequirementsInput> inputs, RecipeBuilds builds) {
+  private void findNoBinary(List<RequirementsInput> inputs, RecipeRebuilder builds) {
     Set<ProjectName> withWheels = new HashSet<>();
     dependencies.forEach(one -> withWheels.add(one.release().name()));
     for (RequirementsInput input : inputs) {
       List<ProjectName> names =
           input.file().lines().stream().flatMap(line -> line.target().name().stream()).toList();
       List<ProjectName> built =
-          names.stream().filter(ManagerSettings.noBinary(input.file())).toList();
+          names.stream().filter(PackageManagerSettings.noBinary(input.file())).toList();
       boolean sure =
           !built.isEmpty()
-              && (InputReader.isLock(input.path())
+              && (DependencyFileReader.isLock(input.path())
                   ? builds.uv().readsSettingsBeside(input.path())
                   : inputs.stream()
                       .filter(other -> !other.path().equals(input.path()))
@@ -370,11 +370,11 @@ public final class VerifyTargets {
   private static boolean allowsWheels(RequirementsInput input) {
     return input.file().optionLines().stream()
         .flatMap(line -> line.options().stream())
-        .anyMatch(use -> use.option() == LineOption.ONLY_BINARY || use.value().contains(":none:"));
+        .anyMatch(use -> use.option() == RequirementsOption.ONLY_BINARY || use.value().contains(":none:"));
   }
 
   /// Adds the packages whose markers do not hold here.
-  public void addOtherPlatforms(List<RequirementsInput> inputs, Selection selection) {
+  public void addOtherPlatforms(List<RequirementsInput> inputs, DependencySelection selection) {
     Set<Release> here = dependencies.stream().map(Dependency::release).collect(Collectors.toSet());
     inputs.forEach(input -> addLines(input, OtherPlatforms.lines(input, selection)));
     dropRepeated();
@@ -407,7 +407,7 @@ public final class VerifyTargets {
     dependencies.removeIf(one -> !seen.add(one.permitted()));
   }
 
-  private void warnOfUnreadFiles(List<RequirementsInput> inputs, Listener listener) {
+  private void warnOfUnreadFiles(List<RequirementsInput> inputs, ProgressListener listener) {
     inputs.stream()
         .flatMap(input -> input.file().files().stream())
         .forEach(file -> read.add(file.toAbsolutePath().normalize()));
@@ -430,27 +430,27 @@ public final class VerifyTargets {
   }
 
   /// The result of an entry that is not one release of an index.
-  private static VerificationResult withoutRelease(Target target) {
+  private static VerificationResult withoutRelease(RequirementTarget target) {
     Artifact shown = Artifact.named(target.toString());
     return switch (target) {
-      case Target.Named named ->
+      case RequirementTarget.Named named ->
           VerificationResult.unknown(
               shown, "is not pinned; write " + named.requirement().name() + "==VERSION");
-      case Target.Odd odd ->
+      case RequirementTarget.Odd odd ->
           VerificationResult.unknown(
               odd.name().map(name -> Artifact.of(name, odd.version())).orElse(shown),
-              Wording.oneLine(odd.problem()));
-      case Target.Elsewhere other ->
+              ProblemFormatter.oneLine(odd.problem()));
+      case RequirementTarget.Elsewhere other ->
           VerificationResult.directReference(other.project(), other.version(), other.whence());
-      case Target.Url _, Target.ArchivePath _, Target.Git _, Target.OwnProject _ ->
+      case RequirementTarget.Url _, RequirementTarget.ArchivePath _, RequirementTarget.Git _, RequirementTarget.OwnProject _ ->
           target
               .name()
               .map(name ->
                   VerificationResult.directReference(
                       name,
                       Optional.empty(),
-                      new Whence(
-                          target instanceof Target.Url url
+                      new DirectSource(
+                          target instanceof RequirementTarget.Url url
                               ? url.uri().toString()
                               : target.toString())))
               .orElseGet(
@@ -475,7 +475,7 @@ public final class VerifyTargets {
   }
 
   /// All wheels that asaman built.
-  public List<RecordedWheel> ownWheels(SyncedResults synced) {
+  public List<WheelWithBuildRecord> ownWheels(SyncedResults synced) {
     return Stream.concat(
             recorded.stream(),
             synced.wheels().stream()
@@ -484,7 +484,7 @@ public final class VerifyTargets {
         .toList();
   }
 
-  private static String python(RecordedWheel wheel) {
+  private static String python(WheelWithBuildRecord wheel) {
     return new PythonName(wheel.record().inputs().python().version(), wheel.name().isFreeThreaded())
         .minor();
   }

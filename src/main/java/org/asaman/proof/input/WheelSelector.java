@@ -12,14 +12,14 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.Hashes;
-import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.index.Sdist;
+import org.asaman.engine.index.FileHasher;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.SdistCandidate;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Printable;
+import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedIndex;
 import org.asaman.formats.requirements.ProjectName;
@@ -35,20 +35,20 @@ import org.asaman.proof.model.Dependency;
 /// Installers rank wheels differently, and differ on yanked files and `requires-python`. So nothing
 /// is ranked here.
 public record WheelSelector(
-    Store store,
-    PackageIndex index,
+    CacheStore store,
+    IndexClient index,
     InstallableNames names,
     HostedWheels.Kind kind,
     boolean allPlatforms) {
   public WheelSelector(
-      Store store, PackageIndex index, Interpreter python, HostedWheels.Kind kind) {
+      CacheStore store, IndexClient index, Interpreter python, HostedWheels.Kind kind) {
     this(store, index, python, kind, false);
   }
 
   /// @param allPlatforms whether installers on other systems and for other Pythons count too
   public WheelSelector(
-      Store store,
-      PackageIndex index,
+      CacheStore store,
+      IndexClient index,
       Interpreter python,
       HostedWheels.Kind kind,
       boolean allPlatforms) {
@@ -102,7 +102,7 @@ public record WheelSelector(
     List<DistributionFile> chosen =
         taken.stream().filter(wheel -> MissingFile.isValidName(wheel.filename())).toList();
     if (complete && taken.isEmpty() && files.stream().allMatch(DistributionFile::isWheel)) {
-      List<Sdist> _ = new SdistFinder(index).pinned(release.name(), release.version(), List.of());
+      List<SdistCandidate> _ = new SdistFinder(index).pinned(release.name(), release.version(), List.of());
     }
     return new Selected(
         chosen.stream().map(wheel -> published(wheel, files, dependency)).distinct().toList(),
@@ -135,7 +135,7 @@ public record WheelSelector(
             .collect(
                 Collectors.toMap(
                     DistributionFile::filename,
-                    wheel -> Printable.cut(wheel.yanked().orElseThrow(), 500),
+                    wheel -> PrintableText.cut(wheel.yanked().orElseThrow(), 500),
                     (first, _) -> first)));
   }
 
@@ -165,7 +165,7 @@ public record WheelSelector(
     return files.stream()
         .filter(file -> !wheels.isEmpty() && !file.isWheel() && file.has(dependency.hashes()))
         .filter(file ->
-            Sdist.of(file, dependency.release().name()).isPresent()
+            SdistCandidate.of(file, dependency.release().name()).isPresent()
                 && compared.stream().noneMatch(one -> one.sha256().equals(file.sha256())))
         .map(file -> new Coverage.LeftOut(Coverage.Reason.SDIST, file.filename()));
   }
@@ -260,11 +260,11 @@ public record WheelSelector(
   private static Optional<DistributionFile> source(
       Release release, List<DistributionFile> files, Dependency dependency) {
     return permitted(files.stream().filter(file -> !file.isWheel()).toList(), dependency).stream()
-        .flatMap(file -> Sdist.of(file, release.name()).stream())
+        .flatMap(file -> SdistCandidate.of(file, release.name()).stream())
         .min(
-            Comparator.comparing((Sdist sdist) -> !sdist.version().equals(release.version()))
-                .thenComparingInt(Sdist::preference))
-        .map(Sdist::file);
+            Comparator.comparing((SdistCandidate sdist) -> !sdist.version().equals(release.version()))
+                .thenComparingInt(SdistCandidate::preference))
+        .map(SdistCandidate::file);
   }
 
   private static WheelName name(DistributionFile wheel) {
@@ -292,9 +292,9 @@ public record WheelSelector(
       return file;
     }
     Path content = store.path(index.download(file, List.of(), store));
-    file.hashes().forEach(stated -> Hashes.check(file.filename(), content, List.of(stated)));
+    file.hashes().forEach(stated -> FileHasher.check(file.filename(), content, List.of(stated)));
     DistributionFile known = file;
-    for (Hash hash : Hashes.of(content, algorithms)) {
+    for (Hash hash : FileHasher.of(content, algorithms)) {
       known = known.with(hash);
     }
     return known;

@@ -1,7 +1,7 @@
 package org.asaman.proof.model;
 
 import java.util.Optional;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
@@ -28,7 +28,7 @@ public record Artifact(String name, String version, String filename, String sha2
   }
 
   public Optional<Release> release() {
-    return Attempt.parse(() -> Release.parse(name + "==" + version));
+    return ExceptionTranslator.parse(() -> Release.parse(name + "==" + version));
   }
 
   public Optional<WheelName> wheel() {

@@ -6,11 +6,11 @@ import java.util.Set;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.LockedIndex;
-import org.asaman.formats.requirements.Origin;
+import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.RequirementTarget;
 
 /// A release that gets installed, with the files that the input permits.
 ///
@@ -21,7 +21,7 @@ public record Dependency(
     Release release,
     List<Hash> hashes,
     List<LockedFile> files,
-    Optional<Origin> listedAt,
+    Optional<LineLocation> listedAt,
     Optional<LockedIndex> index) {
   public static Dependency of(Release release) {
     return new Dependency(release, List.of(), List.of(), Optional.empty(), Optional.empty());
@@ -34,7 +34,7 @@ public record Dependency(
 
   /// Empty unless the line pins one version from an index.
   public static Optional<Dependency> of(RequirementLine line) {
-    return line.target() instanceof Target.Named(Requirement named)
+    return line.target() instanceof RequirementTarget.Named(Requirement named)
         ? pinned(named)
             .map(release ->
                 new Dependency(

@@ -3,7 +3,7 @@ package org.asaman.proof.model;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Printable;
+import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.requirements.Release;
@@ -49,7 +49,7 @@ public record Failure(Cause cause, boolean contradicts) {
               release.subject(),
               "",
               "could not be checked, for a fault in asaman ("
-                  + Printable.cut(fault.toString(), 200)
+                  + PrintableText.cut(fault.toString(), 200)
                   + "); please report it");
     };
   }

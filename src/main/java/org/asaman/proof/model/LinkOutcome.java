@@ -1,11 +1,11 @@
 package org.asaman.proof.model;
 
 import java.util.List;
-import org.asaman.formats.config.ResultWord;
+import org.asaman.formats.config.ResultLabel;
 
 /// What the check of one link found. Whether that is good enough is for the policy to say.
 public sealed interface LinkOutcome permits WheelOutcome, SourceOutcome {
-  ResultWord word();
+  ResultLabel word();
 
   /// What to look at, in one line.
   String summary();

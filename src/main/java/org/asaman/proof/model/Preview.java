@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.formats.problem.Printable;
+import org.asaman.formats.problem.PrintableText;
 
 /// Chooses the few lines of a finding that a person should read first.
 public final class Preview {
@@ -71,7 +71,7 @@ public final class Preview {
   /// Padding must not push code out of sight.
   private static Line line(boolean published, String text) {
     return new Line(
-        published, Printable.cut(text.replace("\t", "    ").replaceAll(" {25,}", " ... "), WIDTH));
+        published, PrintableText.cut(text.replace("\t", "    ").replaceAll(" {25,}", " ... "), WIDTH));
   }
 
   private static List<String> codeFirst(List<String> lines) {

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.config.ResultWord;
+import org.asaman.formats.config.ResultLabel;
 
 /// What a comparison of a release with its repository found.
 ///
@@ -205,8 +205,8 @@ public record RepositoryOutcome(
   }
 
   @Override
-  public ResultWord word() {
-    return ResultWord.valueOf("REPOSITORY_" + status().name());
+  public ResultLabel word() {
+    return ResultLabel.valueOf("REPOSITORY_" + status().name());
   }
 
   @Override

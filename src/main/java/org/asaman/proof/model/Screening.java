@@ -2,7 +2,7 @@ package org.asaman.proof.model;
 
 import java.util.List;
 import java.util.Optional;
-import org.asaman.formats.config.ResultWord;
+import org.asaman.formats.config.ResultLabel;
 
 /// What a comparison of a wheel with its sdist found, without a build.
 ///
@@ -37,8 +37,8 @@ public record Screening(
   }
 
   @Override
-  public ResultWord word() {
-    return isTraced() ? ResultWord.TRACED : ResultWord.UNEXPLAINED;
+  public ResultLabel word() {
+    return isTraced() ? ResultLabel.TRACED : ResultLabel.UNEXPLAINED;
   }
 
   @Override

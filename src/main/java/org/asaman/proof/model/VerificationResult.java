@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.asaman.formats.requirements.Origin;
+import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.requirements.Whence;
+import org.asaman.formats.requirements.DirectSource;
 import org.asaman.proof.recipe.InputsUsed;
 import org.asaman.proof.recipe.RebuildAttempt;
 
@@ -26,7 +26,7 @@ public record VerificationResult(
     RebuildAttempt attempt,
     Publication publication,
     Optional<Votes> votes,
-    Optional<Origin> listedAt) {
+    Optional<LineLocation> listedAt) {
   public static VerificationResult of(Artifact artifact, WheelOutcome outcome) {
     return new VerificationResult(
         artifact,
@@ -45,7 +45,7 @@ public record VerificationResult(
 
   /// The result of a dependency from a repository, a URL or a path.
   public static VerificationResult directReference(
-      ProjectName name, Optional<Version> version, Whence whence) {
+      ProjectName name, Optional<Version> version, DirectSource whence) {
     List<String> address = whence.address().isEmpty() ? List.of() : List.of(whence.address());
     return of(
         Artifact.of(name, version),
@@ -167,7 +167,7 @@ public record VerificationResult(
         artifact, outcome, source, other, attempt, publication, votes, listedAt);
   }
 
-  public VerificationResult at(Optional<Origin> other) {
+  public VerificationResult at(Optional<LineLocation> other) {
     return new VerificationResult(
         artifact, outcome, source, screening, attempt, publication, votes, other);
   }

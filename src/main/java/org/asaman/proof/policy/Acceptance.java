@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.config.Accepted;
-import org.asaman.formats.config.Accepted.Check;
+import org.asaman.formats.config.AcceptedFinding;
+import org.asaman.formats.config.AcceptedFinding.Check;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Cause;
@@ -53,14 +53,14 @@ public record Acceptance(Policy policy, Verification run) {
   /// The decisions that no longer apply. The run must have seen all that one could be about.
   ///
   /// @param elsewhere whether an input that the run did not read may install a package
-  public Set<Accepted> obsolete(Predicate<ProjectName> elsewhere) {
+  public Set<AcceptedFinding> obsolete(Predicate<ProjectName> elsewhere) {
     Map<String, List<VerificationResult>> wheels =
         run.results().stream().collect(Collectors.groupingBy(wheel -> wheel.artifact().project()));
     Set<String> leftOut =
         run.coverage().leftOut().stream()
             .map(Coverage.LeftOut::project)
             .collect(Collectors.toSet());
-    Set<Accepted> used = run.results().stream().flatMap(this::used).collect(Collectors.toSet());
+    Set<AcceptedFinding> used = run.results().stream().flatMap(this::used).collect(Collectors.toSet());
     return policy.config().accepted().stream()
         .filter(one ->
             !used.contains(one)
@@ -73,7 +73,7 @@ public record Acceptance(Policy policy, Verification run) {
   }
 
   /// Those that the strictest run of any depth would need for this wheel.
-  private Stream<Accepted> used(VerificationResult result) {
+  private Stream<AcceptedFinding> used(VerificationResult result) {
     VerificationResult wheel = Strictness.STRICT.apply(result);
     List<Objection> all = new ArrayList<>(Objection.ofUpdate(wheel));
     wheel.repository().map(Objection::ofRepository).ifPresent(all::addAll);
@@ -88,12 +88,12 @@ public record Acceptance(Policy policy, Verification run) {
     return Stream.concat(Stream.of(wheel), wheel.screening().map(wheel::with).stream());
   }
 
-  private boolean hasRun(Accepted decision, VerificationResult wheel) {
+  private boolean hasRun(AcceptedFinding decision, VerificationResult wheel) {
     return !wheel.isAltered()
         && switch (decision.check()) {
           case QUICK ->
               wheel.screening().isPresent()
-                  || (decision.subject() instanceof Accepted.Cause
+                  || (decision.subject() instanceof AcceptedFinding.Cause
                       && Stream.of(Cause.NO_SDIST, Cause.DIRECT_REFERENCE).anyMatch(wheel::has));
           case REBUILD ->
               !run.coverage().quick()

@@ -3,7 +3,7 @@ package org.asaman.proof.policy;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.formats.config.Accepted;
+import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.WheelOutcome;
@@ -31,7 +31,7 @@ public record DecidedWheel(
   }
 
   /// What is accepted at either link, and by which entry.
-  public Stream<Map.Entry<Objection, Accepted>> accepted() {
+  public Stream<Map.Entry<Objection, AcceptedFinding>> accepted() {
     return decisions().flatMap(one -> one.review().accepted().entrySet().stream());
   }
 }

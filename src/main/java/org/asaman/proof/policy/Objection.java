@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
-import org.asaman.formats.config.Accepted;
-import org.asaman.formats.config.Accepted.Check;
+import org.asaman.formats.config.AcceptedFinding;
+import org.asaman.formats.config.AcceptedFinding.Check;
 import org.asaman.formats.config.PathPattern;
-import org.asaman.formats.config.ResultWord;
+import org.asaman.formats.config.ResultLabel;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.proof.model.Cause;
@@ -34,7 +34,7 @@ import org.asaman.proof.tree.FilePaths;
 /// @param seenIn the wheel or source distribution that has it
 /// @param finding empty for a cause
 public record Objection(
-    Check check, Accepted.Subject subject, String seenIn, Optional<Finding> finding) {
+    Check check, AcceptedFinding.Subject subject, String seenIn, Optional<Finding> finding) {
 
   /// These say nothing against a release's files, so a decision holds for later releases too.
   private static final Set<Reason> OF_PACKAGE =
@@ -60,7 +60,7 @@ public record Objection(
     } else if (!withoutFiles(outcome).isAsGoodAs(require)) {
       all.add(
           switch (outcome) {
-            case Screening _ -> cause(Check.QUICK, ResultWord.TRACED, "", sha256, filename);
+            case Screening _ -> cause(Check.QUICK, ResultLabel.TRACED, "", sha256, filename);
             case NotRun _ when !outcome.causes().isEmpty() ->
                 cause(Check.REBUILD, outcome.causes().getFirst(), "", sha256, filename);
             case NotRun _, RebuildOutcome _ ->
@@ -120,58 +120,58 @@ public record Objection(
 
   /// A finding that an earlier version stored has no digests, so it holds for its archive alone.
   private static Objection of(Check check, Finding finding, String filename, String archive) {
-    Accepted.Subject subject =
+    AcceptedFinding.Subject subject =
         finding
             .identity()
             .map(file -> subject(finding.rule(), file, filename))
-            .orElse(new Accepted.Cause(finding.rule().toString(), finding.member(), archive));
+            .orElse(new AcceptedFinding.Cause(finding.rule().toString(), finding.member(), archive));
     return new Objection(check, subject, filename, Optional.of(finding));
   }
 
   /// A library is accepted by its content and name. Outside the wheel's own folder, a copy of it
   /// could replace that of another package.
-  private static Accepted.Subject subject(Rule rule, Identity file, String wheel) {
+  private static AcceptedFinding.Subject subject(Rule rule, Identity file, String wheel) {
     String project = ProjectName.normalise(wheel.replaceFirst("-.*", ""));
     return BundledLibrary.at(file.path())
         .filter(library ->
             rule == Rule.BUNDLED_LIBRARY
                 && ProjectName.normalise(library.project()).equals(project))
-        .<Accepted.Subject>map(_ ->
-            new Accepted.Cause(
+        .<AcceptedFinding.Subject>map(_ ->
+            new AcceptedFinding.Cause(
                 rule.toString(),
                 BundledLibrary.originalName(FilePaths.name(file.path())),
                 file.sha256()))
-        .orElse(new Accepted.File(file.path(), file.sha256(), file.source()));
+        .orElse(new AcceptedFinding.File(file.path(), file.sha256(), file.source()));
   }
 
   private static Objection cause(
       Check check, Enum<?> id, String detail, String sha256, String seenIn) {
     return new Objection(
-        check, new Accepted.Cause(id.toString(), detail, sha256), seenIn, Optional.empty());
+        check, new AcceptedFinding.Cause(id.toString(), detail, sha256), seenIn, Optional.empty());
   }
 
   /// The name of its rule or cause.
   public String id() {
-    return subject instanceof Accepted.Cause cause
+    return subject instanceof AcceptedFinding.Cause cause
         ? cause.id()
         : finding.orElseThrow().rule().toString();
   }
 
-  public Accepted accept(ProjectName name, String reason) {
-    return new Accepted(name, check, subject, seenIn, reason);
+  public AcceptedFinding accept(ProjectName name, String reason) {
+    return new AcceptedFinding(name, check, subject, seenIn, reason);
   }
 
   /// Whether a pattern covers it. A wildcard takes only what the source lacks, and nothing that
   /// starts with Python.
   public boolean matches(PathPattern pattern) {
-    return subject instanceof Accepted.File(String path, String sha256, String source)
+    return subject instanceof AcceptedFinding.File(String path, String sha256, String source)
         && allowsPattern()
         && (pattern.text().equals(path)
             || (source.isEmpty() && !sha256.isEmpty() && pattern.matches(path)));
   }
 
   public boolean allowsPattern() {
-    return subject instanceof Accepted.File
+    return subject instanceof AcceptedFinding.File
         && check != Check.UPDATE
         && finding
             .filter(

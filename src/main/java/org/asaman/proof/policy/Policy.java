@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.formats.config.ResultWord;
+import org.asaman.formats.config.ResultLabel;
 import org.asaman.formats.config.VerifyConfig;
-import org.asaman.formats.config.VerifySwitch;
+import org.asaman.formats.config.VerifyFlag;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Artifact;
@@ -37,18 +37,18 @@ public record Policy(Result require, VerifyConfig config) {
           Cause.NO_ANSWER, Cause.UNREADABLE, Cause.NOT_IN_INDEX, Cause.OLD_PYTHON, Cause.CHANGED);
 
   /// The policy of the settings; a `require` from the command line overrides theirs.
-  public static Policy of(Optional<ResultWord> require, VerifyConfig config) {
+  public static Policy of(Optional<ResultLabel> require, VerifyConfig config) {
     return new Policy(require.or(config::require).map(Result::of).orElse(Result.COMPILED), config);
   }
 
   public Strictness strictness() {
-    return config.isOn(VerifySwitch.STRICT)
+    return config.isOn(VerifyFlag.STRICT)
         ? Strictness.STRICT
         : require != Result.COMPILED ? Strictness.NOTES_FAIL : Strictness.DEFAULT;
   }
 
   public boolean requiresRepository() {
-    return config.isOn(VerifySwitch.REPOSITORY);
+    return config.isOn(VerifyFlag.REPOSITORY);
   }
 
   public Verification decide(List<VerificationResult> results, Coverage coverage) {
@@ -147,9 +147,9 @@ public record Policy(Result require, VerifyConfig config) {
 
   /// An exception names the wheel's result, or the one that it ranks as.
   private Optional<VerifyConfig.Allowed> exception(VerificationResult wheel) {
-    List<ResultWord> words =
+    List<ResultLabel> words =
         wheel.outcome() instanceof Screening screening
-            ? List.of(screening.word(), rank(screening).word(), ResultWord.DIFFERS)
+            ? List.of(screening.word(), rank(screening).word(), ResultLabel.DIFFERS)
             : List.of(wheel.result().word(), wheel.result().withoutProof().word());
     Artifact file = wheel.artifact();
     Optional<VerifyConfig.Allowed> named =
@@ -160,7 +160,7 @@ public record Policy(Result require, VerifyConfig config) {
   }
 
   private Optional<VerifyConfig.Allowed> exception(
-      Release release, List<ResultWord> words, String sha256) {
+      Release release, List<ResultLabel> words, String sha256) {
     return words.stream()
         .flatMap(word -> config.exception(release, word, sha256).stream())
         .findFirst();
@@ -214,7 +214,7 @@ public record Policy(Result require, VerifyConfig config) {
     if (!open.isVerified()) {
       Optional<VerifyConfig.Allowed> exception =
           exception(
-              release, List.of(open.word(), ResultWord.REPOSITORY_DIFFERS), open.file().sha256());
+              release, List.of(open.word(), ResultLabel.REPOSITORY_DIFFERS), open.file().sha256());
       if (exception.isEmpty()) {
         return new Decision<>(Ruling.FAILS, open, used, review);
       }

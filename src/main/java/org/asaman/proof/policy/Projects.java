@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
-import org.asaman.formats.config.Accepted;
+import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.VerificationResult;
@@ -21,13 +21,13 @@ public record Projects(Policy policy, List<Projects.Own> all) {
   /// @param elsewhere whether an input that the run did not read may install a package
   public record Own(
       Path file,
-      List<Accepted> accepted,
+      List<AcceptedFinding> accepted,
       Predicate<Artifact> lists,
       Predicate<ProjectName> elsewhere) {}
 
   /// The policy for the checks themselves. It has only the decisions that all projects share.
   public Policy shared() {
-    List<Accepted> common = new ArrayList<>(all.getFirst().accepted());
+    List<AcceptedFinding> common = new ArrayList<>(all.getFirst().accepted());
     all.forEach(project -> common.retainAll(Set.copyOf(project.accepted())));
     return new Policy(policy.require(), policy.config().with(common));
   }

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.config.Accepted;
+import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.PathPattern;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
@@ -18,21 +18,21 @@ import org.asaman.proof.model.VerificationResult;
 /// Sorts the objections to a wheel by whether the project has accepted them.
 ///
 /// @param accepted each with the decision that covers it
-public record Review(List<Objection> open, Map<Objection, Accepted> accepted) {
+public record Review(List<Objection> open, Map<Objection, AcceptedFinding> accepted) {
   public static final Review NONE = new Review(List.of(), Map.of());
 
-  static Review of(VerificationResult wheel, List<Objection> objections, List<Accepted> decisions) {
+  static Review of(VerificationResult wheel, List<Objection> objections, List<AcceptedFinding> decisions) {
     if (objections.isEmpty()) {
       return NONE;
     }
     String name = wheel.artifact().project();
-    List<Accepted> own = decisions.stream().filter(one -> one.name().value().equals(name)).toList();
-    Map<Accepted.Subject, List<Accepted>> bySubject =
+    List<AcceptedFinding> own = decisions.stream().filter(one -> one.name().value().equals(name)).toList();
+    Map<AcceptedFinding.Subject, List<AcceptedFinding>> bySubject =
         own.stream().collect(Collectors.groupingBy(one -> withoutSource(one.subject())));
-    List<Accepted> patterns =
-        own.stream().filter(one -> one.subject() instanceof Accepted.Paths).toList();
+    List<AcceptedFinding> patterns =
+        own.stream().filter(one -> one.subject() instanceof AcceptedFinding.Paths).toList();
     List<Objection> open = new ArrayList<>();
-    Map<Objection, Accepted> accepted = new LinkedHashMap<>();
+    Map<Objection, AcceptedFinding> accepted = new LinkedHashMap<>();
     for (Objection objection : objections) {
       Stream.concat(
               bySubject.getOrDefault(withoutSource(objection.subject()), List.of()).stream()
@@ -41,7 +41,7 @@ public record Review(List<Objection> open, Map<Objection, Accepted> accepted) {
                   .filter(one -> !hasLostSdist(wheel, one)),
               patterns.stream()
                   .filter(one ->
-                      one.subject() instanceof Accepted.Paths(PathPattern pattern)
+                      one.subject() instanceof AcceptedFinding.Paths(PathPattern pattern)
                           && objection.matches(pattern)))
           .filter(one -> one.check().holdsFor(objection.check()))
           .findFirst()
@@ -50,26 +50,26 @@ public record Review(List<Objection> open, Map<Objection, Accepted> accepted) {
     return new Review(open, accepted);
   }
 
-  private static Accepted.Subject withoutSource(Accepted.Subject subject) {
-    return subject instanceof Accepted.File(String path, String sha256, _)
-        ? new Accepted.File(path, sha256, "")
+  private static AcceptedFinding.Subject withoutSource(AcceptedFinding.Subject subject) {
+    return subject instanceof AcceptedFinding.File(String path, String sha256, _)
+        ? new AcceptedFinding.File(path, sha256, "")
         : subject;
   }
 
   /// What a build writes may depend on the machine. So a decision on a rebuild holds for its own
   /// release, whatever another rebuild has there.
-  private static boolean isOfSameRebuild(VerificationResult wheel, Accepted decision) {
-    return decision.check() == Accepted.Check.REBUILD
+  private static boolean isOfSameRebuild(VerificationResult wheel, AcceptedFinding decision) {
+    return decision.check() == AcceptedFinding.Check.REBUILD
         && WheelName.tryParse(decision.seenIn())
             .map(WheelName::release)
             .equals(wheel.artifact().release());
   }
 
   /// Whether a release has had a source distribution since the one that was accepted without.
-  private static boolean hasLostSdist(VerificationResult wheel, Accepted decision) {
+  private static boolean hasLostSdist(VerificationResult wheel, AcceptedFinding decision) {
     Optional<Version> accepted = WheelName.tryParse(decision.seenIn()).map(WheelName::version);
-    return decision.subject() instanceof Accepted.Cause cause
-        && cause.id().equals(Accepted.Cause.NO_SDIST)
+    return decision.subject() instanceof AcceptedFinding.Cause cause
+        && cause.id().equals(AcceptedFinding.Cause.NO_SDIST)
         && wheel
             .publication()
             .earlierSdist()

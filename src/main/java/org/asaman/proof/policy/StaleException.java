@@ -3,7 +3,7 @@ package org.asaman.proof.policy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.formats.config.ResultWord;
+import org.asaman.formats.config.ResultLabel;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.requirements.ProjectName;
@@ -94,11 +94,11 @@ public record StaleException(VerifyConfig.Allowed exception, Why why) {
     return switch (exception.result()) {
       case REPOSITORY_DIFFERS, REPOSITORY_UNKNOWN, GENERATED ->
           wheel.outcome() instanceof Screening
-              && wheel.source().word() == ResultWord.REPOSITORY_VERIFIED;
+              && wheel.source().word() == ResultLabel.REPOSITORY_VERIFIED;
       case UNEXPLAINED -> wheel.screening().isPresent() && !unexplained;
       case TRACED -> false;
       default ->
-          !(exception.result() == ResultWord.DIFFERS && unexplained)
+          !(exception.result() == ResultLabel.DIFFERS && unexplained)
               && !wheel.isAltered()
               && wheel.outcome() instanceof RebuildOutcome rebuild
               && rebuild.word() != exception.result();

@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.FileTree;
 
@@ -15,7 +15,7 @@ import org.asaman.proof.tree.FileTree;
 /// @param tools the names of the build requirements
 record Build(
     ProjectFolder folder,
-    Table pyproject,
+    TomlTableReader pyproject,
     String module,
     Set<String> tools,
     Plan plan,

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.formats.python.Node;
+import org.asaman.formats.python.PythonAstNode;
 import org.asaman.formats.python.PythonParser;
 import org.asaman.proof.tree.FilePaths;
 
@@ -155,21 +155,21 @@ public final class BuildCode {
     return COMMENT.matcher(script).replaceAll("");
   }
 
-  private void read(Node script, boolean isEntry) {
-    Set<Node> statements = Collections.newSetFromMap(new IdentityHashMap<>());
-    for (Node node : script.all()) {
-      if (node.kind() == Node.Kind.BLOCK) {
+  private void read(PythonAstNode script, boolean isEntry) {
+    Set<PythonAstNode> statements = Collections.newSetFromMap(new IdentityHashMap<>());
+    for (PythonAstNode node : script.all()) {
+      if (node.kind() == PythonAstNode.Kind.BLOCK) {
         statements.addAll(node.parts());
       }
-      writes |= node.kind() == Node.Kind.CALL && isWriting(node);
+      writes |= node.kind() == PythonAstNode.Kind.CALL && isWriting(node);
       note(node, isEntry, statements.contains(node));
     }
   }
 
-  private static boolean isWriting(Node call) {
-    Node function = call.part(0);
+  private static boolean isWriting(PythonAstNode call) {
+    PythonAstNode function = call.part(0);
     // A plain name may be imported from a module such as `os`.
-    String owner = function.kind() == Node.Kind.ATTRIBUTE ? function.part(0).text() : "os";
+    String owner = function.kind() == PythonAstNode.Kind.ATTRIBUTE ? function.part(0).text() : "os";
     // That of a string takes two arguments, that of a path one.
     if (function.text().equals("replace") && call.parts().size() == 2) {
       return true;
@@ -177,24 +177,24 @@ public final class BuildCode {
     if (function.text().equals("open")) {
       return call.parts().stream()
           .skip(1)
-          .map(argument -> argument.kind() == Node.Kind.KEYWORD ? argument.part(0) : argument)
+          .map(argument -> argument.kind() == PythonAstNode.Kind.KEYWORD ? argument.part(0) : argument)
           .anyMatch(
-              mode -> mode.kind() == Node.Kind.STRING && mode.text().matches("[rbt]*[wax+][bt+]*"));
+              mode -> mode.kind() == PythonAstNode.Kind.STRING && mode.text().matches("[rbt]*[wax+][bt+]*"));
     }
     return !owner.matches("std(out|err)")
         && (WRITES.matcher(function.text()).matches()
             || WRITES.matcher(owner + "." + function.text()).matches());
   }
 
-  private void note(Node node, boolean isEntry, boolean isStatement) {
-    if (node.kind() == Node.Kind.STRING || node.kind() == Node.Kind.FORMAT) {
+  private void note(PythonAstNode node, boolean isEntry, boolean isStatement) {
+    if (node.kind() == PythonAstNode.Kind.STRING || node.kind() == PythonAstNode.Kind.FORMAT) {
       String text = node.text().replaceAll("https?://\\S+", "");
       note(text, words);
       if (!isStatement) {
         literals.add(node.text());
         note(text, mentioned);
       }
-    } else if (node.kind() == Node.Kind.IMPORT && isEntry) {
+    } else if (node.kind() == PythonAstNode.Kind.IMPORT && isEntry) {
       String module = node.part(0).text().replace('.', '/');
       imports(module);
       imported.add(module);

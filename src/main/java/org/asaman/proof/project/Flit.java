@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.wheel.EntryPoints;
 
 /// flit installs one module or package whole, and a folder of external data.
@@ -12,8 +12,8 @@ final class Flit implements Backend {
   @Override
   public Metadata read(Build build) {
     ProjectFolder folder = build.folder();
-    Table flit = build.pyproject().at("tool.flit");
-    Table old = flit.at("metadata");
+    TomlTableReader flit = build.pyproject().at("tool.flit");
+    TomlTableReader old = flit.at("metadata");
     String name =
         build.name().replaceFirst("-stubs$", "").replace('-', '_')
             + (build.name().endsWith("-stubs") ? "-stubs" : "");

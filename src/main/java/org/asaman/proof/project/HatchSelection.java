@@ -12,7 +12,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.tree.FilePaths;
 
 /// The files that hatchling selects for one target. A target's option replaces the general one.
@@ -22,8 +22,8 @@ final class HatchSelection {
           "(^|/)((__pycache__|\\.(venv|git|hg|hatch|tox|nox|ruff_cache|pytest_cache|mypy_cache|pixi))/|\\.(DS_Store|git)$)");
 
   private final ProjectFolder folder;
-  private final Table general;
-  private final Table target;
+  private final TomlTableReader general;
+  private final TomlTableReader target;
   private final List<String> packages;
   private final List<String> only;
   private final boolean nothing;
@@ -36,7 +36,7 @@ final class HatchSelection {
   private final Set<String> reserved = new HashSet<>();
 
   /// @param doubtful whether to select the files too that only some versions do
-  HatchSelection(Build build, Table settings, String kind, boolean doubtful) {
+  HatchSelection(Build build, TomlTableReader settings, String kind, boolean doubtful) {
     this.doubtful = doubtful;
     folder = build.folder();
     general = settings;
@@ -77,7 +77,7 @@ final class HatchSelection {
     }
   }
 
-  private Table owner(String key) {
+  private TomlTableReader owner(String key) {
     return target.has(key) ? target : general;
   }
 

@@ -9,7 +9,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.FileTree;
@@ -25,8 +25,8 @@ final class Hatchling implements Backend {
 
   @Override
   public Metadata read(Build build) {
-    Table file = build.folder().toml("hatch.toml");
-    Table settings = section(file, build.pyproject(), "build");
+    TomlTableReader file = build.folder().toml("hatch.toml");
+    TomlTableReader settings = section(file, build.pyproject(), "build");
     HatchSelection wheel = new HatchSelection(build, settings, "wheel", false);
     Plan plan = build.plan();
     Map<String, String> selected = wheel.selected();
@@ -56,7 +56,7 @@ final class Hatchling implements Backend {
         new Lazy<>(() ->
             new HashSet<>(new HatchSelection(build, settings, "sdist", false).selected().values()));
     plan.unpacked = path -> !packed.get().contains(path);
-    for (Table hooks : List.of(settings.at("hooks"), settings.at("targets.wheel.hooks"))) {
+    for (TomlTableReader hooks : List.of(settings.at("hooks"), settings.at("targets.wheel.hooks"))) {
       hooks.keys().forEach(name -> hook(build, name, hooks.table(name)));
     }
     plan.versionFiles.stream()
@@ -69,7 +69,7 @@ final class Hatchling implements Backend {
       }
       plan.widen(build.folder(), path -> !wheel.isExcludedByName(path));
     }
-    Table hooks = section(file, build.pyproject(), "metadata").at("hooks");
+    TomlTableReader hooks = section(file, build.pyproject(), "metadata").at("hooks");
     if (hooks.has("custom")) {
       build.code().add(hooks.at("custom").textIfAny("path").orElse("hatch_build.py"));
     }
@@ -85,7 +85,7 @@ final class Hatchling implements Backend {
 
   /// General `sources` and `packages` move the files of the sdist too, so that a build of it misses
   /// them. The published wheel then comes from the former layout.
-  private static void installMoved(Build build, Table settings, HatchSelection wheel) {
+  private static void installMoved(Build build, TomlTableReader settings, HatchSelection wheel) {
     FileTree sdist = build.folder().tree;
     TreeMap<String, String> origins =
         new TreeMap<>(new HatchSelection(build, settings, "sdist", false).moved(wheel));
@@ -101,11 +101,11 @@ final class Hatchling implements Backend {
   }
 
   /// A section of `hatch.toml` replaces that of `[tool.hatch]`.
-  static Table section(Table file, Table pyproject, String name) {
+  static TomlTableReader section(TomlTableReader file, TomlTableReader pyproject, String name) {
     return (file.has(name) ? file : pyproject.at("tool.hatch")).at(name);
   }
 
-  private static void hook(Build build, String name, Table hook) {
+  private static void hook(Build build, String name, TomlTableReader hook) {
     Plan plan = build.plan();
     if (PLAIN_HOOKS.contains(name)) {
       hook.textIfAny(name.equals("version") ? "path" : "version-file")
@@ -138,7 +138,7 @@ final class Hatchling implements Backend {
   }
 
   /// What the plug-in hatch-requirements-txt reads.
-  private static Declared<Requires> listed(Build build, Table hook) {
+  private static Declared<Requires> listed(Build build, TomlTableReader hook) {
     Function<String, Stream<Requires>> lines = file -> Requires.lines(build.folder().text(file));
     return Declared.of(
         Stream.concat(

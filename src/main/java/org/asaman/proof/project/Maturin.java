@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.tree.CommitFiles;
 import org.asaman.proof.tree.FilePaths;
 
@@ -19,7 +19,7 @@ final class Maturin implements Backend {
   public Metadata read(Build build) {
     ProjectFolder folder = build.folder();
     Plan plan = build.plan();
-    Table settings = build.pyproject().at("tool.maturin");
+    TomlTableReader settings = build.pyproject().at("tool.maturin");
     List<String> packages = new ArrayList<>(settings.texts("python-packages"));
     boolean inSrc =
         folder.has("rust/Cargo.toml")
@@ -36,13 +36,13 @@ final class Maturin implements Backend {
       manifest = commit.fromTop(manifest);
       packed = commit::packed;
     }
-    Table cargo = folder.toml(manifest);
+    TomlTableReader cargo = folder.toml(manifest);
     Predicate<String> own =
         path ->
             !(folder.tree instanceof CommitFiles commit)
                 || !commit.isOutside(path)
                 || settings.textIfAny("python-source").orElse("").startsWith("..");
-    Table old = cargo.at("package.metadata.maturin");
+    TomlTableReader old = cargo.at("package.metadata.maturin");
     String root =
         settings
             .textIfAny("python-source")
@@ -152,7 +152,7 @@ final class Maturin implements Backend {
                 .matches(path.substring(outer.length())));
   }
 
-  private static Stream<String> patterns(Table settings, String key, String format) {
+  private static Stream<String> patterns(TomlTableReader settings, String key, String format) {
     return settings
         .textsAndTables(
             key,
@@ -167,7 +167,7 @@ final class Maturin implements Backend {
   }
 
   /// The crate's manifest, if the settings name it.
-  static Optional<String> manifest(Table pyproject) {
+  static Optional<String> manifest(TomlTableReader pyproject) {
     return pyproject.at("tool.maturin").textIfAny("manifest-path");
   }
 }

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.asaman.formats.python.PythonTokens;
-import org.asaman.formats.python.Token;
+import org.asaman.formats.python.PythonTokenizer;
+import org.asaman.formats.python.PythonToken;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.tree.FilePaths;
 
@@ -88,11 +88,11 @@ final class Meson implements Backend {
   }
 
   /// The folder that a call installs to, if it is a plain string.
-  private static Optional<String> place(List<Token> call) {
-    int at = call.indexOf(new Token(Token.Kind.NAME, "subdir"));
+  private static Optional<String> place(List<PythonToken> call) {
+    int at = call.indexOf(new PythonToken(PythonToken.Kind.NAME, "subdir"));
     return at >= 0
             && at + 3 < call.size()
-            && call.get(at + 2).kind() == Token.Kind.STRING
+            && call.get(at + 2).kind() == PythonToken.Kind.STRING
             && (call.get(at + 3).is(",") || call.get(at + 3).is(")"))
         ? Optional.of(call.get(at + 2).text())
         : Optional.empty();
@@ -102,21 +102,21 @@ final class Meson implements Backend {
   private static List<Script> read(
       Build build, Script file, Map<String, Plan.Entry> usual, Set<String> listed) {
     String script = file.path();
-    List<Token> tokens = PythonTokens.of(build.folder().text(script));
+    List<PythonToken> tokens = PythonTokenizer.of(build.folder().text(script));
     List<Script> inner = new ArrayList<>();
     Map<String, List<String>> lists = new HashMap<>();
     int conditions = file.conditional() ? 1 : 0;
     for (int i = 0; i + 2 < tokens.size(); i++) {
-      Token token = tokens.get(i);
+      PythonToken token = tokens.get(i);
       conditions += token.is("if") ? 1 : token.is("endif") ? -1 : 0;
-      if (token.kind() == Token.Kind.NAME && tokens.get(i + 1).is("=")) {
+      if (token.kind() == PythonToken.Kind.NAME && tokens.get(i + 1).is("=")) {
         lists.put(token.text(), strings(build, statement(build, tokens, i + 2), lists));
       } else if (tokens.get(i + 1).is("+=") && conditions == (file.conditional() ? 1 : 0)) {
         lists.put(token.text(), strings(build, statement(build, tokens, i), lists));
       } else if (token.is("subdir") && tokens.get(i + 1).is("(")) {
-        Token folder = tokens.get(i + 2);
+        PythonToken folder = tokens.get(i + 2);
         inner.addAll(
-            folder.kind() == Token.Kind.STRING
+            folder.kind() == PythonToken.Kind.STRING
                 ? List.of(
                     new Script(
                         FilePaths.join(FilePaths.folder(script) + folder.text(), SCRIPT),
@@ -124,15 +124,15 @@ final class Meson implements Backend {
                 : file.anyInner(build));
       } else if (tokens.get(i + 1).is("(") && COMPILING.contains(token.text())) {
         build.plan().compiled.unnamed |= !FileRole.isTestOrSample(script);
-        Token name = tokens.get(i + 2);
-        if (token.is("extension_module") && name.kind() == Token.Kind.STRING) {
+        PythonToken name = tokens.get(i + 2);
+        if (token.is("extension_module") && name.kind() == PythonToken.Kind.STRING) {
           place(statement(build, tokens, i + 2))
               .ifPresent(
                   folder -> build.plan().compiled.modules.add(FilePaths.join(folder, name.text())));
         }
       } else if (token.is("install_sources") && !FileRole.isTestOrSample(script)) {
-        List<Token> call = statement(build, tokens, i + 2);
-        int keyword = call.indexOf(new Token(Token.Kind.SIGN, ":"));
+        List<PythonToken> call = statement(build, tokens, i + 2);
+        int keyword = call.indexOf(new PythonToken(PythonToken.Kind.SIGN, ":"));
         Optional<String> place =
             place(call).filter(_ -> call.stream().noneMatch(one -> one.is("preserve_path")));
         for (String name : strings(build, keyword < 0 ? call : call.subList(0, keyword), lists)) {
@@ -158,21 +158,21 @@ final class Meson implements Backend {
     return inner;
   }
 
-  private static List<Token> statement(Build build, List<Token> tokens, int start) {
-    List<Token> statement =
+  private static List<PythonToken> statement(Build build, List<PythonToken> tokens, int start) {
+    List<PythonToken> statement =
         tokens.subList(start, tokens.size()).stream()
-            .takeWhile(token -> token.kind() != Token.Kind.NEWLINE)
+            .takeWhile(token -> token.kind() != PythonToken.Kind.NEWLINE)
             .toList();
     build.folder().spend(100L * statement.size());
     return statement;
   }
 
   private static List<String> strings(
-      Build build, List<Token> tokens, Map<String, List<String>> lists) {
+      Build build, List<PythonToken> tokens, Map<String, List<String>> lists) {
     List<String> strings =
         tokens.stream()
             .flatMap(token ->
-                token.kind() == Token.Kind.STRING
+                token.kind() == PythonToken.Kind.STRING
                     ? Stream.of(token.text())
                     : lists.getOrDefault(token.text(), List.of()).stream())
             .limit(MOST_ARGUMENTS)

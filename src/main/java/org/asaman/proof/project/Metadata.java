@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.SpecifierSet;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.wheel.EntryPoints;
 
 /// What a project declares about itself.
@@ -38,11 +38,11 @@ public record Metadata(
           Declared.unknown());
 
   /// Reads `[project]`. The backend's own settings give what that table leaves dynamic.
-  static Metadata of(Table pyproject, Metadata dynamic) {
+  static Metadata of(TomlTableReader pyproject, Metadata dynamic) {
     if (!pyproject.has("project")) {
       return dynamic;
     }
-    Table project = pyproject.table("project");
+    TomlTableReader project = pyproject.table("project");
     List<String> open = project.texts("dynamic");
 
     Declared<Requires> requirements =

@@ -1,7 +1,7 @@
 package org.asaman.proof.project;
 
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.tree.CommitFiles;
 import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.FileTree;
@@ -15,10 +15,10 @@ public final class PackedLayout {
   private PackedLayout() {}
 
   public static void apply(CommitFiles commit, SdistTree sdist) {
-    Table settings = settings(commit, "pyproject.toml");
+    TomlTableReader settings = settings(commit, "pyproject.toml");
     String backend = settings.at("build-system").textIfAny("build-backend").orElse("");
     if (backend.startsWith("hatchling")) {
-      Table build = Hatchling.section(settings(commit, "hatch.toml"), settings, "build");
+      TomlTableReader build = Hatchling.section(settings(commit, "hatch.toml"), settings, "build");
       (build.at("targets.sdist").has("force-include") ? build.at("targets.sdist") : build)
           .at("force-include").pairs().entrySet().stream()
               .limit(MOST_INCLUDED)
@@ -37,12 +37,12 @@ public final class PackedLayout {
   }
 
   /// Whoever reads the project reports malformed settings.
-  private static Table settings(FileTree files, String path) {
+  private static TomlTableReader settings(FileTree files, String path) {
     String text = files.text(path);
     try {
-      return Table.parse(path, text, "");
+      return TomlTableReader.parse(path, text, "");
     } catch (AsamanException _) {
-      return Table.parse(path, "", "");
+      return TomlTableReader.parse(path, "", "");
     }
   }
 }

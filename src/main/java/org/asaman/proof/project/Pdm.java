@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.tree.FilePaths;
 
 /// pdm-backend collects the files that its patterns name. The more specific pattern wins.
@@ -25,9 +25,9 @@ final class Pdm implements Backend {
   public Metadata read(Build build) {
     ProjectFolder folder = build.folder();
     Plan plan = build.plan();
-    Table pdm = build.pyproject().at("tool.pdm");
+    TomlTableReader pdm = build.pyproject().at("tool.pdm");
     // pdm-pep517 had these options one table higher, and `build` named a script.
-    Table settings = pdm.isTable("build") ? pdm.table("build") : pdm;
+    TomlTableReader settings = pdm.isTable("build") ? pdm.table("build") : pdm;
     List<String> includes = new ArrayList<>(settings.texts("includes"));
     List<String> excludes = new ArrayList<>(settings.texts("excludes"));
     boolean inSrc =
@@ -60,7 +60,7 @@ final class Pdm implements Backend {
         .forEach(path -> plan.install(ProjectFolder.inside(root, path), path, Plan.Need.OPTIONAL));
     collect(folder, includes, excludes, WEIGHT.reversed())
         .forEach(path -> plan.install(ProjectFolder.inside(root, path), path));
-    Table data = settings.at("wheel-data");
+    TomlTableReader data = settings.at("wheel-data");
     for (String scheme : data.keys()) {
       data.textsAndTables(
               scheme,

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.tree.FilePaths;
 
 /// poetry-core reads `[tool.poetry]`. The `setup.py` that its old versions generate says nothing
@@ -18,7 +18,7 @@ final class Poetry implements Backend {
   public Metadata read(Build build) {
     ProjectFolder folder = build.folder();
     Plan plan = build.plan();
-    Table poetry = build.pyproject().at("tool.poetry");
+    TomlTableReader poetry = build.pyproject().at("tool.poetry");
     Map<String, List<String>> included = new TreeMap<>();
     poetry
         .textsAndTables(
@@ -36,9 +36,9 @@ final class Poetry implements Backend {
             .flatMap(pattern -> files(folder, pattern))
             .collect(Collectors.toSet());
     Set<String> wheelOnly = new HashSet<>();
-    List<Table> packages =
+    List<TomlTableReader> packages =
         poetry.tables("packages").stream().filter(entry -> isFor("wheel", entry)).toList();
-    for (Table entry : packages) {
+    for (TomlTableReader entry : packages) {
       String from = entry.textIfAny("from").orElse("");
       files(folder, from + "/" + entry.text("include"))
           .filter(path -> !excluded.contains(path))
@@ -73,7 +73,7 @@ final class Poetry implements Backend {
       }
     });
     plan.unpacked = wheelOnly::contains;
-    Table scripts = poetry.at("scripts");
+    TomlTableReader scripts = poetry.at("scripts");
     scripts.keys().stream()
         .filter(scripts::isTable)
         .map(scripts::table)
@@ -107,7 +107,7 @@ final class Poetry implements Backend {
                     .anyMatch(one -> one.matches("[01](\\..*)?") && versions.contains(one)));
   }
 
-  private static boolean isFor(String format, Table entry) {
+  private static boolean isFor(String format, TomlTableReader entry) {
     return !entry.has("format") || entry.textOrTexts("format").contains(format);
   }
 

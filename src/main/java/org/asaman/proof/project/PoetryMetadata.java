@@ -9,17 +9,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.applock.PoetryConstraint;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.wheel.EntryPoints;
 
 /// The requirements and entry points of `[tool.poetry]`.
 final class PoetryMetadata {
   private PoetryMetadata() {}
 
-  static Metadata read(Table pyproject) {
-    Table poetry = pyproject.at("tool.poetry");
-    Table project = pyproject.at("project");
-    Table all = poetry.at("dependencies");
+  static Metadata read(TomlTableReader pyproject) {
+    TomlTableReader poetry = pyproject.at("tool.poetry");
+    TomlTableReader project = pyproject.at("project");
+    TomlTableReader all = poetry.at("dependencies");
     Map<String, List<String>> extras = new HashMap<>();
     for (String extra : poetry.at("extras").keys()) {
       poetry
@@ -45,7 +45,7 @@ final class PoetryMetadata {
                               .map(one ->
                                   inExtras(detailed(name, one), own, one.isTrue("optional")));
                 }));
-    Table scripts = poetry.at("scripts");
+    TomlTableReader scripts = poetry.at("scripts");
     Declared<String> points =
         Declared.all(scripts.keys().stream().map(name -> script(scripts, name)))
             .plus(Declared.of(EntryPoints.lines(poetry.at("plugins")).toList()));
@@ -78,7 +78,7 @@ final class PoetryMetadata {
                     : points);
   }
 
-  private static Declared<String> script(Table scripts, String name) {
+  private static Declared<String> script(TomlTableReader scripts, String name) {
     Declared<String> targets =
         scripts.isText(name)
             ? Declared.of(List.of(scripts.text(name)))
@@ -87,7 +87,7 @@ final class PoetryMetadata {
   }
 
   /// Only some versions write a script's `extras`, and version 2 ignores a `callable`.
-  private static Declared<String> targets(Table script) {
+  private static Declared<String> targets(TomlTableReader script) {
     if (script.textIfAny("type").equals(Optional.of("file"))) {
       return Declared.of(List.of());
     }
@@ -107,7 +107,7 @@ final class PoetryMetadata {
         List.of());
   }
 
-  private static Declared<Requires> detailed(String name, Table one) {
+  private static Declared<Requires> detailed(String name, TomlTableReader one) {
     if (Stream.of("git", "url", "path", "file").anyMatch(one::has)) {
       return Declared.unknown();
     }
@@ -122,7 +122,7 @@ final class PoetryMetadata {
         List.of(minor.when(python(one, "python_full_version"))), List.of(minor, full), false);
   }
 
-  private static String python(Table dependency, String variable) {
+  private static String python(TomlTableReader dependency, String variable) {
     return PoetryConstraint.ofPython(dependency.textIfAny("python").orElse("*"))
         .alternatives()
         .stream()

@@ -6,11 +6,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.source.sdist.BuildSystem;
+import org.asaman.engine.source.sdist.BuildSystemTable;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.FileTree;
 
@@ -22,7 +22,7 @@ import org.asaman.proof.tree.FileTree;
 public record Project(
     FileTree files,
     Release release,
-    Table pyproject,
+    TomlTableReader pyproject,
     String backend,
     Plan plan,
     Metadata metadata,
@@ -79,10 +79,10 @@ public record Project(
     }
   }
 
-  private static Project read(ProjectFolder folder, Table pyproject) {
-    Table system = pyproject.at("build-system");
-    Table caller =
-        system.textIfAny("build-backend").equals(Optional.of(BuildSystem.OWN_BACKEND))
+  private static Project read(ProjectFolder folder, TomlTableReader pyproject) {
+    TomlTableReader system = pyproject.at("build-system");
+    TomlTableReader caller =
+        system.textIfAny("build-backend").equals(Optional.of(BuildSystemTable.OWN_BACKEND))
             ? pyproject.at("tool.asaman")
             : system;
     String module =
@@ -145,8 +145,8 @@ public record Project(
   }
 
   private static void readScm(Build build) {
-    Table tool = build.pyproject().at("tool");
-    Table scm = tool.at(tool.has("setuptools_scm") ? "setuptools_scm" : "vcs-versioning");
+    TomlTableReader tool = build.pyproject().at("tool");
+    TomlTableReader scm = tool.at(tool.has("setuptools_scm") ? "setuptools_scm" : "vcs-versioning");
     // This path starts at the root of the repository.
     int depth =
         scm.isText("root") ? FilePaths.normal(scm.text("root")).split("\\.\\.", -1).length - 1 : 0;

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.FileTree;
 
@@ -64,8 +64,8 @@ final class ProjectFolder {
     return text;
   }
 
-  Table toml(String path) {
-    return Table.parse(path, text(path), "");
+  TomlTableReader toml(String path) {
+    return TomlTableReader.parse(path, text(path), "");
   }
 
   /// The file at a path, or all files below it.

@@ -8,12 +8,12 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.SpecifierSet;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// One requirement of a project.
 ///
@@ -73,13 +73,13 @@ public record Requires(
   /// The requirements of a table of extras.
   ///
   /// @param reader gives those of one item of an extra's list
-  static Stream<Requires> ofExtras(Table extras, Function<String, Stream<Requires>> reader) {
+  static Stream<Requires> ofExtras(TomlTableReader extras, Function<String, Stream<Requires>> reader) {
     return extras.keys().stream()
         .flatMap(extra ->
             extras.texts(extra).stream().flatMap(reader).map(line -> line.forExtra(extra)));
   }
 
-  static Stream<Requires> ofExtras(Table extras) {
+  static Stream<Requires> ofExtras(TomlTableReader extras) {
     return ofExtras(extras, line -> Stream.of(parse(line)));
   }
 
@@ -98,7 +98,7 @@ public record Requires(
   }
 
   public static Optional<SpecifierSet> specifiers(String text) {
-    return Attempt.parse(() -> SpecifierSet.parse(text));
+    return ExceptionTranslator.parse(() -> SpecifierSet.parse(text));
   }
 
   /// @param key an extra, a marker after a colon, or both

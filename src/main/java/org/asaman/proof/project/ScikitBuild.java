@@ -1,7 +1,7 @@
 package org.asaman.proof.project;
 
 import java.util.stream.Stream;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.tree.FilePaths;
 
@@ -9,8 +9,8 @@ import org.asaman.proof.tree.FilePaths;
 final class ScikitBuild implements Backend {
   @Override
   public Metadata read(Build build) {
-    Table settings = build.pyproject().at("tool.scikit-build");
-    Table wheel = settings.at("wheel");
+    TomlTableReader settings = build.pyproject().at("tool.scikit-build");
+    TomlTableReader wheel = settings.at("wheel");
     Plan plan = build.plan();
     plan.open();
     if (wheel.isTable("packages")) {

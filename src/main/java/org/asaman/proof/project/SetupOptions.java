@@ -10,9 +10,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.python.IniFile;
-import org.asaman.formats.python.Node;
+import org.asaman.formats.python.PythonAstNode;
 import org.asaman.formats.python.PythonParser;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.project.Value.Mapping;
 import org.asaman.proof.project.Value.Text;
 import org.asaman.proof.tree.FilePaths;
@@ -21,7 +21,7 @@ import org.asaman.proof.tree.FilePaths;
 /// and that outweighs `setup.cfg`.
 final class SetupOptions {
   final IniFile config;
-  final Optional<Node> script;
+  final Optional<PythonAstNode> script;
   private final ProjectFolder folder;
   private final Mapping arguments;
   private final Map<String, Value> ofConfig = new HashMap<>();
@@ -30,13 +30,13 @@ final class SetupOptions {
   /// The folders in which a search found packages, where the settings name none.
   final Map<String, String> foundFolders = new HashMap<>();
 
-  SetupOptions(ProjectFolder folder, Table pyproject) {
+  SetupOptions(ProjectFolder folder, TomlTableReader pyproject) {
     this.folder = folder;
     config = IniFile.parse(folder.text("setup.cfg")).orElse(IniFile.EMPTY);
     script = PythonParser.parse(folder.text("setup.py"));
     arguments =
         folder.has("setup.py")
-            ? SetupScript.arguments(script.orElse(new Node(Node.Kind.BLOCK, "", List.of())), folder)
+            ? SetupScript.arguments(script.orElse(new PythonAstNode(PythonAstNode.Kind.BLOCK, "", List.of())), folder)
             : Value.mapping(Map.of());
     // These plug-ins take their options from sections of their own.
     if (arguments.entries().containsKey("pbr") || arguments.entries().containsKey("d2to1")) {
@@ -172,7 +172,7 @@ final class SetupOptions {
             : items);
   }
 
-  private void readProject(Table settings) {
+  private void readProject(TomlTableReader settings) {
     Map.of(
             "py-modules",
             "py_modules",
@@ -188,7 +188,7 @@ final class SetupOptions {
     for (String key :
         List.of("package-dir", "cmdclass", "package-data", "exclude-package-data", "data-files")) {
       String name = key.replace('-', '_');
-      Table table = settings.at(key);
+      TomlTableReader table = settings.at(key);
       Map<String, Value> entries = new LinkedHashMap<>();
       table
           .keys()
@@ -206,7 +206,7 @@ final class SetupOptions {
       ofProject.put("include_package_data", Value.of(settings.isTrue("include-package-data")));
     }
     if (settings.isTable("packages")) {
-      Table find = settings.at("packages.find");
+      TomlTableReader find = settings.at("packages.find");
       ofProject.put(
           "packages",
           find(
@@ -217,14 +217,14 @@ final class SetupOptions {
     } else if (settings.has("packages")) {
       ofProject.put("packages", Value.texts(settings.texts("packages")));
     }
-    Table dynamic = settings.at("dynamic");
+    TomlTableReader dynamic = settings.at("dynamic");
     Map.of("dependencies", "install_requires", "entry-points", "entry_points")
         .forEach((key, name) -> {
           if (dynamic.has(key)) {
             ofProject.put(name, contents(dynamic.at(key).textOrTexts("file")));
           }
         });
-    Table extras = dynamic.at("optional-dependencies");
+    TomlTableReader extras = dynamic.at("optional-dependencies");
     if (!extras.keys().isEmpty()) {
       ofProject.put(
           "extras_require",

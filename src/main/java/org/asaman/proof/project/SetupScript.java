@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.asaman.formats.python.Node;
-import org.asaman.formats.python.Node.Kind;
+import org.asaman.formats.python.PythonAstNode;
+import org.asaman.formats.python.PythonAstNode.Kind;
 import org.asaman.proof.project.Value.Items;
 import org.asaman.proof.project.Value.Mapping;
 import org.asaman.proof.project.Value.Symbol;
@@ -37,7 +37,7 @@ final class SetupScript {
       new HashMap<>(Map.of("__name__", new Text("__main__"), "__file__", new Text("./setup.py")));
   private Map<String, Value> scope = globals;
   private final List<Mapping> calls = new ArrayList<>();
-  private final Set<Node> running = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final Set<PythonAstNode> running = Collections.newSetFromMap(new IdentityHashMap<>());
   private Value returned = Constants.ABSENT;
 
   /// Stands for the conditions under which the current statement runs.
@@ -59,7 +59,7 @@ final class SetupScript {
   }
 
   /// The keyword arguments. If the script cannot be followed, every one is unknown.
-  static Mapping arguments(Node script, ProjectFolder folder) {
+  static Mapping arguments(PythonAstNode script, ProjectFolder folder) {
     SetupScript reader = new SetupScript(folder);
     Mapping all = Value.mapping(Map.of());
     try {
@@ -92,7 +92,7 @@ final class SetupScript {
     }
   }
 
-  private Flow run(Node node) {
+  private Flow run(PythonAstNode node) {
     depth++;
     spend(1);
     Flow flow = statement(node);
@@ -100,10 +100,10 @@ final class SetupScript {
     return flow;
   }
 
-  private Flow statement(Node node) {
+  private Flow statement(PythonAstNode node) {
     switch (node.kind()) {
       case BLOCK -> {
-        for (Node part : node.parts()) {
+        for (PythonAstNode part : node.parts()) {
           Flow flow = run(part);
           if (flow != Flow.NEXT) {
             return flow;
@@ -168,7 +168,7 @@ final class SetupScript {
     return flows.iterator().next();
   }
 
-  private Flow loop(Node node, Supplier<Flow> body) {
+  private Flow loop(PythonAstNode node, Supplier<Flow> body) {
     Object outer = branch;
     boolean mayLeave =
         node.all().stream()
@@ -194,7 +194,7 @@ final class SetupScript {
     return Flow.NEXT;
   }
 
-  private void assign(Node target, Value value) {
+  private void assign(PythonAstNode target, Value value) {
     switch (target.kind()) {
       case NAME -> scope.put(target.text(), value);
       case BLOCK -> assign(target.part(0), value);
@@ -211,7 +211,7 @@ final class SetupScript {
     }
   }
 
-  private Value eval(Node node) {
+  private Value eval(PythonAstNode node) {
     depth++;
     spend(1);
     Value value = expression(node);
@@ -219,7 +219,7 @@ final class SetupScript {
     return value;
   }
 
-  private Value expression(Node node) {
+  private Value expression(PythonAstNode node) {
     return switch (node.kind()) {
       case STRING -> new Text(node.text());
       case NUMBER -> new Symbol(node.text());
@@ -270,7 +270,7 @@ final class SetupScript {
     return scope.getOrDefault(name, globals.getOrDefault(name, new Symbol(name)));
   }
 
-  private Value assignment(Node node) {
+  private Value assignment(PythonAstNode node) {
     Value value = eval(node.parts().getLast());
     if (node.text().isEmpty()) {
       node.parts().subList(0, node.parts().size() - 1).forEach(target -> assign(target, value));
@@ -285,8 +285,8 @@ final class SetupScript {
     return value;
   }
 
-  private Flow comprehend(Node node, int clause, Value made) {
-    Node element = node.part(0);
+  private Flow comprehend(PythonAstNode node, int clause, Value made) {
+    PythonAstNode element = node.part(0);
     if (clause == node.parts().size()) {
       if (element.kind() == Kind.PAIR) {
         builtins.set(made, eval(element.part(0)), eval(element.part(1)));
@@ -308,9 +308,9 @@ final class SetupScript {
     return flow;
   }
 
-  private List<Value> arguments(List<Node> parts) {
+  private List<Value> arguments(List<PythonAstNode> parts) {
     List<Value> values = new ArrayList<>();
-    for (Node part : parts) {
+    for (PythonAstNode part : parts) {
       if (part.kind() != Kind.UNPACK && part.kind() != Kind.KEYWORD) {
         values.add(eval(part));
       } else if (part.text().equals("*")) {
@@ -320,9 +320,9 @@ final class SetupScript {
     return values;
   }
 
-  private Mapping keywords(List<Node> parts) {
+  private Mapping keywords(List<PythonAstNode> parts) {
     Mapping made = new Mapping(new LinkedHashMap<>(), new ArrayList<>(), branch);
-    for (Node part : parts) {
+    for (PythonAstNode part : parts) {
       if (part.kind() == Kind.KEYWORD) {
         made.entries().put(part.text(), eval(part.part(0)));
       } else if (part.kind() == Kind.PAIR) {
@@ -334,11 +334,11 @@ final class SetupScript {
     return made;
   }
 
-  private Value call(Node node) {
-    Node callee = node.part(0);
+  private Value call(PythonAstNode node) {
+    PythonAstNode callee = node.part(0);
     boolean method = callee.kind() == Kind.ATTRIBUTE;
     Value owner = eval(method ? callee.part(0) : callee);
-    List<Node> parts = node.parts().subList(1, node.parts().size());
+    List<PythonAstNode> parts = node.parts().subList(1, node.parts().size());
     List<Value> arguments = arguments(parts);
     Mapping keywords = keywords(parts);
     if (method && owner.options().stream().noneMatch(Symbol.class::isInstance)) {
@@ -348,7 +348,7 @@ final class SetupScript {
         .options().stream()
             .map(function ->
                 switch (function) {
-                  case Value.Procedure(Node definition) when !running.contains(definition) ->
+                  case Value.Procedure(PythonAstNode definition) when !running.contains(definition) ->
                       call(definition, arguments, keywords);
                   case Symbol(String name) when name.matches("(.*\\.)?setup") -> {
                     // Another `setup` is a wrapper, which may pass on anything.
@@ -365,12 +365,12 @@ final class SetupScript {
             .orElseThrow();
   }
 
-  private Value call(Node definition, List<Value> arguments, Mapping keywords) {
+  private Value call(PythonAstNode definition, List<Value> arguments, Mapping keywords) {
     Map<String, Value> own = new HashMap<>(running.isEmpty() ? Map.of() : scope);
     spend(own.size() / 20);
     Deque<Value> rest = new ArrayDeque<>(arguments);
-    for (Node parameter : definition.part(0).parts()) {
-      Node name =
+    for (PythonAstNode parameter : definition.part(0).parts()) {
+      PythonAstNode name =
           parameter.kind() == Kind.UNPACK || parameter.kind() == Kind.PAIR
               ? parameter.part(0)
               : parameter;
@@ -395,7 +395,7 @@ final class SetupScript {
     running.add(definition);
     Flow flow = run(definition.part(1));
     running.remove(definition);
-    List<Node> body = definition.all();
+    List<PythonAstNode> body = definition.all();
     spend(body.size() / 20);
     Value result =
         flow == Flow.RETURN

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.formats.python.Node;
+import org.asaman.formats.python.PythonAstNode;
 import org.asaman.formats.wheel.EntryPoints;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.tree.FilePaths;
@@ -82,27 +82,27 @@ final class Setuptools implements Backend {
     options.script.stream()
         .flatMap(script -> script.all().stream())
         .filter(node ->
-            node.kind() == Node.Kind.STRING && node.text().matches("(?i)[\\w./-]*version[\\w.-]*"))
+            node.kind() == PythonAstNode.Kind.STRING && node.text().matches("(?i)[\\w./-]*version[\\w.-]*"))
         .forEach(node -> files.add(FilePaths.normal(node.text())));
   }
 
   /// A command of the project's own may install a `.pth` file that it names, or spell one out.
-  private static void startFiles(Build build, Node script) {
-    for (Node command :
-        script.all().stream().filter(node -> node.kind() == Node.Kind.CLASS).toList()) {
+  private static void startFiles(Build build, PythonAstNode script) {
+    for (PythonAstNode command :
+        script.all().stream().filter(node -> node.kind() == PythonAstNode.Kind.CLASS).toList()) {
       Map<String, String> constants = new HashMap<>();
-      for (Node node : command.all()) {
+      for (PythonAstNode node : command.all()) {
         build.folder().spend(50);
-        if (node.kind() == Node.Kind.STRING && FileRole.isSiteFile(node.text())) {
+        if (node.kind() == PythonAstNode.Kind.STRING && FileRole.isSiteFile(node.text())) {
           Stream.of(node.text(), "src/" + node.text())
               .filter(build.folder()::has)
               .forEach(path ->
                   build
                       .plan()
                       .install(FilePaths.name(path), FilePaths.normal(path), Plan.Need.OPTIONAL));
-        } else if (node.kind() == Node.Kind.ASSIGN && node.part(0).text().startsWith("_pth_")) {
+        } else if (node.kind() == PythonAstNode.Kind.ASSIGN && node.part(0).text().startsWith("_pth_")) {
           node.all().stream()
-              .filter(part -> part.kind() == Node.Kind.STRING)
+              .filter(part -> part.kind() == PythonAstNode.Kind.STRING)
               .findFirst()
               .ifPresent(text -> constants.put(node.part(0).text(), text.text()));
         }

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.tree.FilePaths;
 
 /// What a project of setuptools declares to compile.
@@ -18,7 +18,7 @@ record SetuptoolsExtensions(Build build, SetupOptions options) {
         .at("tool.setuptools")
         .tables("ext-modules")
         .forEach(module -> compiled.modules.add(module.text("name").replace('.', '/')));
-    Table rust = build.pyproject().at("tool.setuptools-rust");
+    TomlTableReader rust = build.pyproject().at("tool.setuptools-rust");
     compiled.unnamed =
         rust.has("ext-modules")
             || rust.has("bins")

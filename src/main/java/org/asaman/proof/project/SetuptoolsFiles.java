@@ -13,7 +13,7 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.formats.python.Node;
+import org.asaman.formats.python.PythonAstNode;
 import org.asaman.proof.project.Plan.Need;
 import org.asaman.proof.tree.CommitFiles;
 import org.asaman.proof.tree.FilePaths;
@@ -192,7 +192,7 @@ final class SetuptoolsFiles {
             && options.script.stream()
                 .flatMap(script -> script.all().stream())
                 .anyMatch(node ->
-                    node.kind() == Node.Kind.ATTRIBUTE && node.text().equals("package_data"));
+                    node.kind() == PythonAstNode.Kind.ATTRIBUTE && node.text().equals("package_data"));
     packages.forEach((source, name) -> {
       // setuptools 69 began to add type information.
       Map<String, Need> own =

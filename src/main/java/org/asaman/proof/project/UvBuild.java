@@ -3,13 +3,13 @@ package org.asaman.proof.project;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// uv's backend installs its modules whole, and folders of data.
 final class UvBuild implements Backend {
   @Override
   public Metadata read(Build build) {
-    Table settings = build.pyproject().at("tool.uv.build-backend");
+    TomlTableReader settings = build.pyproject().at("tool.uv.build-backend");
     boolean defaults = !settings.has("default-excludes") || settings.isTrue("default-excludes");
     List<Glob> excluded =
         Stream.of(

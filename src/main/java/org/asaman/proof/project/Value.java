@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.python.Node;
+import org.asaman.formats.python.PythonAstNode;
 
 /// What an expression of `setup.py` may be, as far as that is known without running it.
 sealed interface Value {
@@ -28,7 +28,7 @@ sealed interface Value {
 
   record OneOf(List<Value> options) implements Value {}
 
-  record Procedure(Node definition) implements Value {}
+  record Procedure(PythonAstNode definition) implements Value {}
 
   /// An extension module, or the call of a compiler.
   record Compiles(String kind, Value name, Value sources) implements Value {}

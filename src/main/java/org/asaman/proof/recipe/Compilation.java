@@ -12,11 +12,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.source.crates.Crate;
-import org.asaman.engine.source.crates.WantedCrates;
+import org.asaman.engine.source.crates.CrateVersionConstraints;
 import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.build.rebuild.RecipeBuilds;
-import org.asaman.engine.source.sdist.CargoFiles;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 
 /// How a rebuild imitates the publisher's compiler. The values come from a published file or a
@@ -112,7 +112,7 @@ public record Compilation(
   }
 
   /// Lists the crates that a build has chosen, so that the next one takes the same.
-  public Compilation withCratesOf(RecipeBuilds.Made made, CargoFiles cargo) {
+  public Compilation withCratesOf(RecipeRebuilder.Made made, CargoFilePaths cargo) {
     return cargo.lacksLock()
         ? with(
             made.crates().stream()
@@ -134,9 +134,9 @@ public record Compilation(
   /// Adds the compiler's settings to a build.
   ///
   /// @param asOf the moment of the publisher's build
-  public BuildVariant applyTo(BuildVariant plain, CargoFiles cargo, Optional<Instant> asOf) {
+  public BuildVariant applyTo(BuildVariant plain, CargoFilePaths cargo, Optional<Instant> asOf) {
     BuildVariant variant =
-        cargo.lacksLock() ? plain.with(new WantedCrates(crateVersions, asOf)) : plain;
+        cargo.lacksLock() ? plain.with(new CrateVersionConstraints(crateVersions, asOf)) : plain;
     Map<String, String> facts = new TreeMap<>();
     Map.of("source", source, "headers", headers, "crates", crates, "python", python)
         .forEach((name, value) -> value.ifPresent(text -> facts.put(name, text)));

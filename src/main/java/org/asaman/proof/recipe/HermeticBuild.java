@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.build.rebuild.RecipeBuilds;
-import org.asaman.engine.service.request.Settings;
-import org.asaman.engine.toolchain.Repair;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
@@ -28,8 +28,8 @@ public record HermeticBuild(
   public HermeticBuild {
     Recipe.check(PinnedToolchain.parse(toolchain, packages).spec().python(), ".+");
     switches.forEach(PackagePins::checked);
-    Recipe.check(platform, Repair.AUTO + "|" + Imitation.PLATFORM);
-    if (epoch < 0 || epoch > Settings.LAST_EPOCH) {
+    Recipe.check(platform, WheelRepairSettings.AUTO + "|" + Imitation.PLATFORM);
+    if (epoch < 0 || epoch > BuildSettings.LAST_EPOCH) {
       throw new IllegalArgumentException("no wheel has that time");
     }
   }
@@ -38,15 +38,15 @@ public record HermeticBuild(
     return PinnedToolchain.parse(toolchain, packages);
   }
 
-  public RecipeBuilds.Made build(
-      RecipeBuilds builds, SourcePackage source, RecipeBuilds.Tools tools)
+  public RecipeRebuilder.Made build(
+      RecipeRebuilder builds, SourcePackage source, RecipeRebuilder.Tools tools)
       throws InterruptedException {
     return builds
         .hermetic(pinned(), epoch)
         .release(
             source.with(new PackagePins(List.of(), switches)),
             tools,
-            new Repair(Optional.of(platform), strip));
+            new WheelRepairSettings(Optional.of(platform), strip));
   }
 
   /// The line of a report that shows what the source chose.

@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.build.frontend.BuildVariant;
-import org.asaman.engine.build.rebuild.RecipeBuilds;
-import org.asaman.engine.service.request.Settings;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.source.sdist.SdistListing;
 import org.asaman.engine.toolchain.conda.PackagePins;
 
@@ -71,7 +71,7 @@ public record Imitation(
     mypyc.forEach(path -> Recipe.check(path, MODULE));
     switches.forEach(name -> Recipe.check(name, PackagePins.SWITCH));
     options.forEach(option -> Recipe.check(option, OPTION));
-    if (canonicalTime.filter(time -> time < 0 || time > Settings.LAST_EPOCH).isPresent()) {
+    if (canonicalTime.filter(time -> time < 0 || time > BuildSettings.LAST_EPOCH).isPresent()) {
       throw new IllegalArgumentException("no wheel has that time");
     }
     Recipe.check(umask, "0[0-7]{2}");
@@ -86,7 +86,7 @@ public record Imitation(
 
   /// The build that pip makes: the files keep the modes and times of the sdist.
   public static Imitation ofInstaller() {
-    return plain(Settings.DEFAULT_EPOCH, SourceFiles.FILTERED, Optional.empty());
+    return plain(BuildSettings.DEFAULT_EPOCH, SourceFiles.FILTERED, Optional.empty());
   }
 
   private static Imitation plain(long epoch, SourceFiles files, Optional<Long> canonicalTime) {
@@ -140,16 +140,16 @@ public record Imitation(
   ///
   /// @param listing gives the source's files their modes and times
   /// @param asOf the moment of the publisher's build
-  public RecipeBuilds.Made build(
-      RecipeBuilds builds,
+  public RecipeRebuilder.Made build(
+      RecipeRebuilder builds,
       SourcePackage source,
       SdistListing listing,
-      RecipeBuilds.Tools tools,
+      RecipeRebuilder.Tools tools,
       Optional<Instant> asOf,
       Optional<Compilation> compilation)
       throws InterruptedException {
     BuildVariant variant = variant(source, listing);
-    RecipeBuilds.Made made =
+    RecipeRebuilder.Made made =
         compilation
             .flatMap(Compilation::pinned)
             .map(builds::with)
@@ -163,10 +163,10 @@ public record Imitation(
 
   /// Refuses tools that neither the source nor this way of building needs.
   public void check(
-      RecipeBuilds builds,
+      RecipeRebuilder builds,
       SourcePackage source,
       SdistListing listing,
-      RecipeBuilds.Tools.Exact tools)
+      RecipeRebuilder.Tools.Exact tools)
       throws InterruptedException {
     builds.check(source, tools, neededTools(source), variant(source, listing));
   }
@@ -221,7 +221,7 @@ public record Imitation(
               .withVariable(
                   "CPPFLAGS",
                   "-ffile-prefix-map="
-                      + RecipeBuilds.sourceFolder(source)
+                      + RecipeRebuilder.sourceFolder(source)
                       + "="
                       + folder.orElse(FOLDERS.getFirst()));
     }

@@ -10,11 +10,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.buildenv.resolver.BuildPin;
-import org.asaman.engine.buildenv.resolver.ToolWheel;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.build.rebuild.RecipeBuilds;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.engine.source.sdist.SdistListing;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -85,7 +85,7 @@ public record Recipe(
       check(sha256, "[0-9a-f]{64}");
     }
 
-    public static Tool of(ToolWheel wheel) {
+    public static Tool of(BuildToolWheel wheel) {
       return new Tool(
           wheel.name().toString(),
           wheel.version().toString(),
@@ -97,9 +97,9 @@ public record Recipe(
       return name + "==" + version;
     }
 
-    public BuildPin pin() {
+    public PinnedBuildRequirement pin() {
       List<Hash> hashes = List.of(Hash.sha256(sha256));
-      return new BuildPin(ProjectName.of(name), Version.parse(version), hashes);
+      return new PinnedBuildRequirement(ProjectName.of(name), Version.parse(version), hashes);
     }
   }
 
@@ -176,8 +176,8 @@ public record Recipe(
   }
 
   /// Builds a source in this way, with these tools.
-  public RecipeBuilds.Made build(
-      RecipeBuilds builds, SourcePackage source, SdistListing listing, RecipeBuilds.Tools with)
+  public RecipeRebuilder.Made build(
+      RecipeRebuilder builds, SourcePackage source, SdistListing listing, RecipeRebuilder.Tools with)
       throws InterruptedException {
     return hermetic.isPresent()
         ? hermetic
@@ -190,13 +190,13 @@ public record Recipe(
   }
 
   /// Its own tools; `from` names the recipe in messages.
-  public RecipeBuilds.Tools.Exact exactTools(Path from) {
-    return new RecipeBuilds.Tools.Exact(tools.stream().map(Tool::pin).toList(), from);
+  public RecipeRebuilder.Tools.Exact exactTools(Path from) {
+    return new RecipeRebuilder.Tools.Exact(tools.stream().map(Tool::pin).toList(), from);
   }
 
   /// The versions of its tools, for a build that may need others too.
-  public RecipeBuilds.Tools.Resolved versions(Instant unlessDated) {
-    return new RecipeBuilds.Tools.Resolved(
+  public RecipeRebuilder.Tools.Resolved versions(Instant unlessDated) {
+    return new RecipeRebuilder.Tools.Resolved(
         tools.stream().map(Tool::requirement).toList(), asOf.orElse(unlessDated));
   }
 }

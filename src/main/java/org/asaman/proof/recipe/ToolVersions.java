@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.build.rebuild.RecipeBuilds;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.requirements.Requirement;
 
@@ -14,8 +14,8 @@ import org.asaman.formats.requirements.Requirement;
 public final class ToolVersions {
   private ToolVersions() {}
 
-  public static SourcePackage constrain(SourcePackage source, RecipeBuilds.Tools tools) {
-    return tools instanceof RecipeBuilds.Tools.Resolved resolved
+  public static SourcePackage constrain(SourcePackage source, RecipeRebuilder.Tools tools) {
+    return tools instanceof RecipeRebuilder.Tools.Resolved resolved
         ? source.with(
             source
                 .installer()
@@ -24,10 +24,10 @@ public final class ToolVersions {
   }
 
   /// What is installed beside the source's requirements: the user's tools, and those `allowed`.
-  static RecipeBuilds.Tools added(
-      SourcePackage source, RecipeBuilds.Tools tools, Set<String> allowed) {
-    return tools instanceof RecipeBuilds.Tools.Resolved(List<String> pins, Instant asOf)
-        ? new RecipeBuilds.Tools.Resolved(
+  static RecipeRebuilder.Tools added(
+      SourcePackage source, RecipeRebuilder.Tools tools, Set<String> allowed) {
+    return tools instanceof RecipeRebuilder.Tools.Resolved(List<String> pins, Instant asOf)
+        ? new RecipeRebuilder.Tools.Resolved(
             Stream.concat(
                     source.config().extraBuildRequires().stream(),
                     pins.stream()

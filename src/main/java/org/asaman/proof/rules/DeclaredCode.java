@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.wheel.Tag;
+import org.asaman.formats.wheel.WheelTag;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.project.Compiled;
 import org.asaman.proof.project.Plan;
@@ -39,7 +39,7 @@ public final class DeclaredCode implements FileRule {
     Compiled compiled = plan.compiled();
     if (!compiled.anything()
         || FileRole.runsAtStart(path)
-        || sides.wheel.orElseThrow().tags().stream().anyMatch(Tag::isAnyPlatform)) {
+        || sides.wheel.orElseThrow().tags().stream().anyMatch(WheelTag::isAnyPlatform)) {
       return false;
     }
     boolean named = FilePaths.module(path).filter(compiled::hasModule).isPresent();

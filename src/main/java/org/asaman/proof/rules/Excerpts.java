@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.proof.model.Excerpt;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
@@ -68,7 +68,7 @@ public final class Excerpts {
       return Optional.empty();
     }
     // Python runs the other lines of a .pth file that holds a NUL byte.
-    return Attempt.read(finding.member(), () -> source.firstBytes(finding.member(), count))
+    return ExceptionTranslator.read(finding.member(), () -> source.firstBytes(finding.member(), count))
         .filter(bytes ->
             (FileRole.isSiteFile(finding.member()) && finding.role() == FileRole.STARTUP)
                 || Content.text(bytes).indexOf(0) < 0);

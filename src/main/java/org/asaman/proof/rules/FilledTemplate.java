@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.formats.python.PythonTokens;
-import org.asaman.formats.python.Token;
+import org.asaman.formats.python.PythonTokenizer;
+import org.asaman.formats.python.PythonToken;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.tree.Content;
 import org.asaman.proof.tree.FilePaths;
@@ -83,11 +83,11 @@ final class FilledTemplate implements FileRule {
       return false;
     }
     try {
-      List<Token> expected = PythonTokens.of(template);
-      Iterator<Token> found = PythonTokens.of(text).iterator();
+      List<PythonToken> expected = PythonTokenizer.of(template);
+      Iterator<PythonToken> found = PythonTokenizer.of(text).iterator();
       int at = 0;
       while (at < expected.size() && found.hasNext()) {
-        Token token = expected.get(at);
+        PythonToken token = expected.get(at);
         boolean bare = token.is("@") && at + 2 < expected.size() && expected.get(at + 2).is("@");
         if (!(bare ? isLiteral(found.next()) : isSame(token, found.next()))) {
           return false;
@@ -100,15 +100,15 @@ final class FilledTemplate implements FileRule {
     }
   }
 
-  private static boolean isLiteral(Token token) {
-    return token.kind() == Token.Kind.STRING
-        || (token.kind() == Token.Kind.NUMBER && token.text().matches("\\d+(\\.\\d+)?"))
+  private static boolean isLiteral(PythonToken token) {
+    return token.kind() == PythonToken.Kind.STRING
+        || (token.kind() == PythonToken.Kind.NUMBER && token.text().matches("\\d+(\\.\\d+)?"))
         || Stream.of("True", "False", "None").anyMatch(token::is);
   }
 
-  private static boolean isSame(Token expected, Token found) {
-    return expected.kind() == Token.Kind.STRING
-        ? found.kind() == Token.Kind.STRING
+  private static boolean isSame(PythonToken expected, PythonToken found) {
+    return expected.kind() == PythonToken.Kind.STRING
+        ? found.kind() == PythonToken.Kind.STRING
             && fits(expected.text(), found.text(), Pattern.compile("(?s).*"))
         : expected.equals(found) && !RUNS_STRINGS.contains(expected.text());
   }

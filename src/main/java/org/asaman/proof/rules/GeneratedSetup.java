@@ -10,8 +10,8 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.python.Node;
-import org.asaman.formats.python.Node.Kind;
+import org.asaman.formats.python.PythonAstNode;
+import org.asaman.formats.python.PythonAstNode.Kind;
 import org.asaman.formats.python.PythonParser;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.project.Metadata;
@@ -47,15 +47,15 @@ final class GeneratedSetup implements FileRule {
   }
 
   /// Empty unless the script is an import, assignments and one call.
-  private static Optional<Map<String, Node>> arguments(List<Node> statements) {
+  private static Optional<Map<String, PythonAstNode>> arguments(List<PythonAstNode> statements) {
     if (statements.size() < 2
         || statements.getFirst().kind() != Kind.IMPORT
         || !(statements.getFirst().text() + " " + statements.getFirst().part(0).text())
             .matches("setup (setuptools|distutils\\.core)\\.setup")) {
       return Optional.empty();
     }
-    Map<String, Node> names = new HashMap<>();
-    for (Node statement : statements.subList(1, statements.size() - 1)) {
+    Map<String, PythonAstNode> names = new HashMap<>();
+    for (PythonAstNode statement : statements.subList(1, statements.size() - 1)) {
       if (statement.kind() != Kind.ASSIGN
           || !statement.text().isEmpty()
           || statement.parts().size() != 2
@@ -67,16 +67,16 @@ final class GeneratedSetup implements FileRule {
         return Optional.empty();
       }
     }
-    Node call = statements.getLast();
+    PythonAstNode call = statements.getLast();
     if (call.kind() != Kind.CALL
         || call.part(0).kind() != Kind.NAME
         || !call.part(0).text().equals("setup")) {
       return Optional.empty();
     }
-    UnaryOperator<Node> value =
+    UnaryOperator<PythonAstNode> value =
         node -> node.kind() == Kind.NAME ? names.getOrDefault(node.text(), node) : node;
-    Map<String, Node> arguments = new HashMap<>();
-    for (Node argument : call.parts().subList(1, call.parts().size())) {
+    Map<String, PythonAstNode> arguments = new HashMap<>();
+    for (PythonAstNode argument : call.parts().subList(1, call.parts().size())) {
       if (argument.kind() == Kind.KEYWORD) {
         arguments.put(argument.text(), value.apply(argument.part(0)));
       } else if (argument.kind() == Kind.UNPACK
@@ -98,7 +98,7 @@ final class GeneratedSetup implements FileRule {
   }
 
   /// Whoever runs the script by hand must get nothing that the commit does not declare.
-  private static boolean isDeclared(Sides sides, String key, Node value) {
+  private static boolean isDeclared(Sides sides, String key, PythonAstNode value) {
     if (!KEYS.matcher(key).matches()
         || !(value.all().stream().allMatch(node -> CONSTANT.contains(node.kind()))
             || (value.kind() == Kind.NAME && value.text().equals("None")))) {
@@ -111,7 +111,7 @@ final class GeneratedSetup implements FileRule {
                 : Stream.of(value))
             .flatMap(node -> node.all().stream())
             .filter(node -> node.kind() == Kind.STRING)
-            .map(Node::text);
+            .map(PythonAstNode::text);
     return switch (key) {
       case "install_requires", "extras_require" ->
           strings

@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.problem.Printable;
-import org.asaman.formats.python.PythonTokens;
-import org.asaman.formats.python.Token;
+import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.python.PythonTokenizer;
+import org.asaman.formats.python.PythonToken;
 import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.FileTree;
 
@@ -77,7 +77,7 @@ final class Imports {
       String text = modules.text(path);
       if (text.contains(word)) {
         try {
-          names(PythonTokens.of(text), word).stream()
+          names(PythonTokenizer.of(text), word).stream()
               .filter(name -> name.contains(word))
               .forEach(found::add);
         } catch (IllegalArgumentException _) {
@@ -89,16 +89,16 @@ final class Imports {
   }
 
   /// The full names that a module imports, and each attribute that it takes of the word.
-  private static List<String> names(List<Token> tokens, String word) {
+  private static List<String> names(List<PythonToken> tokens, String word) {
     List<String> names = new ArrayList<>();
     StringBuilder name = new StringBuilder();
     String from = "";
     boolean importing = false;
     for (int i = 0; i + 1 < tokens.size(); i++) {
-      Token token = tokens.get(i);
-      boolean ends = token.kind() == Token.Kind.NEWLINE || token.is(";");
+      PythonToken token = tokens.get(i);
+      boolean ends = token.kind() == PythonToken.Kind.NEWLINE || token.is(";");
       if (token.is("import") || token.is("from")) {
-        from = name.toString().contains(word) ? Printable.cut(name.toString(), 300) + "." : "";
+        from = name.toString().contains(word) ? PrintableText.cut(name.toString(), 300) + "." : "";
         importing = token.is("import");
         name.setLength(0);
       } else if (ends || token.is(",") || token.is("as")) {
@@ -107,7 +107,7 @@ final class Imports {
         }
         importing &= !ends;
         name.setLength(0);
-      } else if (token.kind() == Token.Kind.NAME || token.is(".") || token.is("*")) {
+      } else if (token.kind() == PythonToken.Kind.NAME || token.is(".") || token.is("*")) {
         name.append(token.text());
       }
       if (i + 2 < tokens.size()

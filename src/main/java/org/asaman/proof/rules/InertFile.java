@@ -3,7 +3,7 @@ package org.asaman.proof.rules;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.formats.archive.FileNames;
+import org.asaman.formats.archive.FileNameNormalizer;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.project.Plan;
 import org.asaman.proof.tree.Content;
@@ -43,7 +43,7 @@ public final class InertFile {
     if (sides.link != Link.SOURCE && !info.isEmpty()) {
       // pkg_resources runs what is in `scripts`.
       return !InfoFiles.isReadByInstallers(info)
-          && !FileNames.fold(info).startsWith("scripts/")
+          && !FileNameNormalizer.fold(info).startsWith("scripts/")
           && isText(sides, path);
     }
     return sides.isAdded(path)

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.asaman.formats.requirements.MetadataHeaders;
-import org.asaman.formats.wheel.WheelMetadata;
+import org.asaman.formats.wheel.WheelMetadataReader;
 import org.asaman.proof.tree.Content;
 import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.FileTree;
@@ -46,7 +46,7 @@ final class InfoFiles {
         && sides
             .found
             .content(path, FileTree.MOST_METADATA)
-            .flatMap(WheelMetadata::recordedPaths)
+            .flatMap(WheelMetadataReader::recordedPaths)
             .filter(rows -> rows.stream().allMatch(row -> isOwn(wheel, row.replace('\\', '/'))))
             .isPresent();
   }

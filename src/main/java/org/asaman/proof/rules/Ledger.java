@@ -12,7 +12,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.Printable;
+import org.asaman.formats.problem.PrintableText;
 import org.asaman.proof.compare.TextLines;
 import org.asaman.proof.model.Difference;
 import org.asaman.proof.model.Fact;
@@ -214,6 +214,6 @@ public final class Ledger {
   }
 
   public static String shown(String fact) {
-    return Printable.of(Printable.cut(fact.strip(), MOST_FACT));
+    return PrintableText.of(PrintableText.cut(fact.strip(), MOST_FACT));
   }
 }

@@ -3,8 +3,8 @@ package org.asaman.proof.rules;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.asaman.formats.python.PythonTokens;
-import org.asaman.formats.python.Token;
+import org.asaman.formats.python.PythonTokenizer;
+import org.asaman.formats.python.PythonToken;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.tree.FilePaths;
 
@@ -29,10 +29,10 @@ final class LeftOutFile {
     }
     try {
       List<String> words =
-          PythonTokens.of(sides.expected.text(path)).stream()
-              .dropWhile(token -> token.kind() == Token.Kind.STRING)
+          PythonTokenizer.of(sides.expected.text(path)).stream()
+              .dropWhile(token -> token.kind() == PythonToken.Kind.STRING)
               .map(token ->
-                  token.kind() == Token.Kind.STRING ? "'" + token.text() + "'" : token.text())
+                  token.kind() == PythonToken.Kind.STRING ? "'" + token.text() + "'" : token.text())
               .filter(word -> !word.isEmpty())
               .toList();
       return words.isEmpty()

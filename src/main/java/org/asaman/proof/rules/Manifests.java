@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.tree.CommitFiles;
 import org.asaman.proof.tree.FilePaths;
 import org.jspecify.annotations.Nullable;
@@ -125,7 +125,7 @@ final class Manifests implements FileRule {
   }
 
   private static Map<List<String>, Object> leaves(String path, byte[] content) {
-    return Table.parse(path, new String(content, UTF_8), "").leaves();
+    return TomlTableReader.parse(path, new String(content, UTF_8), "").leaves();
   }
 
   /// No backend adds a comment.

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.formats.archive.FileNames;
+import org.asaman.formats.archive.FileNameNormalizer;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Fact;
@@ -125,9 +125,9 @@ public final class Sides {
   /// judge that.
   boolean isDisguised(String path) {
     return isAdded(path)
-        && (Stream.of(path.split("/")).anyMatch(FileNames::mayMeanAnother)
+        && (Stream.of(path.split("/")).anyMatch(FileNameNormalizer::mayMeanAnother)
             || withFolders(path)
-                .anyMatch(place -> spelledTwice.get().contains(FileNames.fold(place))));
+                .anyMatch(place -> spelledTwice.get().contains(FileNameNormalizer.fold(place))));
   }
 
   private Set<String> spelledTwice() {
@@ -135,7 +135,7 @@ public final class Sides {
     return found.paths().stream()
         .flatMap(Sides::withFolders)
         .distinct()
-        .map(FileNames::fold)
+        .map(FileNameNormalizer::fold)
         .filter(place -> !seen.add(place))
         .collect(Collectors.toSet());
   }

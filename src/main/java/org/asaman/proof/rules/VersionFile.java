@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.python.Node;
+import org.asaman.formats.python.PythonAstNode;
 import org.asaman.formats.python.PythonParser;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.model.FileRole;
@@ -114,8 +114,8 @@ final class VersionFile implements FileRule {
     Stream<String> docstrings =
         PythonParser.parse(text).stream()
             .flatMap(script -> script.parts().stream())
-            .filter(statement -> statement.kind() == Node.Kind.STRING)
-            .map(Node::text);
+            .filter(statement -> statement.kind() == PythonAstNode.Kind.STRING)
+            .map(PythonAstNode::text);
     return Stream.concat(comments, docstrings)
         .filter(free -> !old.contains(free))
         .anyMatch(LIKE_CODE.asPredicate());

@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import org.asaman.formats.python.Node;
+import org.asaman.formats.python.PythonAstNode;
 import org.asaman.formats.python.PythonParser;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.model.FileRole;
@@ -33,7 +33,7 @@ final class VersionModule implements FileRule {
 
   @Override
   public boolean explains(Sides sides, String path) {
-    Optional<Map<String, Node>> found =
+    Optional<Map<String, PythonAstNode>> found =
         Optional.of(path)
             .filter(_ -> path.endsWith(".py") && !FileRole.runsAtStart(FilePaths.name(path)))
             .flatMap(_ -> sides.found.content(path, MOST_BYTES))
@@ -48,7 +48,7 @@ final class VersionModule implements FileRule {
         : mayAdd(sides, path, found.get());
   }
 
-  private static boolean mayAdd(Sides sides, String path, Map<String, Node> found) {
+  private static boolean mayAdd(Sides sides, String path, Map<String, PythonAstNode> found) {
     Plan plan = sides.project().plan();
     boolean named = VersionFile.isNamed(sides, path);
     if (sides.link == Link.SOURCE) {
@@ -71,12 +71,12 @@ final class VersionModule implements FileRule {
   }
 
   /// Only what describes the build may change, and no name that another module uses may go.
-  private static boolean mayReplace(Sides sides, String path, Map<String, Node> found) {
-    Optional<Node> old = sides.expected.content(path).flatMap(VersionModule::script);
+  private static boolean mayReplace(Sides sides, String path, Map<String, PythonAstNode> found) {
+    Optional<PythonAstNode> old = sides.expected.content(path).flatMap(VersionModule::script);
     if (old.isEmpty() || !(VersionFile.isNamed(sides, path) || sides.project().plan().isOpen())) {
       return false;
     }
-    Optional<Map<String, Node>> before = literals(old.get());
+    Optional<Map<String, PythonAstNode>> before = literals(old.get());
     if (before.isPresent()) {
       return before.get().keySet().stream().anyMatch(VersionModule::isVersionName)
           && found.keySet().containsAll(before.get().keySet())
@@ -91,16 +91,16 @@ final class VersionModule implements FileRule {
         && sides.project().plan().isOpen()
         && sides.project().code().names(FilePaths.name(path))
         && found.keySet().stream().allMatch(DESCRIBES.asMatchPredicate())
-        && old.get().parts().stream().noneMatch(statement -> statement.kind() == Node.Kind.CALL)
+        && old.get().parts().stream().noneMatch(statement -> statement.kind() == PythonAstNode.Kind.CALL)
         && sides.imports.get().takenFrom(path).stream()
             .filter(name -> !found.containsKey(name))
             .noneMatch(bound(old.get())::contains);
   }
 
   /// The names that a module sets, and `*`.
-  private static Set<String> bound(Node script) {
+  private static Set<String> bound(PythonAstNode script) {
     Set<String> names = new HashSet<>(Set.of("*"));
-    for (Node node : script.all()) {
+    for (PythonAstNode node : script.all()) {
       switch (node.kind()) {
         case ASSIGN ->
             node.parts()
@@ -114,7 +114,7 @@ final class VersionModule implements FileRule {
     return names;
   }
 
-  private static Optional<Node> script(byte[] content) {
+  private static Optional<PythonAstNode> script(byte[] content) {
     return PythonParser.parse(new String(content, UTF_8));
   }
 
@@ -122,11 +122,11 @@ final class VersionModule implements FileRule {
     return name.matches("(?i)_*(full_)?version(_str(ing)?)?_*");
   }
 
-  private static boolean statesVersion(Map<String, Node> names, Version version) {
+  private static boolean statesVersion(Map<String, PythonAstNode> names, Version version) {
     List<Optional<Version>> stated =
         names.entrySet().stream()
             .filter(entry ->
-                isVersionName(entry.getKey()) && entry.getValue().kind() == Node.Kind.STRING)
+                isVersionName(entry.getKey()) && entry.getValue().kind() == PythonAstNode.Kind.STRING)
             .map(entry -> Version.tryParse(entry.getValue().text()))
             .distinct()
             .toList();
@@ -137,13 +137,13 @@ final class VersionModule implements FileRule {
   }
 
   /// The value of each name; empty if the module does anything else.
-  private static Optional<Map<String, Node>> literals(Node script) {
-    Map<String, Node> names = new HashMap<>();
-    for (Node statement : script.parts()) {
-      if (statement.kind() == Node.Kind.STRING) {
+  private static Optional<Map<String, PythonAstNode>> literals(PythonAstNode script) {
+    Map<String, PythonAstNode> names = new HashMap<>();
+    for (PythonAstNode statement : script.parts()) {
+      if (statement.kind() == PythonAstNode.Kind.STRING) {
         continue;
       }
-      if (statement.kind() == Node.Kind.IMPORT
+      if (statement.kind() == PythonAstNode.Kind.IMPORT
           && statement
               .part(0)
               .text()
@@ -152,19 +152,19 @@ final class VersionModule implements FileRule {
           && !names.containsKey(statement.text())) {
         continue;
       }
-      if (statement.kind() != Node.Kind.ASSIGN || !statement.text().isEmpty()) {
+      if (statement.kind() != PythonAstNode.Kind.ASSIGN || !statement.text().isEmpty()) {
         return Optional.empty();
       }
-      Node last = statement.parts().getLast();
-      Node value = last.kind() == Node.Kind.NAME ? names.getOrDefault(last.text(), last) : last;
-      for (Node target : statement.parts().subList(0, statement.parts().size() - 1)) {
+      PythonAstNode last = statement.parts().getLast();
+      PythonAstNode value = last.kind() == PythonAstNode.Kind.NAME ? names.getOrDefault(last.text(), last) : last;
+      for (PythonAstNode target : statement.parts().subList(0, statement.parts().size() - 1)) {
         // Python evaluates an annotation too.
-        Node name =
-            target.kind() == Node.Kind.BLOCK
+        PythonAstNode name =
+            target.kind() == PythonAstNode.Kind.BLOCK
                     && target.part(1).all().stream().allMatch(VersionModule::isOfType)
                 ? target.part(0)
                 : target;
-        if (name.kind() != Node.Kind.NAME
+        if (name.kind() != PythonAstNode.Kind.NAME
             || !name.text().matches("\\w+")
             || READ_BY_PYTHON.matcher(name.text()).matches()
             || !value.all().stream().allMatch(VersionModule::isLiteral)) {
@@ -176,7 +176,7 @@ final class VersionModule implements FileRule {
     return Optional.of(names);
   }
 
-  private static boolean isOfType(Node node) {
+  private static boolean isOfType(PythonAstNode node) {
     return switch (node.kind()) {
       case INDEX, LIST -> true;
       case OPERATOR -> node.text().equals("|");
@@ -185,7 +185,7 @@ final class VersionModule implements FileRule {
     };
   }
 
-  private static boolean isLiteral(Node node) {
+  private static boolean isLiteral(PythonAstNode node) {
     return switch (node.kind()) {
       case STRING, LIST, DICT, PAIR -> true;
       case NUMBER -> node.text().matches("\\d+(\\.\\d+)?");

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.asaman.formats.archive.FileNames;
+import org.asaman.formats.archive.FileNameNormalizer;
 import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.WheelTree;
 
@@ -15,7 +15,7 @@ public record Clash(String earlier, String later) {
     Map<String, String> byDestination = new HashMap<>();
     List<Clash> found = new ArrayList<>();
     for (String member : wheel.pathsInArchiveOrder()) {
-      String path = destination(wheel.isCaseSensitive() ? member : FileNames.foldPath(member));
+      String path = destination(wheel.isCaseSensitive() ? member : FileNameNormalizer.foldPath(member));
       String earlier = byDestination.put(path, member);
       if (earlier != null) {
         found.add(new Clash(earlier, member));

@@ -10,7 +10,7 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.formats.wheel.WheelMetadata;
+import org.asaman.formats.wheel.WheelMetadataReader;
 import org.asaman.proof.tree.Content;
 import org.asaman.proof.tree.WheelTree;
 
@@ -79,7 +79,7 @@ record DistInfo(String folder, WheelTree published, WheelTree built) {
   /// What RECORD lists and the wheel lacks, and the reverse. Uninstalling deletes what it lists.
   private static Optional<Set<String>> wrongRows(WheelTree wheel, byte[] content) {
 
-    return WheelMetadata.recordedPaths(content)
+    return WheelMetadataReader.recordedPaths(content)
         .map(rows -> {
           Set<String> wrong = new HashSet<>(wheel.paths());
           rows.forEach(wrong::remove);

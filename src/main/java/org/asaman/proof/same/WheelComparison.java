@@ -7,7 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.TreeSet;
 import org.asaman.formats.archive.ZipMember;
-import org.asaman.formats.archive.ZipTimes;
+import org.asaman.formats.archive.ZipTimestampCopier;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.tree.WheelTree;
 
@@ -41,7 +41,7 @@ public final class WheelComparison {
     if (Files.size(built) != Files.size(published)) {
       return false;
     }
-    ZipTimes.copy(built, published, copy);
+    ZipTimestampCopier.copy(built, published, copy);
     return Files.mismatch(copy, published) < 0;
   }
 

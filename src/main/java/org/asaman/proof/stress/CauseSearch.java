@@ -13,7 +13,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.build.rebuild.Rebuilds.Rebuilt;
+import org.asaman.engine.build.rebuild.VariantRebuilder.Rebuilt;
 import org.asaman.proof.compare.Influence;
 import org.asaman.proof.model.Difference;
 

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.asaman.engine.build.rebuild.Rebuilds.Rebuilt;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.build.rebuild.VariantRebuilder.Rebuilt;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.proof.compare.Comparer;
@@ -16,7 +16,7 @@ import org.asaman.proof.stress.Verdict.Rebuild;
 
 /// Holds the wheels of rebuilds against each other: as they would be handed out, or as the backend
 /// wrote them.
-record RebuildComparer(Store store, boolean raw) {
+record RebuildComparer(CacheStore store, boolean raw) {
 
   private Digest digest(Rebuilt.Wheel wheel) {
     return raw ? wheel.raw() : wheel.digest();

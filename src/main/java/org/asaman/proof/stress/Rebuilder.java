@@ -9,13 +9,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.service.event.Event;
-import org.asaman.engine.service.event.Listener;
-import org.asaman.engine.build.rebuild.Rebuilds;
-import org.asaman.engine.build.rebuild.Rebuilds.Rebuilt;
-import org.asaman.engine.plan.buildrecord.RecordedWheel;
-import org.asaman.engine.execution.remote.Cluster;
-import org.asaman.engine.build.scheduler.Outcome;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.build.rebuild.VariantRebuilder;
+import org.asaman.engine.build.rebuild.VariantRebuilder.Rebuilt;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.engine.execution.remote.RemoteCluster;
+import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.build.scheduler.WheelHandler;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.compare.Influence;
@@ -33,17 +33,17 @@ import org.asaman.proof.stress.Verdict.Rebuild;
 ///   enough for these
 /// @param clusters where wheels are built again, instead of here with all varied
 public record Rebuilder(
-    Rebuilds rebuilds,
+    VariantRebuilder rebuilds,
     Set<Variation> asked,
     boolean naked,
     boolean sandbox,
-    Map<Release, RecordedWheel> given,
-    List<Cluster> clusters,
-    Listener listener)
+    Map<Release, WheelWithBuildRecord> given,
+    List<RemoteCluster> clusters,
+    ProgressListener listener)
     implements WheelHandler<List<Verdict>> {
 
   @Override
-  public List<Verdict> failed(Outcome.Failed why) {
+  public List<Verdict> failed(PackageOutcome.Failed why) {
     return List.of(Verdict.of(why));
   }
 
@@ -56,11 +56,11 @@ public record Rebuilder(
       verdicts.add(new Judgement(sdist.get(), ready.release()).verdict());
     }
     listener.on(
-        new Event.Finished(
+        new ProgressEvent.Finished(
             ready.subject(),
             verdicts.stream().allMatch(Verdict::isReproducible)
-                ? Event.Outcome.REPRODUCIBLE
-                : Event.Outcome.DIFFERENT,
+                ? ProgressEvent.Outcome.REPRODUCIBLE
+                : ProgressEvent.Outcome.DIFFERENT,
             verdicts.stream()
                 .filter(verdict -> !verdict.differsFromEqualRebuilds())
                 .flatMap(verdict -> verdict.causes().stream())
@@ -111,7 +111,7 @@ public record Rebuilder(
     }
 
     Verdict verdict() throws InterruptedException {
-      RecordedWheel expected = given.get(ready.release());
+      WheelWithBuildRecord expected = given.get(ready.release());
       if (expected == null) {
         return clusters.isEmpty() ? varied() : elsewhere();
       }
@@ -156,7 +156,7 @@ public record Rebuilder(
     }
 
     /// What is built of the record's inputs is not the wheel that was given.
-    private Verdict otherThan(RecordedWheel wheel, String fileName) throws InterruptedException {
+    private Verdict otherThan(WheelWithBuildRecord wheel, String fileName) throws InterruptedException {
       Rebuilt.Wheel then =
           new Rebuilt.Wheel(fileName, rebuilds.store().putFile(wheel.wheel()), ready.raw());
       made.add(new Rebuild("nothing", ready.digest().hash()));
@@ -174,7 +174,7 @@ public record Rebuilder(
     private Verdict elsewhere() throws InterruptedException {
       List<StressFinding> causes = new ArrayList<>();
       boolean fromFirst = clusters.size() > 1 && !ready.remembered();
-      for (Cluster cluster : fromFirst ? clusters.subList(1, clusters.size()) : clusters) {
+      for (RemoteCluster cluster : fromFirst ? clusters.subList(1, clusters.size()) : clusters) {
         String on = "on " + cluster.name();
         Rebuilt rebuilt = rebuilds.on(cluster, ready, what -> phase(on + ": " + what));
         made.add(comparer.told(on, rebuilt));
@@ -203,7 +203,7 @@ public record Rebuilder(
         if (noClock.isEmpty()) {
           return varied(Variation.DECIDING, "");
         }
-      } catch (Rebuilds.ClockHangs _) {
+      } catch (VariantRebuilder.ClockHangs _) {
         made.clear();
         notes.clear();
         noClock = Optional.of("its build hangs with libfaketime");
@@ -315,7 +315,7 @@ public record Rebuilder(
 
     private void phase(String name) {
       listener.on(
-          new Event.Phase(release.subject(), ready.source().isFolder() ? "sdist: " + name : name));
+          new ProgressEvent.Phase(release.subject(), ready.source().isFolder() ? "sdist: " + name : name));
     }
   }
 }

@@ -3,8 +3,8 @@ package org.asaman.proof.stress;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.asaman.engine.service.event.Listener;
-import org.asaman.engine.execution.sandbox.SandboxChoice;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.host.cache.CachePolicy;
@@ -17,9 +17,9 @@ public record Stress(Set<Variation> vary, boolean naked, CachePolicy cachePolicy
 
   /// Gives a verdict for each wheel. With `place`, the wheels go into the output folder too.
   public List<Verdict> run(
-      BuildService service, BuildRequest request, boolean place, Listener listener)
+      BuildService service, BuildRequest request, boolean place, ProgressListener listener)
       throws InterruptedException {
-    boolean sandbox = request.sandbox() != SandboxChoice.NONE;
+    boolean sandbox = request.sandbox() != SandboxKind.NONE;
     return service
         .rebuild(
             request,

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
-import org.asaman.engine.execution.action.Conditions;
+import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.proof.compare.Influence;
 
@@ -23,7 +23,7 @@ public enum Variation {
   /// The clock: 400 days later, or standing still.
   CLOCK("+400d", "2031-07-08T09:10:11Z", Variation::withClock),
   /// The number of processors that are seen.
-  CPU_COUNT("1", "7", (build, count) -> build.under(Conditions.PROCESSORS, count)),
+  CPU_COUNT("1", "7", (build, count) -> build.under(ExecutionProperties.PROCESSORS, count)),
   /// How many jobs build tools are told to run at once.
   JOBS(
       "1",
@@ -36,9 +36,9 @@ public enum Variation {
               .withVariable("CARGO_BUILD_JOBS", jobs)
               .withVariable("NPY_NUM_BUILD_JOBS", jobs)),
   /// What the kernel calls itself.
-  KERNEL("2.6", "2.6", (build, name) -> build.under(Conditions.KERNEL, name)),
+  KERNEL("2.6", "2.6", (build, name) -> build.under(ExecutionProperties.KERNEL, name)),
   /// Who starts the build: umask, folder, priority and environment outside the sandbox.
-  CALLER("other", "other", (build, caller) -> build.under(Conditions.CALLER, caller)),
+  CALLER("other", "other", (build, caller) -> build.under(ExecutionProperties.CALLER, caller)),
   /// The folder in which the build runs.
   PATH(
       "/tmp/elsewhere",
@@ -50,7 +50,7 @@ public enum Variation {
       (build, folder) -> build.withVariable("HOME", folder)),
   /// Name and number of the user and the group.
   USER("someone:4321", "other:98", Variation::withUser),
-  HOSTNAME("elsewhere", "host-2.example", (build, name) -> build.under(Conditions.HOST_NAME, name)),
+  HOSTNAME("elsewhere", "host-2.example", (build, name) -> build.under(ExecutionProperties.HOST_NAME, name)),
   /// The permissions that new files do not get.
   UMASK("077", "002", BuildVariant::withUmask),
   /// The language and the encoding.
@@ -125,7 +125,7 @@ public enum Variation {
 
   private static BuildVariant withClock(BuildVariant build, String time) {
     return time.startsWith("+")
-        ? build.under(Conditions.CLOCK, time)
+        ? build.under(ExecutionProperties.CLOCK, time)
         : withClockStopped(build, time);
   }
 
@@ -135,14 +135,14 @@ public enum Variation {
     // POSIX counts zones westward.
     int hoursWest = Integer.parseInt(zone.replace("GMT", ""));
     return build.under(
-        Conditions.CLOCK,
+        ExecutionProperties.CLOCK,
         Instant.parse(moment).atOffset(ZoneOffset.UTC).minusHours(hoursWest).format(LOCAL));
   }
 
   private static BuildVariant withUser(BuildVariant build, String user) {
     String name = user.split(":")[0];
     return build
-        .under(Conditions.USER, user)
+        .under(ExecutionProperties.USER, user)
         .withVariable("USER", name)
         .withVariable("LOGNAME", name);
   }

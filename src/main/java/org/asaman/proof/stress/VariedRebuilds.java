@@ -2,15 +2,15 @@ package org.asaman.proof.stress;
 
 import java.util.Collection;
 import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.execution.action.Conditions;
+import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.build.frontend.BuildVariant;
-import org.asaman.engine.build.rebuild.Rebuilds;
-import org.asaman.engine.build.rebuild.Rebuilds.Rebuilt;
+import org.asaman.engine.build.rebuild.VariantRebuilder;
+import org.asaman.engine.build.rebuild.VariantRebuilder.Rebuilt;
 
 /// Rebuilds one wheel with variations.
 ///
 /// @param freeNames whether temporary files have names of their own, as without protection
-record VariedRebuilds(Rebuilds rebuilds, BuiltWheel ready, boolean freeNames) {
+record VariedRebuilds(VariantRebuilder rebuilds, BuiltWheel ready, boolean freeNames) {
   /// Where the clock stands still when it is not what is varied.
   private static final String STOPPED = "2027-02-03T04:05:06Z";
 
@@ -20,7 +20,7 @@ record VariedRebuilds(Rebuilds rebuilds, BuiltWheel ready, boolean freeNames) {
       throws InterruptedException {
     BuildVariant variant = plain();
     if (turn > 0) {
-      variant = variant.under(Conditions.TURN, "" + turn);
+      variant = variant.under(ExecutionProperties.TURN, "" + turn);
     }
     for (Variation variation : variations) {
       if (variation != Variation.CLOCK) {

@@ -9,7 +9,7 @@ import java.util.Collections;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.SortedSet;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 
 /// The files of a commit, a source distribution or a wheel. A folder ends with a slash, and the top
 /// folder is empty.
@@ -56,7 +56,7 @@ public interface FileTree {
   }
 
   default byte[] head(String path, int length) {
-    return Attempt.read(path, () -> open(path), in -> in.readNBytes(length));
+    return ExceptionTranslator.read(path, () -> open(path), in -> in.readNBytes(length));
   }
 
   /// UTF-8 with LF for each CRLF; empty if the file is missing or too large.

@@ -12,7 +12,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import org.apache.commons.io.function.Uncheck;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 
 /// Identifies the content of a file without holding it.
 ///
@@ -42,7 +42,7 @@ public record Fingerprint(String sha256, String lines, long size, boolean text) 
     private final long[] words = new long[buffer.length / Long.BYTES];
 
     Fingerprint read(FileTree files, String path) {
-      return Attempt.read(path, () -> files.open(path), this::read);
+      return ExceptionTranslator.read(path, () -> files.open(path), this::read);
     }
 
     Fingerprint read(InputStream in) throws IOException {

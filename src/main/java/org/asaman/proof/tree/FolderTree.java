@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.PortablePath;
 
 /// The files below a folder on disk. It lists them once, and hashes each at most once.
@@ -71,7 +71,7 @@ public final class FolderTree implements FileTree {
             return FileVisitResult.CONTINUE;
           }
         };
-    Path _ = Attempt.read(top, () -> Files.walkFileTree(top, visitor));
+    Path _ = ExceptionTranslator.read(top, () -> Files.walkFileTree(top, visitor));
   }
 
   @Override
@@ -108,7 +108,7 @@ public final class FolderTree implements FileTree {
 
   @Override
   public InputStream open(String path) {
-    return Attempt.read(
+    return ExceptionTranslator.read(
         file(path),
         () -> isRegular(path) ? Files.newInputStream(file(path)) : InputStream.nullInputStream());
   }

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.apache.commons.io.function.Uncheck;
-import org.asaman.engine.source.git.BlobId;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.source.git.GitBlobId;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.MetadataHeaders;
 
@@ -40,7 +40,7 @@ public final class ReleaseFiles implements AutoCloseable {
   /// Reads a wheel or a source distribution, depending on its name.
   ///
   /// @throws AsamanException if the archive is malformed or too large
-  public static ReleaseFiles read(String fileName, Path archive, Store store) {
+  public static ReleaseFiles read(String fileName, Path archive, CacheStore store) {
     if (fileName.endsWith(".whl")) {
       WheelTree wheel = new WheelTree(fileName, archive);
       return new ReleaseFiles(fileName, wheel, wheel::close);
@@ -57,11 +57,11 @@ public final class ReleaseFiles implements AutoCloseable {
     Map<Fingerprint, String> known = new HashMap<>();
     if (files instanceof SdistTree sdist) {
       sdist.pass((path, in) ->
-          known.put(files.fingerprint(path), BlobId.of(like, files.fingerprint(path).size(), in)));
+          known.put(files.fingerprint(path), GitBlobId.of(like, files.fingerprint(path).size(), in)));
     } else {
       for (String path : files.paths()) {
         try (InputStream in = files.open(path)) {
-          known.put(files.fingerprint(path), BlobId.of(like, files.fingerprint(path).size(), in));
+          known.put(files.fingerprint(path), GitBlobId.of(like, files.fingerprint(path).size(), in));
         } catch (IOException e) {
           throw AsamanException.unreadable(fileName, e);
         }
@@ -104,7 +104,7 @@ public final class ReleaseFiles implements AutoCloseable {
     }
     byte[] text = Content.withLf(files.content(path).orElse(new byte[0])).getBytes(ISO_8859_1);
     return Optional.of(
-        Uncheck.get(() -> BlobId.of(like, text.length, new ByteArrayInputStream(text))));
+        Uncheck.get(() -> GitBlobId.of(like, text.length, new ByteArrayInputStream(text))));
   }
 
   /// The fields of PKG-INFO or METADATA.

@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.asaman.formats.archive.Limits;
+import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.requirements.Release;
@@ -31,8 +31,8 @@ public final class WheelTree implements FileTree, AutoCloseable {
   public static final String DATA = ".data/";
 
   /// Files are streamed, so a wheel may be larger than one that is rebuilt.
-  private static final Limits LIMITS =
-      new Limits(16L << 30, Limits.DEFAULT.members(), Limits.DEFAULT.ratio());
+  private static final ArchiveLimits LIMITS =
+      new ArchiveLimits(16L << 30, ArchiveLimits.DEFAULT.members(), ArchiveLimits.DEFAULT.ratio());
 
   private static final Pattern LIBRARY = Pattern.compile("(?s)(purelib|platlib)/([^./].*)");
 

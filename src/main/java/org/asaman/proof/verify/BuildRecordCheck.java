@@ -12,20 +12,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.Listener;
-import org.asaman.engine.execution.sandbox.SandboxChoice;
-import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.plan.buildrecord.ExpectedInputs;
-import org.asaman.engine.plan.buildrecord.RecordedBuild;
-import org.asaman.engine.plan.buildrecord.RecordedWheel;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.execution.sandbox.SandboxKind;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
+import org.asaman.engine.plan.buildrecord.RecordedWheelRebuild;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.compare.Comparer;
@@ -54,24 +54,24 @@ import org.asaman.proof.stress.Verdict;
 /// @param synced the wheels of a synced project, most of which are already rebuilt
 record BuildRecordCheck(
     BuildService service,
-    PackageIndex index,
+    IndexClient index,
     Optional<Witnesses> witnesses,
     RebuildMode rebuild,
-    IdentityHashMap<RecordedBuild, SyncedWheels.Own> synced,
-    Listener progress) {
+    IdentityHashMap<RecordedWheelRebuild, SyncedWheels.Own> synced,
+    ProgressListener progress) {
   private static final String NO_SOURCE =
       "the index lacks the source distribution that its build record names; pass the folder that"
           + " has it with --find-links";
 
   private static final int MOST_SHOWN = 20;
 
-  IdentityHashMap<RecordedBuild, VerificationResult> rebuild(List<RecordedBuild> builds)
+  IdentityHashMap<RecordedWheelRebuild, VerificationResult> rebuild(List<RecordedWheelRebuild> builds)
       throws InterruptedException {
-    IdentityHashMap<RecordedBuild, VerificationResult> results = new IdentityHashMap<>();
-    IdentityHashMap<RecordedBuild, Votes> votes = new IdentityHashMap<>();
-    Map<RecordedBuild.Batch, List<RecordedBuild>> batches = new LinkedHashMap<>();
-    for (RecordedBuild build : builds) {
-      RecordedWheel wheel = build.wheel();
+    IdentityHashMap<RecordedWheelRebuild, VerificationResult> results = new IdentityHashMap<>();
+    IdentityHashMap<RecordedWheelRebuild, Votes> votes = new IdentityHashMap<>();
+    Map<RecordedWheelRebuild.Batch, List<RecordedWheelRebuild>> batches = new LinkedHashMap<>();
+    for (RecordedWheelRebuild build : builds) {
+      WheelWithBuildRecord wheel = build.wheel();
       Optional<Verdict> finished =
           Optional.ofNullable(synced.get(build)).flatMap(SyncedWheels.Own::verdict);
       Optional<VerificationResult> settled =
@@ -88,9 +88,9 @@ record BuildRecordCheck(
               result -> results.put(build, result),
               () -> batches.computeIfAbsent(build.batch(), _ -> new ArrayList<>()).add(build));
     }
-    for (List<RecordedBuild> batch : batches.values()) {
+    for (List<RecordedWheelRebuild> batch : batches.values()) {
       Iterator<List<Verdict>> verdicts = verdicts(batch).iterator();
-      for (RecordedBuild build : batch) {
+      for (RecordedWheelRebuild build : batch) {
         results.put(build, withVotes(build, verdicts.next().getFirst(), votes));
       }
     }
@@ -99,7 +99,7 @@ record BuildRecordCheck(
   }
 
   private VerificationResult withVotes(
-      RecordedBuild build, Verdict verdict, IdentityHashMap<RecordedBuild, Votes> all) {
+      RecordedWheelRebuild build, Verdict verdict, IdentityHashMap<RecordedWheelRebuild, Votes> all) {
     VerificationResult result = rebuilt(build, verdict);
     Votes votes = all.get(build);
     return votes == null
@@ -108,9 +108,9 @@ record BuildRecordCheck(
   }
 
   /// The outcome of a wheel whose record or lock contradicts the user's files.
-  private static Optional<WheelOutcome> refusal(RecordedBuild build) {
-    ExpectedInputs expected = build.expected();
-    RecordedWheel wheel = build.wheel();
+  private static Optional<WheelOutcome> refusal(RecordedWheelRebuild build) {
+    ExpectedBuildInputs expected = build.expected();
+    WheelWithBuildRecord wheel = build.wheel();
     boolean pinned = expected.isPinned();
     BuildRecord.Inputs inputs = wheel.record().inputs();
     return expected
@@ -121,7 +121,7 @@ record BuildRecordCheck(
                     expected.overriddenSettings(inputs).stream())
                 .toList())
         .map(problem -> {
-          String what = problem.what() + ": " + Wording.some(problem.differences(), MOST_SHOWN);
+          String what = problem.what() + ": " + ProblemFormatter.some(problem.differences(), MOST_SHOWN);
           if (!pinned && wheel.named()) {
             throw AsamanException.badFile(wheel.wheel(), what, problem.hint());
           }
@@ -137,14 +137,14 @@ record BuildRecordCheck(
                 .staleSettings()
                 .map(problem ->
                     new NotRun(
-                        Wording.oneLine(problem),
+                        ProblemFormatter.oneLine(problem),
                         List.of(Cause.OTHER_INPUTS),
                         List.of(),
                         List.of())));
   }
 
   /// What trusted builders signed, if that takes the place of a rebuild.
-  private Optional<VerificationResult> signed(RecordedBuild build, Votes said) {
+  private Optional<VerificationResult> signed(RecordedWheelRebuild build, Votes said) {
     Hash sdist = Hash.sha256(build.wheel().record().inputs().sdist().sha256());
     boolean known =
         build
@@ -168,19 +168,19 @@ record BuildRecordCheck(
         : Optional.empty();
   }
 
-  private List<List<Verdict>> verdicts(List<RecordedBuild> batch) throws InterruptedException {
-    Map<Release, RecordedWheel> given =
+  private List<List<Verdict>> verdicts(List<RecordedWheelRebuild> batch) throws InterruptedException {
+    Map<Release, WheelWithBuildRecord> given =
         batch.stream()
-            .map(RecordedBuild::wheel)
+            .map(RecordedWheelRebuild::wheel)
             .collect(
                 Collectors.toMap(
-                    RecordedWheel::release,
+                    WheelWithBuildRecord::release,
                     wheel -> wheel,
                     (_, other) -> {
                       throw AsamanException.badFile(
                           other.wheel(), "is of the same version as another", "verify it alone");
                     }));
-    boolean sandbox = batch.getFirst().request().sandbox() != SandboxChoice.NONE;
+    boolean sandbox = batch.getFirst().request().sandbox() != SandboxKind.NONE;
     return service.rebuild(
         batch,
         rebuilds -> new Rebuilder(rebuilds, Set.of(), false, sandbox, given, List.of(), progress),
@@ -201,7 +201,7 @@ record BuildRecordCheck(
 
   private VerificationResult compared(
       VerificationResult result, Path own, String builder, Digest other) {
-    Store store = service.store();
+    CacheStore store = service.store();
     try (ScratchFolder folder = store.scratchFolder("other")) {
       Path theirs = folder.resolve("other.whl");
       store.place(other, theirs);
@@ -224,14 +224,14 @@ record BuildRecordCheck(
     }
   }
 
-  private VerificationResult rebuilt(RecordedBuild build, Verdict verdict) {
+  private VerificationResult rebuilt(RecordedWheelRebuild build, Verdict verdict) {
     boolean same =
         verdict.isReproducible() && verdict.sha256().equals(build.wheel().digest().hash());
     List<String> detail =
         verdict
             .problem()
             .map(problem ->
-                Wording.lines(problem instanceof Problem.Located at ? at.problem() : problem))
+                ProblemFormatter.lines(problem instanceof Problem.Located at ? at.problem() : problem))
             .orElseGet(() ->
                 verdict.causes().stream()
                     .map(cause ->
@@ -286,11 +286,11 @@ record BuildRecordCheck(
   }
 
   private VerificationResult result(
-      RecordedBuild build,
+      RecordedWheelRebuild build,
       WheelOutcome outcome,
       RebuildAttempt attempt,
       Optional<BuildRecord> rebuilt) {
-    ExpectedInputs expected = build.expected();
+    ExpectedBuildInputs expected = build.expected();
     InputsUsed.Kind kind =
         expected.locked().isPresent()
             ? InputsUsed.Kind.LOCK

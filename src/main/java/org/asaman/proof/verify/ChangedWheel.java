@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.asaman.engine.plan.buildrecord.RecordedBuild;
-import org.asaman.engine.plan.buildrecord.RecordedWheel;
+import org.asaman.engine.plan.buildrecord.RecordedWheelRebuild;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Difference;
@@ -25,13 +25,13 @@ final class ChangedWheel {
   private ChangedWheel() {}
 
   /// Two rebuilds agree, and no other compiler or Python can explain the difference.
-  static boolean isShownBy(RecordedBuild build, Verdict verdict) {
+  static boolean isShownBy(RecordedWheelRebuild build, Verdict verdict) {
     return verdict.differsFromEqualRebuilds()
         && (build.plan().toolchain().filter(pinned -> pinned.spec().isHermetic()).isPresent()
             || verdict.causes().stream().allMatch(cause -> cause.inputs().isEmpty()));
   }
 
-  static WheelOutcome outcome(RecordedWheel wheel, Verdict verdict, Optional<String> hint) {
+  static WheelOutcome outcome(WheelWithBuildRecord wheel, Verdict verdict, Optional<String> hint) {
     return WheelOutcome.of(
         Result.DIFFERS,
         wheel.wheel()
@@ -44,7 +44,7 @@ final class ChangedWheel {
 
   /// A record can falsely claim another Python or compiler, so what the wheel adds is shown all the
   /// same.
-  static Optional<String> addition(RecordedWheel wheel, Verdict verdict) {
+  static Optional<String> addition(WheelWithBuildRecord wheel, Verdict verdict) {
     List<Finding> added =
         findings(wheel, verdict).stream()
             .filter(one -> one.fact().isPresent() || one.rule() == Rule.ADDED_FILE)
@@ -54,7 +54,7 @@ final class ChangedWheel {
         : Optional.of(ResultText.worst(added));
   }
 
-  private static List<Finding> findings(RecordedWheel wheel, Verdict verdict) {
+  private static List<Finding> findings(WheelWithBuildRecord wheel, Verdict verdict) {
     List<Finding> files = new ArrayList<>();
     Set<String> members = Set.copyOf(ZipArchive.names(wheel.wheel()).orElse(List.of()));
     verdict.causes().stream()

@@ -10,10 +10,10 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.host.concurrent.Parallel;
-import org.asaman.engine.plan.buildrecord.RecordedBuild;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.plan.buildrecord.RecordedWheelRebuild;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.check.rebuild.Siblings;
@@ -39,7 +39,7 @@ record CheckSequence(
     BuildRecordCheck records,
     Optional<SourceCheck> sources,
     VerifyOptions options,
-    Listener warnings) {
+    ProgressListener warnings) {
   private static final int DOWNLOADS_AT_ONCE = 8;
 
   /// How the link from the sdist to a published wheel is checked.
@@ -60,7 +60,7 @@ record CheckSequence(
   }
 
   List<VerificationResult> run(
-      List<ReleasePlan> plans, Function<Original, Depth> depth, Listener listener)
+      List<ReleasePlan> plans, Function<Original, Depth> depth, ProgressListener listener)
       throws InterruptedException {
     return run(plans, depth, UnaryOperator.identity(), listener);
   }
@@ -70,14 +70,14 @@ record CheckSequence(
       List<ReleasePlan> plans,
       Function<Original, Depth> depth,
       UnaryOperator<VerificationResult> afterScreen,
-      Listener listener)
+      ProgressListener listener)
       throws InterruptedException {
     RunProgress progress = new RunProgress(listener, options.policy());
 
     // First screen each published wheel, unless the cache, a recipe or trusted builders answer.
     Map<Original, VerificationResult> screened = new ConcurrentHashMap<>();
     List<List<Original>> unscreened =
-        Parallel.fetch(
+        ParallelTasks.fetch(
             plans,
             plan -> {
               List<Original> wheels = new ArrayList<>(plan.wheels());
@@ -93,7 +93,7 @@ record CheckSequence(
             });
     DownloadNotice.of(unscreened, index).ifPresent(listener::on);
     List<Integer> all = IntStream.range(0, plans.size()).boxed().toList();
-    Parallel.Work<Integer, ReleasePlan> screen =
+    ParallelTasks.Work<Integer, ReleasePlan> screen =
         i -> {
           screens
               .check(unscreened.get(i))
@@ -104,13 +104,13 @@ record CheckSequence(
 
     // Then check both links. A quick run does so at once, and any other shows all screens before it
     // builds.
-    IdentityHashMap<RecordedBuild, VerificationResult> rebuilt = new IdentityHashMap<>();
-    Parallel.Work<ReleasePlan, List<VerificationResult>> check =
+    IdentityHashMap<RecordedWheelRebuild, VerificationResult> rebuilt = new IdentityHashMap<>();
+    ParallelTasks.Work<ReleasePlan, List<VerificationResult>> check =
         plan -> progress.finished(plan, check(plan, screened, rebuilt, depth));
     if (options.quick()) {
-      return joined(Parallel.build(DOWNLOADS_AT_ONCE, all, i -> check.on(screen.on(i))));
+      return joined(ParallelTasks.build(DOWNLOADS_AT_ONCE, all, i -> check.on(screen.on(i))));
     }
-    for (ReleasePlan plan : Parallel.build(DOWNLOADS_AT_ONCE, all, screen)) {
+    for (ReleasePlan plan : ParallelTasks.build(DOWNLOADS_AT_ONCE, all, screen)) {
       progress.screened(
           plan.wheels().stream()
               .filter(wheel -> rebuilds.cache().latest(wheel).isEmpty())
@@ -118,7 +118,7 @@ record CheckSequence(
     }
 
     // Wheels with a build record are rebuilt together, as `asaman build` built them.
-    List<RecordedBuild> recorded =
+    List<RecordedWheelRebuild> recorded =
         plans.stream().flatMap(plan -> plan.recorded().stream()).toList();
     if (!recorded.isEmpty()) {
       rebuilt.putAll(records.rebuild(recorded));
@@ -130,7 +130,7 @@ record CheckSequence(
   /// Only the screen, whatever else is known of these wheels.
   List<VerificationResult> screen(List<ReleasePlan> plans) throws InterruptedException {
     return joined(
-        Parallel.build(
+        ParallelTasks.build(
             DOWNLOADS_AT_ONCE,
             plans,
             plan ->
@@ -147,7 +147,7 @@ record CheckSequence(
   private List<VerificationResult> check(
       ReleasePlan plan,
       Map<Original, VerificationResult> screened,
-      Map<RecordedBuild, VerificationResult> rebuilt,
+      Map<RecordedWheelRebuild, VerificationResult> rebuilt,
       Function<Original, Depth> depth)
       throws InterruptedException {
     List<VerificationResult> results = new ArrayList<>();
@@ -156,7 +156,7 @@ record CheckSequence(
       // Without a published wheel, the lock or the build record names the sdist.
       boolean fromSdist =
           result.has(Cause.NO_WHEEL)
-              || (plan.recorded().filter(RecordedBuild::isFromIndex).isPresent()
+              || (plan.recorded().filter(RecordedWheelRebuild::isFromIndex).isPresent()
                   && !result.has(Cause.OTHER_INPUTS));
       results.add(
           fromSdist && sources.isPresent()

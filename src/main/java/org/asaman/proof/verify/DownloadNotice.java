@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.Event;
+import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.host.concurrent.Parallel;
+import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.Original;
@@ -19,10 +19,10 @@ final class DownloadNotice {
 
   private DownloadNotice() {}
 
-  static Optional<Event> of(List<List<Original>> releases, HostedWheels hosted)
+  static Optional<ProgressEvent> of(List<List<Original>> releases, HostedWheels hosted)
       throws InterruptedException {
     List<List<DistributionFile>> files =
-        Parallel.fetch(
+        ParallelTasks.fetch(
             releases,
             wheels -> wheels.stream().flatMap(wheel -> files(wheel, hosted)).distinct().toList());
     return of(
@@ -33,7 +33,7 @@ final class DownloadNotice {
             .toList());
   }
 
-  static Optional<Event> of(List<OptionalLong> sizes) {
+  static Optional<ProgressEvent> of(List<OptionalLong> sizes) {
     long bytes = sizes.stream().mapToLong(size -> size.orElse(0)).sum();
     long unstated = sizes.stream().filter(OptionalLong::isEmpty).count();
     if (bytes < MANY_BYTES && sizes.size() < MANY_FILES) {
@@ -43,7 +43,7 @@ final class DownloadNotice {
         unstated == sizes.size()
             ? "the index states no sizes"
             : (unstated > 0 ? "at least " : "") + bytes / MEGABYTE + " MB";
-    return Optional.of(new Event.Note("files to download: " + sizes.size() + " (" + size + ")"));
+    return Optional.of(new ProgressEvent.Note("files to download: " + sizes.size() + " (" + size + ")"));
   }
 
   private static Stream<DistributionFile> files(Original wheel, HostedWheels hosted) {

@@ -12,9 +12,9 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.formats.wheel.WheelContents;
@@ -47,7 +47,7 @@ record InstalledCheck(
     BasePython base,
     HostedWheels hosted,
     Interpreter python,
-    Listener listener,
+    ProgressListener listener,
     Map<Path, InstalledWheel> compared) {
   /// @param sameVersion stands in where the environment's own Python is not known
   InstalledCheck(
@@ -55,7 +55,7 @@ record InstalledCheck(
       BasePython base,
       HostedWheels hosted,
       Interpreter sameVersion,
-      Listener listener) {
+      ProgressListener listener) {
     this(
         environment,
         base,
@@ -186,7 +186,7 @@ record InstalledCheck(
         ofBuild.or(
             one -> one.member().startsWith("../") && installed.get().contains(one.member())));
     String files =
-        Wording.some(changes.stream().sorted(Finding.WORST_FIRST).map(Finding::member).toList(), 5);
+        ProblemFormatter.some(changes.stream().sorted(Finding.WORST_FIRST).map(Finding::member).toList(), 5);
     return VerificationResult.unknown(
             wheel.artifact(),
             "is installed from another wheel than the published one (see "

@@ -4,8 +4,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.asaman.engine.host.concurrent.Parallel;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.proof.input.Original;
 
@@ -17,14 +17,14 @@ final class LongestFirst {
 
   /// Returns the results in the order of the plans.
   static <R> List<R> run(
-      int jobs, List<ReleasePlan> plans, Store store, Parallel.Work<ReleasePlan, R> work)
+      int jobs, List<ReleasePlan> plans, CacheStore store, ParallelTasks.Work<ReleasePlan, R> work)
       throws InterruptedException {
     List<Job> queue =
         IntStream.range(0, plans.size())
             .mapToObj(place -> job(place, plans.get(place), store))
             .sorted(Comparator.comparing(Job::compiles).thenComparingLong(Job::bytes).reversed())
             .toList();
-    return Parallel.build(
+    return ParallelTasks.build(
             jobs, queue, job -> Map.entry(job.place(), work.on(plans.get(job.place()))))
         .stream()
         .sorted(Map.Entry.comparingByKey())
@@ -33,7 +33,7 @@ final class LongestFirst {
   }
 
   /// Sizes come from the files that were already downloaded, so this asks no index.
-  private static Job job(int place, ReleasePlan plan, Store store) {
+  private static Job job(int place, ReleasePlan plan, CacheStore store) {
     boolean compiles = false;
     long bytes = 0;
     for (Original original : plan.wheels()) {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.proof.evidence.ShippedWheel;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.Original;
@@ -67,7 +67,7 @@ final class OnlyBinaryChecks {
                 wheel instanceof Original.Published published
                     && published.filename().equals(fileName))
             .findFirst()
-            .flatMap(wheel -> Attempt.get(() -> index.find(wheel).sdist()))
+            .flatMap(wheel -> ExceptionTranslator.get(() -> index.find(wheel).sdist()))
             .flatMap(ShippedWheel::listed);
     return result.with(
         result.attempt().with(InputsUsed.ofPublished(InputsUsed.Kind.PUBLISHED, sdist)));

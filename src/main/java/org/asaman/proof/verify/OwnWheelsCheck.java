@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import org.asaman.engine.build.output.WheelFolder;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
@@ -148,7 +148,7 @@ final class OwnWheelsCheck {
   }
 
   private void failAsUnlocked(Release release, LockedPackages locked) {
-    String files = Wording.some(locked.files().stream().map(Path::toString).toList(), 3);
+    String files = ProblemFormatter.some(locked.files().stream().map(Path::toString).toList(), 3);
     List<String> pins = locked.pins(release.name()).stream().map(String::valueOf).toList();
     fail(
         release,
@@ -156,7 +156,7 @@ final class OwnWheelsCheck {
         pins.isEmpty()
             ? "is installed, but is not in " + files + "; uninstall it, or add it there"
             : "is installed, but is locked at %s in %s; run asaman sync, or install again as asaman build says"
-                .formatted(Wording.some(pins, 3), files));
+                .formatted(ProblemFormatter.some(pins, 3), files));
   }
 
   private void identifyAmongOurs(Release release) {
@@ -203,7 +203,7 @@ final class OwnWheelsCheck {
     if (!unused.isEmpty()) {
       check
           .listener()
-          .note("in " + folder.place() + ", and not installed: " + Wording.some(unused, 10));
+          .note("in " + folder.place() + ", and not installed: " + ProblemFormatter.some(unused, 10));
     }
   }
 

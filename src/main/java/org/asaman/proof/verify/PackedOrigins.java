@@ -11,7 +11,7 @@ import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import java.util.zip.InflaterInputStream;
-import org.asaman.formats.archive.Zlib;
+import org.asaman.formats.archive.ZlibWriter;
 import org.asaman.proof.model.FileOrigin;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -29,7 +29,7 @@ final class PackedOrigins extends AbstractList<FileOrigin> {
   static String pack(List<FileOrigin> origins) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try {
-      Zlib.write(JsonMapper.shared().writeValueAsBytes(origins), bytes);
+      ZlibWriter.write(JsonMapper.shared().writeValueAsBytes(origins), bytes);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.wheel.Tag;
+import org.asaman.formats.wheel.WheelTag;
 import org.asaman.proof.input.SyncedWheels;
 import org.asaman.proof.model.FileOrigin;
 import org.asaman.proof.model.FileRole;
@@ -41,7 +41,7 @@ record PublishedMachineCode(ProjectName project, Set<String> files) {
   /// Returns empty for a wheel whose rebuild needs no compiler, and for one that only asaman's lock
   /// chooses.
   static Optional<PublishedMachineCode> in(SyncedWheels.Published wheel) {
-    if (!wheel.stated() || wheel.name().tags().stream().anyMatch(Tag::isAnyPlatform)) {
+    if (!wheel.stated() || wheel.name().tags().stream().anyMatch(WheelTag::isAnyPlatform)) {
       return Optional.empty();
     }
     try (WheelTree tree = new WheelTree(wheel.name().fileName(), wheel.file())) {

@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.Event;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.plan.RequirementsInput;
-import org.asaman.engine.host.concurrent.Parallel;
+import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.build.rebuild.RecipeBuilds;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.engine.service.BuildService;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -42,7 +42,7 @@ final class PublishedRun {
   private final VerifyTargets targets;
   private final VerifyOptions options;
   private final WheelSelector selector;
-  private final Listener listener;
+  private final ProgressListener listener;
   private final Interpreter python;
   private final HostedWheels hosted;
   private final SelectionCache selections;
@@ -54,7 +54,7 @@ final class PublishedRun {
       BuildService.HostedBuilds builds,
       CheckSequence checks,
       VerifyOptions options,
-      Listener listener) {
+      ProgressListener listener) {
     this.targets = targets;
     this.options = options;
     this.listener = listener;
@@ -84,7 +84,7 @@ final class PublishedRun {
         targets.dependencies.size()
             + targets.originals.size()
             + targets.environments.stream().mapToInt(one -> one.fromIndex().size()).sum();
-    listener.on(new Event.Planned(releases));
+    listener.on(new ProgressEvent.Planned(releases));
     // The comparison with the repository also reads earlier releases.
     if (options.quick() && checks.sources().isEmpty()) {
       hosted
@@ -102,7 +102,7 @@ final class PublishedRun {
     }
     List<ReleasePlan> plans =
         new ArrayList<>(
-            Parallel.fetch(
+            ParallelTasks.fetch(
                 targets.dependencies,
                 dependency -> ReleasePlan.of(dependency, this::select).onlyNew(targets.diff())));
     targets.originals.forEach(wheel -> plans.add(ReleasePlan.of(wheel)));
@@ -112,7 +112,7 @@ final class PublishedRun {
         .filter(ReleasePlan::isEmpty)
         .forEach(plan ->
             listener.on(
-                new Event.Finished(plan.release().subject(), Event.Outcome.CACHED, "unchanged")));
+                new ProgressEvent.Finished(plan.release().subject(), ProgressEvent.Outcome.CACHED, "unchanged")));
     plans.removeIf(ReleasePlan::isEmpty);
     List<VerificationResult> results =
         new ArrayList<>(withNews(plans, checks.run(plans, this::depth, listener)));
@@ -124,10 +124,10 @@ final class PublishedRun {
           .keySet()
           .forEach(seed ->
               listener.on(
-                  new Event.Finished(
-                      seed.subject(), Event.Outcome.CACHED, "came with your Python")));
+                  new ProgressEvent.Finished(
+                      seed.subject(), ProgressEvent.Outcome.CACHED, "came with your Python")));
       List<ReleasePlan> own =
-          Parallel.fetch(
+          ParallelTasks.fetch(
               environment.fromIndex().stream().filter(one -> !seeds.containsKey(one)).toList(),
               release ->
                   ReleasePlan.of(
@@ -167,7 +167,7 @@ final class PublishedRun {
             wheels.put(published.sha256(), published);
           }
         });
-    return Parallel.build(
+    return ParallelTasks.build(
         COMPARISONS_AT_ONCE,
         results,
         result -> {
@@ -200,19 +200,19 @@ final class PublishedRun {
   }
 
   /// Does not call a package of an environment good before its files are compared.
-  private Listener rebuilding(Listener shown) {
+  private ProgressListener rebuilding(ProgressListener shown) {
     return event ->
         shown.on(
-            event instanceof Event.Finished(String subject, Event.Outcome outcome, _)
-                    && outcome == Event.Outcome.REPRODUCIBLE
-                ? new Event.Finished(subject, outcome, options.quick() ? "read" : "rebuilt")
+            event instanceof ProgressEvent.Finished(String subject, ProgressEvent.Outcome outcome, _)
+                    && outcome == ProgressEvent.Outcome.REPRODUCIBLE
+                ? new ProgressEvent.Finished(subject, outcome, options.quick() ? "read" : "rebuilt")
                 : event);
   }
 
   /// The one that wheels are installed for: that of the virtual environment, if one is named.
   static Interpreter interpreter(
       BuildService.HostedBuilds builds, List<VirtualEnvironment> environments) {
-    List<Interpreter> all = builds.builds().stream().map(RecipeBuilds::interpreter).toList();
+    List<Interpreter> all = builds.builds().stream().map(RecipeRebuilder::interpreter).toList();
     if (environments.isEmpty()) {
       return all.getFirst();
     }

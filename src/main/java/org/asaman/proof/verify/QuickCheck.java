@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
@@ -38,7 +38,7 @@ final class QuickCheck {
   private static final int COMPARISONS_AT_ONCE = 2;
 
   private final HostedWheels hosted;
-  private final Store store;
+  private final CacheStore store;
   private final ContentCache cache;
   private final Semaphore comparing = new Semaphore(COMPARISONS_AT_ONCE);
 
@@ -177,7 +177,7 @@ final class QuickCheck {
 
   VerificationResult failed(Original original, Problem problem) {
     VerificationResult failure =
-        Failure.of(problem).resultOf(original.release(), Wording.lines(problem));
+        Failure.of(problem).resultOf(original.release(), ProblemFormatter.lines(problem));
     Artifact artifact =
         switch (original) {
           case Original.Published wheel -> Artifact.of(wheel.name(), wheel.sha256());

@@ -6,10 +6,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import org.asaman.engine.service.event.Listener;
-import org.asaman.engine.execution.sandbox.RootFolder;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.build.rebuild.RecipeBuilds;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.engine.service.BuildService;
 import org.asaman.proof.check.rebuild.Pythons;
 import org.asaman.proof.check.rebuild.Reproducer;
@@ -38,8 +38,8 @@ record RebuildCheck(
       HostedWheels hosted,
       VerifyOptions options,
       Optional<Witnesses> witnesses,
-      Listener listener) {
-    RecipeBuilds first = builds.builds().getFirst();
+      ProgressListener listener) {
+    RecipeRebuilder first = builds.builds().getFirst();
     String places =
         builds.index().places()
             + options.request().settings().toolchain().mirror().map(" with "::concat).orElse("");
@@ -48,7 +48,7 @@ record RebuildCheck(
                     options.program(),
                     builds.builds().stream().map(one -> one.interpreter().fingerprint()).toList(),
                     options.tries(),
-                    first.root().map(RootFolder::digest),
+                    first.root().map(RootfsDirectory::digest),
                     places)
                 .toString()
             + first.askedDate().map(date -> " as of " + date).orElse("");
@@ -63,7 +63,7 @@ record RebuildCheck(
         new ResultCache(
             hosted.store(),
             options.machineCode() ? conditions + " with machine code" : conditions,
-            List.of(options.program(), first.root().map(RootFolder::digest), places).toString(),
+            List.of(options.program(), first.root().map(RootfsDirectory::digest), places).toString(),
             new Lazy<>(first::toolchain)),
         witnesses,
         options.rebuild(),

@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.asaman.engine.plan.buildrecord.RecordedBuild;
-import org.asaman.engine.plan.buildrecord.RecordedWheel;
+import org.asaman.engine.plan.buildrecord.RecordedWheelRebuild;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.input.LockDiff;
 import org.asaman.proof.input.MissingFile;
@@ -26,7 +26,7 @@ import org.asaman.proof.model.VerificationResult;
 record ReleasePlan(
     Dependency dependency,
     List<Original> wheels,
-    Optional<RecordedBuild> recorded,
+    Optional<RecordedWheelRebuild> recorded,
     List<VerificationResult> settled,
     List<Coverage.LeftOut> leftOut,
     Map<String, String> yanked) {
@@ -35,8 +35,8 @@ record ReleasePlan(
     return new ReleasePlan(any, List.of(wheel), Optional.empty(), List.of(), List.of(), Map.of());
   }
 
-  static ReleasePlan of(RecordedBuild build) {
-    RecordedWheel wheel = build.wheel();
+  static ReleasePlan of(RecordedWheelRebuild build) {
+    WheelWithBuildRecord wheel = build.wheel();
     Dependency sdist = Dependency.of(wheel.release(), wheel.record().inputs().sdist().sha256());
     return new ReleasePlan(sdist, List.of(), Optional.of(build), List.of(), List.of(), Map.of());
   }
@@ -55,7 +55,7 @@ record ReleasePlan(
           dependency, wheels, Optional.empty(), settled, selected.leftOut(), selected.yanked());
     } catch (AsamanException e) {
       return settledBy(
-          dependency, Failure.of(e.problem()).resultOf(release, Wording.lines(e.problem())));
+          dependency, Failure.of(e.problem()).resultOf(release, ProblemFormatter.lines(e.problem())));
     }
   }
 

@@ -5,7 +5,7 @@ import java.time.ZoneOffset;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.proof.input.Original;
 import org.asaman.proof.model.Cause;
@@ -17,7 +17,7 @@ import org.asaman.proof.model.VerificationResult;
 ///
 /// @param scope those of the conditions that a run without builds knows too
 /// @param toolchain what else may decide a result that is not good
-record ResultCache(Store store, String conditions, String scope, Supplier<String> toolchain) {
+record ResultCache(CacheStore store, String conditions, String scope, Supplier<String> toolchain) {
   Optional<VerificationResult> find(Original wheel) {
     return identity(wheel)
         .flatMap(

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.formats.config.ResultWord;
-import org.asaman.formats.requirements.Origin;
+import org.asaman.formats.config.ResultLabel;
+import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
@@ -58,7 +58,7 @@ public record ResultJson(
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Instant> uploaded,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Votes> votes,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonProperty("listed-at")
-        Optional<Origin> listedAt,
+        Optional<LineLocation> listedAt,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Contents> contents,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RepositoryJson> repository,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> yanked,
@@ -74,7 +74,7 @@ public record ResultJson(
   ///
   /// @param plan `exact` or `open`; results of older rules have none
   public record Contents(
-      ResultWord result,
+      ResultLabel result,
       String summary,
       List<FindingJson> members,
       List<FileOrigin> origins,

@@ -4,9 +4,9 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.Event;
-import org.asaman.engine.service.event.Listener;
-import org.asaman.formats.config.ResultWord;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.formats.config.ResultLabel;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.VerificationResult;
@@ -14,17 +14,17 @@ import org.asaman.proof.policy.DecidedWheel;
 import org.asaman.proof.policy.Policy;
 
 /// Reports each release while a run goes on.
-record RunProgress(Listener listener, Policy policy) {
+record RunProgress(ProgressListener listener, Policy policy) {
   /// Shows a finding before the rebuilds, which may take minutes.
   void screened(Stream<VerificationResult> wheels) {
     wheels
         .map(policy::decide)
         .filter(wheel -> wheel.fails() && wheel.accepted().findAny().isEmpty())
         .map(DecidedWheel::result)
-        .filter(wheel -> wheel.outcome().word() == ResultWord.UNEXPLAINED)
+        .filter(wheel -> wheel.outcome().word() == ResultLabel.UNEXPLAINED)
         .findFirst()
         .map(
-            wheel -> new Event.Note(wheel.subject() + " is unexplained so far: " + wheel.summary()))
+            wheel -> new ProgressEvent.Note(wheel.subject() + " is unexplained so far: " + wheel.summary()))
         .ifPresent(listener::on);
   }
 
@@ -32,23 +32,23 @@ record RunProgress(Listener listener, Policy policy) {
   /// itself.
   List<VerificationResult> finished(ReleasePlan plan, List<VerificationResult> results) {
     if (plan.recorded().isEmpty()) {
-      Set<ResultWord> words = EnumSet.noneOf(ResultWord.class);
+      Set<ResultLabel> words = EnumSet.noneOf(ResultLabel.class);
       results.forEach(wheel -> words.add(wheel.outcome().word()));
       results.forEach(
           wheel -> wheel.repository().map(RepositoryOutcome::word).ifPresent(words::add));
-      listener.on(event(plan.release(), ResultWord.worst(words)));
+      listener.on(event(plan.release(), ResultLabel.worst(words)));
     }
     return results;
   }
 
-  static Event event(Release release, ResultWord word) {
-    Event.Outcome outcome =
+  static ProgressEvent event(Release release, ResultLabel word) {
+    ProgressEvent.Outcome outcome =
         switch (word) {
-          case MATCH, REPACKED, EQUIVALENT, COMPILED, TRACED -> Event.Outcome.REPRODUCIBLE;
-          case DIFFERS -> Event.Outcome.DIFFERENT;
-          default -> Event.Outcome.FAILED;
+          case MATCH, REPACKED, EQUIVALENT, COMPILED, TRACED -> ProgressEvent.Outcome.REPRODUCIBLE;
+          case DIFFERS -> ProgressEvent.Outcome.DIFFERENT;
+          default -> ProgressEvent.Outcome.FAILED;
         };
-    return new Event.Finished(
-        release.subject(), outcome, word == ResultWord.DIFFERS ? "" : word.toString());
+    return new ProgressEvent.Finished(
+        release.subject(), outcome, word == ResultLabel.DIFFERS ? "" : word.toString());
   }
 }

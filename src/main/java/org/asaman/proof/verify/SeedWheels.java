@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.service.request.Settings;
-import org.asaman.formats.archive.CanonicalZip;
+import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.formats.archive.CanonicalZipWriter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.Release;
@@ -62,13 +62,13 @@ record SeedWheels(InstalledCheck check) {
     Path copy =
         check.hosted().store().temporaryFolder("seed").resolve(String.valueOf(wheel.getFileName()));
     try (java.util.zip.ZipFile zip = new java.util.zip.ZipFile(wheel.toFile())) {
-      CanonicalZip.write(
+      CanonicalZipWriter.write(
           copy,
           zip.stream()
               .filter(entry -> !entry.isDirectory())
-              .map(entry -> new CanonicalZip.Item(entry.getName(), () -> zip.getInputStream(entry)))
+              .map(entry -> new CanonicalZipWriter.Item(entry.getName(), () -> zip.getInputStream(entry)))
               .toList(),
-          Settings.DEFAULT_EPOCH);
+          BuildSettings.DEFAULT_EPOCH);
       return copy;
     } catch (IOException e) {
       throw AsamanException.unreadable(wheel, e);

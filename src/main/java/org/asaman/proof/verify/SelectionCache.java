@@ -8,12 +8,12 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
-import org.asaman.engine.service.event.Event;
-import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.compare.Heap;
@@ -32,8 +32,8 @@ final class SelectionCache {
   /// The public index lets installers keep its pages this long.
   private static final Duration FRESH = Duration.ofMinutes(10);
 
-  private final Store store;
-  private final PackageIndex index;
+  private final CacheStore store;
+  private final IndexClient index;
   private final WheelSelector selector;
   private final String conditions;
 
@@ -127,17 +127,17 @@ final class SelectionCache {
   }
 
   /// Says how old the answers are that the index could not confirm.
-  Optional<Event> warning() {
+  Optional<ProgressEvent> warning() {
     return unconfirmed.values().stream()
         .min(Comparator.naturalOrder())
         .map(day ->
-            new Event.Warning(
+            new ProgressEvent.Warning(
                 "the index did not answer for %s, such as %s; using its answer of %s, which is %s old"
                     .formatted(
-                        Wording.count(unconfirmed.size(), "package"),
+                        ProblemFormatter.count(unconfirmed.size(), "package"),
                         unconfirmed.keySet().iterator().next(),
                         LocalDate.ofEpochDay(day),
-                        Wording.count(today() - day, "day"))));
+                        ProblemFormatter.count(today() - day, "day"))));
   }
 
   private static long today() {

@@ -2,9 +2,9 @@ package org.asaman.proof.verify;
 
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.plan.buildrecord.RecordedWheel;
-import org.asaman.engine.host.cache.Store;
-import org.asaman.formats.problem.Printable;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.formats.problem.PrintableText;
 import org.asaman.proof.evidence.EvidenceFolder;
 import org.asaman.proof.evidence.Provenance;
 import org.asaman.proof.model.Artifact;
@@ -24,7 +24,7 @@ import org.asaman.proof.recipe.RebuildAttempt;
 /// @param recorded those among them that asaman built, with their records
 /// @param store has the statements of others
 public record SignedResults(
-    List<VerificationResult> wheels, List<RecordedWheel> recorded, Store store) {
+    List<VerificationResult> wheels, List<WheelWithBuildRecord> recorded, CacheStore store) {
   private static final int MAX_NOTES = 100;
 
   /// Of a wheel that is not the published one, or that could not be rebuilt, there is nothing to
@@ -40,7 +40,7 @@ public record SignedResults(
     Artifact artifact = wheel.artifact();
     VerificationResult strict = Strictness.NOTES_FAIL.apply(wheel);
     RebuildAttempt attempt = wheel.attempt();
-    Optional<RecordedWheel> built = built(wheel);
+    Optional<WheelWithBuildRecord> built = built(wheel);
     votes.ifPresent(all -> copy(all, folder));
     if (attempt.rebuilt().isPresent()
         && wheel.publication().status() == Publication.Status.PUBLISHED) {
@@ -55,7 +55,7 @@ public record SignedResults(
               Optional.of(wheel.result()).filter(result -> result != strict.result()),
               wheel.notes().stream()
                   .limit(MAX_NOTES)
-                  .map(note -> Printable.cut(note.member() + " " + ResultText.what(note), 500))
+                  .map(note -> PrintableText.cut(note.member() + " " + ResultText.what(note), 500))
                   .toList(),
               wheel.has(Cause.OTHER_INSTRUCTIONS),
               Rule.VERSION,
@@ -98,7 +98,7 @@ public record SignedResults(
             && built(wheel).isEmpty());
   }
 
-  public Optional<RecordedWheel> built(VerificationResult wheel) {
+  public Optional<WheelWithBuildRecord> built(VerificationResult wheel) {
     return recorded.stream()
         .filter(one -> one.digest().hash().equals(wheel.artifact().sha256()))
         .findFirst();

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.asaman.formats.config.Accepted;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.config.AcceptedFinding;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.compare.TextLines;
 import org.asaman.proof.input.HostedWheels;
@@ -30,11 +30,11 @@ record SinceAccepted(HostedWheels hosted, Policy policy) {
 
   VerificationResult applyTo(VerificationResult wheel) {
     String name = wheel.artifact().project();
-    Map<String, List<Accepted>> byPath =
+    Map<String, List<AcceptedFinding>> byPath =
         policy.config().accepted().stream()
             .filter(
-                one -> one.name().value().equals(name) && one.subject() instanceof Accepted.File)
-            .collect(Collectors.groupingBy(Accepted::what));
+                one -> one.name().value().equals(name) && one.subject() instanceof AcceptedFinding.File)
+            .collect(Collectors.groupingBy(AcceptedFinding::what));
     if (byPath.isEmpty()) {
       return wheel;
     }
@@ -47,16 +47,16 @@ record SinceAccepted(HostedWheels hosted, Policy policy) {
                 .map(ReleaseFiles::files);
     try {
       for (Objection objection : Acceptance.open(List.of(policy.decide(wheel)))) {
-        if (objection.subject() instanceof Accepted.File now && shown.size() < MAX_FILES) {
+        if (objection.subject() instanceof AcceptedFinding.File now && shown.size() < MAX_FILES) {
           Finding finding = objection.finding().orElseThrow();
           byPath.getOrDefault(now.path(), List.of()).stream()
               .filter(old ->
-                  old.check().holdsFor(objection.check()) && old.check() != Accepted.Check.UPDATE)
+                  old.check().holdsFor(objection.check()) && old.check() != AcceptedFinding.Check.UPDATE)
               .flatMap(old ->
                   compare(
                       finding,
                       now,
-                      (Accepted.File) old.subject(),
+                      (AcceptedFinding.File) old.subject(),
                       () -> open.apply(objection.seenIn()),
                       () -> open.apply(old.seenIn()))
                       .stream())
@@ -74,8 +74,8 @@ record SinceAccepted(HostedWheels hosted, Policy policy) {
   /// Empty if either text is unavailable. The finding then stays unchanged.
   private static Optional<Finding> compare(
       Finding finding,
-      Accepted.File now,
-      Accepted.File accepted,
+      AcceptedFinding.File now,
+      AcceptedFinding.File accepted,
       Supplier<Optional<FileTree>> today,
       Supplier<Optional<FileTree>> earlier) {
     // Where the source changed too, the difference from it says more.
@@ -99,7 +99,7 @@ record SinceAccepted(HostedWheels hosted, Policy policy) {
         .filter(changed -> !changed.differences().isEmpty());
   }
 
-  private static Optional<byte[]> text(FileTree tree, Accepted.File file) {
+  private static Optional<byte[]> text(FileTree tree, AcceptedFinding.File file) {
     String name = FilePaths.name(file.path());
     return tree.paths().stream()
         .filter(path ->
@@ -110,7 +110,7 @@ record SinceAccepted(HostedWheels hosted, Policy policy) {
   }
 
   private Optional<ReleaseFiles> fetch(ProjectName project, String filename) {
-    return Attempt.find(() ->
+    return ExceptionTranslator.find(() ->
         hosted.index().allReleases(project).stream()
             .filter(file -> file.filename().equals(filename))
             .findFirst()

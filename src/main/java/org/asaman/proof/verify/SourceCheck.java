@@ -10,18 +10,18 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.Sdist;
+import org.asaman.engine.index.SdistCandidate;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.plan.RequirementsInput;
-import org.asaman.engine.build.rebuild.RecipeBuilds;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.engine.service.BuildService;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.repository.RepositoryCheck;
@@ -51,7 +51,7 @@ final class SourceCheck {
   private final Config config;
 
   /// Empty if the run builds nothing.
-  private final List<RecipeBuilds> pythons;
+  private final List<RecipeRebuilder> pythons;
 
   private final Map<RepositoryOutcome.Compared, ScreenedSource> done = new ConcurrentHashMap<>();
 
@@ -64,7 +64,7 @@ final class SourceCheck {
       BuildService service,
       BuildService.HostedBuilds builds,
       VerifyOptions options,
-      Listener listener) {
+      ProgressListener listener) {
     hosted = new HostedWheels(service.store(), builds.index());
     check =
         new RepositoryCheck(
@@ -122,7 +122,7 @@ final class SourceCheck {
     List<Hash> hashes = dependency.hashes();
     try {
       List<RepositoryOutcome> outcomes = new ArrayList<>();
-      for (Sdist sdist :
+      for (SdistCandidate sdist :
           new SdistFinder(hosted.index()).pinned(release.name(), release.version(), hashes)) {
         Digest content = hosted.index().download(sdist.file(), hashes, hosted.store());
         ScreenedSource source = screen(release, sdist.file().with(Hash.sha256(content.hash())));
@@ -211,6 +211,6 @@ final class SourceCheck {
     boolean temporary = Failure.of(problem).cause() == Cause.NO_ANSWER;
     return RepositoryOutcome.stopped(
         temporary ? RepositoryOutcome.Reason.UNREACHABLE : RepositoryOutcome.Reason.UNREADABLE,
-        Wording.oneLine(problem));
+        ProblemFormatter.oneLine(problem));
   }
 }

@@ -3,14 +3,14 @@ package org.asaman.proof.verify;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.index.Hashes;
+import org.asaman.engine.index.FileHasher;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Wording;
-import org.asaman.formats.requirements.ArchiveName;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.requirements.ArchiveExtensions;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.proof.input.Original;
 import org.asaman.proof.input.SyncedWheels;
 import org.asaman.proof.input.WheelSelector;
@@ -30,13 +30,13 @@ record TakenWheel(SyncedWheels.Published wheel) {
     RequirementLine line = wheel.line();
     List<Hash> permitted = line.hashesOf(wheel.name().fileName());
     boolean pinned = !line.hashes().isEmpty() || !line.files().isEmpty();
-    if (pinned && !Hashes.hasAny(wheel.file(), permitted)) {
+    if (pinned && !FileHasher.hasAny(wheel.file(), permitted)) {
       return refused("has no hash of " + line.origin());
     }
-    if (!pinned && line.target() instanceof Target.ArchivePath own) {
-      pinned = Hashes.hasAny(own.path(), List.of(Hash.sha256(wheel.sha256())));
+    if (!pinned && line.target() instanceof RequirementTarget.ArchivePath own) {
+      pinned = FileHasher.hasAny(own.path(), List.of(Hash.sha256(wheel.sha256())));
     }
-    boolean ofIndex = line.target() instanceof Target.Named;
+    boolean ofIndex = line.target() instanceof RequirementTarget.Named;
     if (wheel.stated() && pinned && line.listsOnlyWheels() && !(withCommit && ofIndex)) {
       return byHash();
     }
@@ -56,7 +56,7 @@ record TakenWheel(SyncedWheels.Published wheel) {
       return plan(dependency, selector.select(dependency), withCommit);
     } catch (AsamanException e) {
       return settled(
-          Failure.of(e.problem()).resultOf(dependency.release(), Wording.lines(e.problem())));
+          Failure.of(e.problem()).resultOf(dependency.release(), ProblemFormatter.lines(e.problem())));
     }
   }
 
@@ -75,7 +75,7 @@ record TakenWheel(SyncedWheels.Published wheel) {
     // A hash without a name may be that of an sdist which the index has dropped.
     boolean lost =
         source.filter(sha256 -> dependency.hashes().contains(Hash.sha256(sha256))).isEmpty()
-            && selected.missing().stream().anyMatch(file -> !ArchiveName.isWheel(file.filename()));
+            && selected.missing().stream().anyMatch(file -> !ArchiveExtensions.isWheel(file.filename()));
     if (lost) {
       return refused(
           "cannot be compared: your index lacks the source distribution of "

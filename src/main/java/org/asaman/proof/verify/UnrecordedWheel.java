@@ -2,8 +2,8 @@ package org.asaman.proof.verify;
 
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.index.Hashes;
-import org.asaman.engine.plan.buildrecord.ExpectedInputs;
+import org.asaman.engine.index.FileHasher;
+import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.proof.input.Original;
@@ -15,7 +15,7 @@ import org.asaman.proof.recipe.InputsUsed;
 
 /// A wheel without a record among the user's own. It is verified as a published wheel, but only if
 /// the lock takes that one: deleting a record must not change how a wheel is checked.
-record UnrecordedWheel(Original.OnDisk wheel, ExpectedInputs expected) {
+record UnrecordedWheel(Original.OnDisk wheel, ExpectedBuildInputs expected) {
   Optional<VerificationResult> refusal() {
     List<Hash> allowed = expected.line().map(RequirementLine::wheelHashes).orElse(List.of());
     if (expected.locked().isPresent()
@@ -25,7 +25,7 @@ record UnrecordedWheel(Original.OnDisk wheel, ExpectedInputs expected) {
           "has no build record, and %s builds it from source; delete it and run asaman build, or run asaman lock --only-binary %s"
               .formatted(expected.deciding(), wheel.name().name()));
     }
-    return allowed.isEmpty() || Hashes.hasAny(wheel.path(), allowed)
+    return allowed.isEmpty() || FileHasher.hasAny(wheel.path(), allowed)
         ? Optional.empty()
         : refusal(
             "has neither a build record nor a hash of "

@@ -12,26 +12,26 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.build.output.WheelFolder;
-import org.asaman.engine.plan.VerifyPythons;
-import org.asaman.engine.host.concurrent.Parallel;
+import org.asaman.engine.plan.VerificationInterpreters;
+import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.build.rebuild.RecipeBuilds;
-import org.asaman.engine.plan.buildrecord.RecordedBuild;
-import org.asaman.engine.plan.buildrecord.RecordedWheel;
-import org.asaman.engine.plan.buildrecord.UserLocks;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.plan.buildrecord.RecordedWheelRebuild;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.engine.plan.buildrecord.UserLockFinder;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.BuildService;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.config.VerifyConfig;
-import org.asaman.formats.config.VerifySwitch;
+import org.asaman.formats.config.VerifyFlag;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.applock.Selection;
+import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.wheel.Tag;
+import org.asaman.formats.wheel.WheelTag;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.installed.BasePython;
 import org.asaman.proof.check.installed.VirtualEnvironment;
@@ -55,7 +55,7 @@ import org.asaman.proof.policy.Verification;
 import org.asaman.proof.verify.CheckSequence.Depth;
 
 /// The one way to verify wheels, for `asaman verify`, `evidence` and `serve`.
-public record Verifier(BuildService service, VerifyOptions options, Listener listener) {
+public record Verifier(BuildService service, VerifyOptions options, ProgressListener listener) {
 
   /// Checks all targets, and has the policy decide on each result.
 
@@ -79,7 +79,7 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
         "leave out --all-platforms, or name a lock file");
     List<VerificationResult> results = new ArrayList<>();
     Coverage coverage = synced.coverage();
-    Lazy<UserLocks> locks = new Lazy<>(() -> service.userLocks(request, listener));
+    Lazy<UserLockFinder> locks = new Lazy<>(() -> service.userLocks(request, listener));
     List<UnrecordedWheel> unrecorded = unrecorded(targets, locks);
     unrecorded.forEach(one ->
         one.refusal()
@@ -93,7 +93,7 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
         service.requireSandbox(request);
       }
       try (BuildService.HostedBuilds builds =
-          builds(VerifyPythons.Scope.allIf(!options.quick() || !targets.environments.isEmpty()))) {
+          builds(VerificationInterpreters.Scope.allIf(!options.quick() || !targets.environments.isEmpty()))) {
         targets.resolve(builds, listener);
         if (options.allPlatforms()) {
           targets.addOtherPlatforms(builds.inputs(), selection());
@@ -129,20 +129,20 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
   private List<VerificationResult> verifySynced(SyncedWheels wheels) throws InterruptedException {
     OnlyBinaryChecks onlyBinary = new OnlyBinaryChecks(wheels.published(), options);
     // The project's own wheels are already rebuilt, so they need no search for other Pythons.
-    VerifyPythons.Scope pythonScope =
-        VerifyPythons.Scope.allIf(
+    VerificationInterpreters.Scope pythonScope =
+        VerificationInterpreters.Scope.allIf(
             options.policy().requiresRepository() || onlyBinary.rebuildsAny());
     try (BuildService.HostedBuilds builds =
         service.hosted(wheels.request(), wheels.input(), pythonScope, listener)) {
       WheelSelector selector = selector(builds);
       List<ReleasePlan> plans = new ArrayList<>();
-      IdentityHashMap<RecordedBuild, SyncedWheels.Own> own = new IdentityHashMap<>();
+      IdentityHashMap<RecordedWheelRebuild, SyncedWheels.Own> own = new IdentityHashMap<>();
       for (SyncedWheels.Own wheel : wheels.built()) {
         plans.add(ReleasePlan.of(wheel.build()));
         own.put(wheel.build(), wheel);
       }
       plans.addAll(
-          Parallel.fetch(
+          ParallelTasks.fetch(
               wheels.published(),
               wheel ->
                   new TakenWheel(wheel).plan(selector, options.policy().requiresRepository())));
@@ -165,10 +165,10 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
   /// `--quick` does.
   public List<DecidedWheel> screen(SyncedWheels wheels) throws InterruptedException {
     try (BuildService.HostedBuilds builds =
-        service.hosted(wheels.request(), wheels.input(), VerifyPythons.Scope.TARGET, listener)) {
+        service.hosted(wheels.request(), wheels.input(), VerificationInterpreters.Scope.TARGET, listener)) {
       WheelSelector selector = selector(builds);
       List<ReleasePlan> plans =
-          Parallel.fetch(wheels.published(), wheel -> new TakenWheel(wheel).plan(selector, false));
+          ParallelTasks.fetch(wheels.published(), wheel -> new TakenWheel(wheel).plan(selector, false));
       return checks(builds).screen(plans).stream().map(options.policy()::decide).toList();
     }
   }
@@ -179,12 +179,12 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
   }
 
   private static List<UnrecordedWheel> unrecorded(
-      VerifyTargets targets, Supplier<UserLocks> locks) {
+      VerifyTargets targets, Supplier<UserLockFinder> locks) {
     Map<Path, Boolean> outputs = new HashMap<>();
     List<UnrecordedWheel> found = new ArrayList<>();
     for (Original original : targets.originals) {
       if (original instanceof Original.OnDisk wheel
-          && outputs.computeIfAbsent(wheel.path().resolveSibling(""), UserLocks::holdsOwnWheels)
+          && outputs.computeIfAbsent(wheel.path().resolveSibling(""), UserLockFinder::holdsOwnWheels)
           && !locks.get().isEmpty()) {
         found.add(new UnrecordedWheel(wheel, locks.get().expected(wheel.name(), Optional.empty())));
       }
@@ -192,10 +192,10 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
     return found;
   }
 
-  private List<VerificationResult> verifyRecorded(List<RecordedWheel> wheels, UserLocks locks)
+  private List<VerificationResult> verifyRecorded(List<WheelWithBuildRecord> wheels, UserLockFinder locks)
       throws InterruptedException {
     try (BuildService.HostedBuilds builds =
-        builds(VerifyPythons.Scope.allIf(options.policy().requiresRepository()))) {
+        builds(VerificationInterpreters.Scope.allIf(options.policy().requiresRepository()))) {
       return checks(builds)
           .run(
               wheels.stream().map(wheel -> ReleasePlan.of(locks.build(wheel))).toList(),
@@ -222,7 +222,7 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
   private BasePython basePython(VirtualEnvironment environment, BuildService.HostedBuilds builds) {
     Stream<Interpreter> named =
         builds.builds().stream()
-            .map(RecipeBuilds::interpreter)
+            .map(RecipeRebuilder::interpreter)
             .filter(python -> python.site().isHost() && !options.request().pythons().isEmpty());
     return new BasePython(
         environment, Stream.concat(named, service.installedPythons().stream()).toList());
@@ -286,19 +286,19 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
   /// Reads the input files and finds the interpreters. Index pages are remembered until it is
   /// closed.
   public BuildService.HostedBuilds builds() throws InterruptedException {
-    return builds(VerifyPythons.Scope.ALL);
+    return builds(VerificationInterpreters.Scope.ALL);
   }
 
-  private BuildService.HostedBuilds builds(VerifyPythons.Scope pythonScope)
+  private BuildService.HostedBuilds builds(VerificationInterpreters.Scope pythonScope)
       throws InterruptedException {
     return service.hosted(options.request(), selection(), pythonScope, listener);
   }
 
-  private Selection selection() {
+  private DependencySelection selection() {
     VerifyConfig settings = options.policy().config();
     return options
         .selection()
-        .withAll(settings.isOn(VerifySwitch.ALL_GROUPS), settings.isOn(VerifySwitch.ALL_EXTRAS));
+        .withAll(settings.isOn(VerifyFlag.ALL_GROUPS), settings.isOn(VerifyFlag.ALL_EXTRAS));
   }
 
   private CheckSequence checks(BuildService.HostedBuilds builds) {
@@ -306,7 +306,7 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
   }
 
   private CheckSequence checks(
-      BuildService.HostedBuilds builds, IdentityHashMap<RecordedBuild, SyncedWheels.Own> own) {
+      BuildService.HostedBuilds builds, IdentityHashMap<RecordedWheelRebuild, SyncedWheels.Own> own) {
     HostedWheels hosted = new HostedWheels(service.store(), builds.index());
     return new CheckSequence(
         hosted,
@@ -321,8 +321,8 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
         BuildService.once(listener));
   }
 
-  private Optional<Witnesses> witnesses(PackageIndex index) {
-    Store store = service.store();
+  private Optional<Witnesses> witnesses(IndexClient index) {
+    CacheStore store = service.store();
     return options
         .trust()
         .map(trust ->
@@ -336,7 +336,7 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
   }
 
   /// Whether a build on this system can give such a wheel.
-  private static boolean isMadeHere(Tag tag) {
+  private static boolean isMadeHere(WheelTag tag) {
     String processor = System.getProperty("os.arch").replace("amd64", "x86_64");
     return tag.isAnyPlatform() || tag.platform().matches("(many)?linux.*_" + processor);
   }

@@ -9,15 +9,15 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.Event;
-import org.asaman.engine.service.event.Listener;
-import org.asaman.engine.build.frontend.BuildTimes;
-import org.asaman.engine.host.concurrent.Parallel;
-import org.asaman.engine.build.scheduler.Outcome;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.build.frontend.BuildDurationCache;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.resource.Resource;
@@ -26,7 +26,7 @@ import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.WheelFile;
 
 /// Says what a run will do, and names its long compilations before they start.
-final class BuildAnnouncer implements Listener {
+final class BuildAnnouncer implements ProgressListener {
   /// The projects that take long, some with their minutes of processor time.
   private static final Map<ProjectName, Optional<Duration>> KNOWN_AS_LONG =
       Resource.lines("sync/build/long-builds.txt")
@@ -46,12 +46,12 @@ final class BuildAnnouncer implements Listener {
 
   private final SyncPlan plan;
   private final PublishedWheelFinder publishedWheels;
-  private final Store store;
-  private final Listener listener;
+  private final CacheStore store;
+  private final ProgressListener listener;
   private final Set<ProjectName> announced = ConcurrentHashMap.newKeySet();
 
   BuildAnnouncer(
-      SyncPlan plan, PublishedWheelFinder publishedWheels, Store store, Listener listener) {
+      SyncPlan plan, PublishedWheelFinder publishedWheels, CacheStore store, ProgressListener listener) {
     this.plan = plan;
     this.publishedWheels = publishedWheels;
     this.store = store;
@@ -73,7 +73,7 @@ final class BuildAnnouncer implements Listener {
             .filter(planned -> planned.action() == PlannedWheel.Action.BUILD)
             .toList();
     List<PlannedWheel> compiled =
-        Parallel.fetch(built, planned -> Optional.of(planned).filter(publishedWheels::compiles))
+        ParallelTasks.fetch(built, planned -> Optional.of(planned).filter(publishedWheels::compiles))
             .stream()
             .flatMap(Optional::stream)
             .toList();
@@ -87,10 +87,10 @@ final class BuildAnnouncer implements Listener {
                 !planned.isMissing() && planned.chosenWheel().origin() != WheelFile.Origin.KEPT)
             .count();
     listener.on(
-        new Event.Overview(
+        new ProgressEvent.Overview(
             "%s: keeping %d%s, building %d (%d compiled)%s"
                 .formatted(
-                    Wording.count(packages.size(), "package"),
+                    ProblemFormatter.count(packages.size(), "package"),
                     packages.size() - built.size() - published - fetched,
                     fetched == 0 ? "" : ", fetched " + fetched,
                     built.size(),
@@ -106,9 +106,9 @@ final class BuildAnnouncer implements Listener {
 
   /// Remembers the long builds that a failed sync finished, so the next sync does not announce
   /// them.
-  void rememberFinished(List<Outcome> outcomes) {
+  void rememberFinished(List<PackageOutcome> outcomes) {
     Set<String> done =
-        Outcome.wheels(outcomes).stream().map(Outcome.Wheel::name).collect(Collectors.toSet());
+        PackageOutcome.wheels(outcomes).stream().map(PackageOutcome.Wheel::name).collect(Collectors.toSet());
     plan.wheels(PlannedWheel.Action.BUILD).stream()
         .filter(planned ->
             planned
@@ -125,8 +125,8 @@ final class BuildAnnouncer implements Listener {
 
   /// Warns the user when a build starts that is expected to take long.
   @Override
-  public void on(Event event) {
-    if (event instanceof Event.LongBuild(Release release)) {
+  public void on(ProgressEvent event) {
+    if (event instanceof ProgressEvent.LongBuild(Release release)) {
       announceLong(List.of(release.name()));
     }
   }
@@ -152,7 +152,7 @@ final class BuildAnnouncer implements Listener {
             + (option.isEmpty()
                 ? ""
                 : "; to take published wheels instead, press Ctrl-C and add:"));
-    option.forEach(part -> listener.on(new Event.Detail(part)));
+    option.forEach(part -> listener.on(new ProgressEvent.Detail(part)));
   }
 
   /// Goes by the last builds here, or else by the known processor time.
@@ -161,7 +161,7 @@ final class BuildAnnouncer implements Listener {
     List<Duration> times =
         names.stream()
             .flatMap(name ->
-                new BuildTimes(store)
+                new BuildDurationCache(store)
                         .of(name)
                         .or(() ->
                             KNOWN_AS_LONG
@@ -173,6 +173,6 @@ final class BuildAnnouncer implements Listener {
     return times.isEmpty()
         ? "minutes"
         : (times.size() < names.size() ? "more than " : "about ")
-            + Wording.count(minutes, "minute");
+            + ProblemFormatter.count(minutes, "minute");
   }
 }

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
-import org.asaman.engine.plan.Planner;
+import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.TargetPlan;
@@ -22,7 +22,7 @@ import org.asaman.sync.write.SettingsWriter;
 /// The builds of a sync: they need the Python of asaman's lock, and each wheel gets the load test.
 ///
 /// @param announcer empty when `--fix` repeats a build
-record BuildForSync(Planner planner, SyncLog log, Optional<BuildAnnouncer> announcer)
+record BuildForSync(BuildPlanner planner, SyncLog log, Optional<BuildAnnouncer> announcer)
     implements BuildPurpose {
   @Override
   public void beforeDownloads() throws InterruptedException {

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.toolchain.platform.PythonTarget;
-import org.asaman.engine.build.scheduler.Outcome;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
@@ -20,13 +20,13 @@ import org.asaman.sync.read.WheelFile;
 /// @param failedOn each failed package, with the target for which it first failed. It is not built
 ///   again for other Pythons or platforms
 public record BuildResults(
-    SyncPlan plan, List<Outcome> outcomes, Map<ProjectName, PythonTarget> failedOn) {
+    SyncPlan plan, List<PackageOutcome> outcomes, Map<ProjectName, PythonTarget> failedOn) {
   public static BuildResults start(SyncPlan plan) {
     return new BuildResults(plan, List.of(), Map.of());
   }
 
-  public List<Outcome.Failed> failures() {
-    return Outcome.failures(outcomes);
+  public List<PackageOutcome.Failed> failures() {
+    return PackageOutcome.failures(outcomes);
   }
 
   boolean hasFailed(RequirementLine line) {
@@ -34,18 +34,18 @@ public record BuildResults(
   }
 
   /// Returns a copy that includes the finished and failed builds of one Python and platform.
-  BuildResults with(PythonTarget target, List<Outcome> added, Store store) {
+  BuildResults with(PythonTarget target, List<PackageOutcome> added, CacheStore store) {
     Map<ProjectName, PythonTarget> failed = new HashMap<>(failedOn);
     List<WheelFile> wheels = new ArrayList<>();
-    for (Outcome outcome : added) {
+    for (PackageOutcome outcome : added) {
       switch (outcome) {
-        case Outcome.Failed failure ->
+        case PackageOutcome.Failed failure ->
             failure.project().ifPresent(name -> failed.putIfAbsent(name, target));
-        case Outcome.Published wheel ->
+        case PackageOutcome.Published wheel ->
             wheels.add(
                 new WheelFile(
                     wheel.file(), wheel.digest(), Optional.empty(), WheelFile.Origin.DOWNLOADED));
-        case Outcome.Wheel wheel ->
+        case PackageOutcome.Wheel wheel ->
             wheels.add(
                 new WheelFile(
                     wheel.file(),

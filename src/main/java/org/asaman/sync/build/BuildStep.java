@@ -5,12 +5,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.service.event.Event;
-import org.asaman.engine.lock.TargetResult;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.lock.TargetBuildResult;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.PackagePlan;
-import org.asaman.engine.plan.Planner;
-import org.asaman.engine.plan.PublishedPlan;
+import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.engine.plan.PublishedWheelPlan;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.TargetPlan;
 import org.asaman.formats.requirements.Release;
@@ -21,7 +21,7 @@ import org.asaman.sync.read.SyncTarget;
 
 /// The build step of `asaman sync` and `asaman verify wheels`. It updates an outdated lock in
 /// memory, and then builds the missing wheels of a plan. The new wheels stay in the cache.
-public record BuildStep(BuildService engine, Planner planner, BuildPurpose purpose) {
+public record BuildStep(BuildService engine, BuildPlanner planner, BuildPurpose purpose) {
   public BuildResults run(BuildResults start) throws InterruptedException {
     try (Prefetch prefetch = new Prefetch(start.plan(), planner)) {
       purpose.beforeDownloads();
@@ -59,7 +59,7 @@ public record BuildStep(BuildService engine, Planner planner, BuildPurpose purpo
       return results;
     }
     Map<Release, PackagePlan> packages = new LinkedHashMap<>();
-    List<PublishedPlan> published = new ArrayList<>();
+    List<PublishedWheelPlan> published = new ArrayList<>();
     for (PlannedWheel planned : missing) {
       if (planned.action() == PlannedWheel.Action.BUILD) {
         packages.putIfAbsent(planned.lockedRelease(), planned.toBuild(plan.request().verifies()));
@@ -67,7 +67,7 @@ public record BuildStep(BuildService engine, Planner planner, BuildPurpose purpo
         published.add(planned.toDownload());
       }
     }
-    planner.listener().on(new Event.Stage("building for Python " + target.key()));
+    planner.listener().on(new ProgressEvent.Stage("building for Python " + target.key()));
     BuildPlan wheels =
         planner.toSync(
             purpose.request(plan, target),
@@ -75,7 +75,7 @@ public record BuildStep(BuildService engine, Planner planner, BuildPurpose purpo
             target.lock(),
             List.copyOf(packages.values()),
             published);
-    TargetResult result =
+    TargetBuildResult result =
         engine.build(
             new TargetPlan(
                 wheels, Optional.empty(), purpose.destination(plan, target, wheels.python())),

@@ -1,10 +1,10 @@
 package org.asaman.sync.build;
 
 import java.util.List;
-import org.asaman.engine.build.wheel.CanonicalForms;
-import org.asaman.engine.build.frontend.Backend;
-import org.asaman.engine.host.concurrent.Parallel;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.build.wheel.CanonicalWheelCache;
+import org.asaman.engine.build.frontend.BackendResponse;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.project.RealPath;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
@@ -13,10 +13,10 @@ import org.asaman.sync.read.WheelFile;
 
 /// Adds the tag of `build-tag = "auto"` to the wheels that were built without it. The result has
 /// the same bytes as a new build with that setting.
-record BuildTagStep(Store store) {
+record BuildTagStep(CacheStore store) {
   /// Returns the plan with the tagged wheels, which are in the cache.
   SyncPlan run(SyncPlan plan) throws InterruptedException {
-    CanonicalForms forms = new CanonicalForms(store, plan.request().build().settings().epoch());
+    CanonicalWheelCache forms = new CanonicalWheelCache(store, plan.request().build().settings().epoch());
     SyncPlan result = plan;
     for (SyncTarget target : plan.project().targets()) {
       List<WheelFile> untagged =
@@ -27,7 +27,7 @@ record BuildTagStep(Store store) {
       result =
           result.withBuilt(
               target.key(),
-              Parallel.build(
+              ParallelTasks.build(
                   Runtime.getRuntime().availableProcessors(),
                   untagged,
                   wheel -> tag(wheel, forms)));
@@ -35,10 +35,10 @@ record BuildTagStep(Store store) {
     return result;
   }
 
-  private WheelFile tag(WheelFile wheel, CanonicalForms forms) {
-    Backend.Built tagged =
+  private WheelFile tag(WheelFile wheel, CanonicalWheelCache forms) {
+    BackendResponse.Built tagged =
         forms.withAutoBuildTag(
-            new Backend.Built(wheel.fileName(), store.putFile(RealPath.of(wheel.file()))));
+            new BackendResponse.Built(wheel.fileName(), store.putFile(RealPath.of(wheel.file()))));
     return new WheelFile(
         store.withName(tagged.wheel(), tagged.fileName()),
         tagged.wheel(),

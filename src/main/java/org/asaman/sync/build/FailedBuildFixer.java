@@ -10,13 +10,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.build.loadtest.LoadResult;
+import org.asaman.engine.build.loadtest.LoadTestResult;
 import org.asaman.engine.toolchain.platform.PythonTarget;
-import org.asaman.engine.build.scheduler.Outcome;
+import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.ConfigReader;
-import org.asaman.formats.config.SettingsFile;
-import org.asaman.formats.problem.BuildAdvice;
+import org.asaman.formats.config.PackageSettingsFile;
+import org.asaman.formats.problem.SuggestedBuildSettings;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -35,8 +35,8 @@ final class FailedBuildFixer {
   private final Path file;
   private final Attempts attempts;
   private final SyncLog log;
-  private final Map<ProjectName, List<BuildAdvice>> tried = new TreeMap<>();
-  private final Map<ProjectName, Outcome.Failed> givenUp = new TreeMap<>();
+  private final Map<ProjectName, List<SuggestedBuildSettings>> tried = new TreeMap<>();
+  private final Map<ProjectName, PackageOutcome.Failed> givenUp = new TreeMap<>();
   private final Map<ProjectName, PythonTarget> failedOn = new TreeMap<>();
 
   /// Builds the project again with changed settings, and skips the packages that failed for good.
@@ -51,7 +51,7 @@ final class FailedBuildFixer {
     this.log = log;
   }
 
-  static Optional<BuildAdvice> adviceFor(Outcome.Failed failed) {
+  static Optional<SuggestedBuildSettings> adviceFor(PackageOutcome.Failed failed) {
     return failed.problem().innermost() instanceof Problem.BuildFailed build
             && failed.project().isPresent()
         ? build.advice()
@@ -61,7 +61,7 @@ final class FailedBuildFixer {
   /// Retries the failed builds until no suggested fix is left. Returns the last results.
   BuildResults run(BuildResults first) throws InterruptedException {
     BuildResults last = first;
-    List<BuildAdvice> used = List.of();
+    List<SuggestedBuildSettings> used = List.of();
     // Repeat until the last build has used exactly the settings that will be saved.
     for (follow(failures(last)); !used.equals(advice()); follow(failures(last))) {
       used = advice();
@@ -76,27 +76,27 @@ final class FailedBuildFixer {
     if (!tried.isEmpty()) {
       SettingsWriter.save(file, edits(), log);
     }
-    List<Outcome> outcomes = new ArrayList<>(givenUp.values());
+    List<PackageOutcome> outcomes = new ArrayList<>(givenUp.values());
     last.outcomes().stream()
         .filter(
-            outcome -> !(outcome instanceof Outcome.Failed failed && failed.project().isPresent()))
+            outcome -> !(outcome instanceof PackageOutcome.Failed failed && failed.project().isPresent()))
         .forEach(outcomes::add);
     return new BuildResults(last.plan(), outcomes, failedOn);
   }
 
   /// Returns the failed builds, and the wheels that a suggested fix built but that fail to import.
-  private List<Outcome.Failed> failures(BuildResults attempt) {
+  private List<PackageOutcome.Failed> failures(BuildResults attempt) {
     failedOn.putAll(attempt.failedOn());
-    List<Outcome.Failed> all = new ArrayList<>(attempt.failures());
-    for (Outcome.Wheel wheel : Outcome.wheels(attempt.outcomes())) {
+    List<PackageOutcome.Failed> all = new ArrayList<>(attempt.failures());
+    for (PackageOutcome.Wheel wheel : PackageOutcome.wheels(attempt.outcomes())) {
       if (tried.containsKey(ProjectName.of(wheel.name()))) {
         wheel
             .checks()
             .load()
-            .filter(load -> load.status() == LoadResult.Status.FAILS)
+            .filter(load -> load.status() == LoadTestResult.Status.FAILS)
             .ifPresent(load ->
                 all.add(
-                    new Outcome.Failed(
+                    new PackageOutcome.Failed(
                         wheel.subject(),
                         Optional.of(ProjectName.of(wheel.name())),
                         new Problem.BuildFailed(
@@ -115,7 +115,7 @@ final class FailedBuildFixer {
 
   private static Set<ProjectName> withWheels(BuildResults attempt) {
     return Stream.concat(
-            Outcome.wheels(attempt.outcomes()).stream().map(wheel -> ProjectName.of(wheel.name())),
+            PackageOutcome.wheels(attempt.outcomes()).stream().map(wheel -> ProjectName.of(wheel.name())),
             attempt.plan().wheels(PlannedWheel.Action.KEEP).stream()
                 .flatMap(planned -> planned.release().stream())
                 .map(Release::name))
@@ -123,16 +123,16 @@ final class FailedBuildFixer {
   }
 
   /// Queues the suggested fix of each failure for the next attempt, or gives up on the package.
-  private void follow(List<Outcome.Failed> failures) {
-    Map<ProjectName, Outcome.Failed> pending = new TreeMap<>();
+  private void follow(List<PackageOutcome.Failed> failures) {
+    Map<ProjectName, PackageOutcome.Failed> pending = new TreeMap<>();
     failures.forEach(failed ->
         failed
             .project()
             .filter(name -> !givenUp.containsKey(name))
             .ifPresent(name -> pending.putIfAbsent(name, failed)));
     pending.forEach((name, failed) -> {
-      List<BuildAdvice> adviceSoFar = tried.computeIfAbsent(name, _ -> new ArrayList<>());
-      Optional<BuildAdvice> next =
+      List<SuggestedBuildSettings> adviceSoFar = tried.computeIfAbsent(name, _ -> new ArrayList<>());
+      Optional<SuggestedBuildSettings> next =
           adviceFor(failed)
               .filter(
                   advice -> !adviceSoFar.contains(advice) && adviceSoFar.size() < MOST_ATTEMPTS);
@@ -150,11 +150,11 @@ final class FailedBuildFixer {
   }
 
   /// Returns the suggested fixes so far, without duplicates: two packages may need the same one.
-  private List<BuildAdvice> advice() {
+  private List<SuggestedBuildSettings> advice() {
     return tried.values().stream().flatMap(List::stream).distinct().toList();
   }
 
   private List<TomlEdit> edits() {
-    return advice().stream().map(SettingsFile.withTable(file.toString())::edit).toList();
+    return advice().stream().map(PackageSettingsFile.withTable(file.toString())::edit).toList();
   }
 }

@@ -8,13 +8,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.asaman.engine.toolchain.platform.PythonTarget;
-import org.asaman.engine.build.scheduler.Outcome;
+import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.BuildAdvice;
-import org.asaman.formats.problem.Printable;
+import org.asaman.formats.problem.SuggestedBuildSettings;
+import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.sync.read.SyncRequest;
 
@@ -29,16 +29,16 @@ record FailureSummary(
   private static final int LONGEST_CAUSE = 100;
   private static final String FIX = "--fix";
 
-  AsamanException of(List<Outcome.Failed> all) {
-    Map<String, Outcome.Failed> failures = new TreeMap<>();
+  AsamanException of(List<PackageOutcome.Failed> all) {
+    Map<String, PackageOutcome.Failed> failures = new TreeMap<>();
     all.forEach(failed -> failures.putIfAbsent(failed.subject(), failed));
-    List<Problem> problems = all.stream().map(Outcome.Failed::problem).distinct().toList();
+    List<Problem> problems = all.stream().map(PackageOutcome.Failed::problem).distinct().toList();
     List<String> lines = new ArrayList<>();
     Set<OnlyBinary> published = new TreeSet<>();
     boolean fix = false;
     boolean retry = false;
-    for (Outcome.Failed failed : failures.values()) {
-      Optional<BuildAdvice> advice =
+    for (PackageOutcome.Failed failed : failures.values()) {
+      Optional<SuggestedBuildSettings> advice =
           FailedBuildFixer.adviceFor(failed).filter(_ -> request.mode() != SyncRequest.Mode.FIX);
       Optional<OnlyBinary> unbuildable =
           failed
@@ -57,7 +57,7 @@ record FailureSummary(
       lines.add(
           failed.subject()
               + ": "
-              + advice.map(BuildAdvice::reason).orElseGet(() -> cause(failed))
+              + advice.map(SuggestedBuildSettings::reason).orElseGet(() -> cause(failed))
               + (unbuildable.filter(publishedWheels::lacksWheel).isPresent()
                   ? "; no published wheel fits"
                   : ""));
@@ -90,7 +90,7 @@ record FailureSummary(
     };
   }
 
-  private static String cause(Outcome.Failed failed) {
+  private static String cause(PackageOutcome.Failed failed) {
     Problem problem = failed.problem().innermost();
     String text =
         switch (problem) {
@@ -99,8 +99,8 @@ record FailureSummary(
               build.what() + ": " + build.lines().getLast().strip();
           case Problem.BuildFailed build -> build.hint().replaceFirst("(?s)[;\n].*", "");
           case Problem.NotFound missing when missing.ofSdist() -> "no " + Problem.NotFound.SDIST;
-          default -> Wording.oneLine(problem).replaceFirst("; .*", "");
+          default -> ProblemFormatter.oneLine(problem).replaceFirst("; .*", "");
         };
-    return Printable.cut(text.replace(failed.subject() + ": ", ""), LONGEST_CAUSE);
+    return PrintableText.cut(text.replace(failed.subject() + ": ", ""), LONGEST_CAUSE);
   }
 }

@@ -8,18 +8,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import org.asaman.engine.service.event.Event;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.Wheelhouse;
-import org.asaman.engine.plan.Indexes;
-import org.asaman.engine.plan.Planner;
-import org.asaman.engine.host.concurrent.Parallel;
+import org.asaman.engine.plan.IndexClients;
+import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.sync.plan.PlanRestrictions;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
@@ -30,12 +30,12 @@ import org.asaman.sync.read.WheelFile;
 /// have a hash that the verified file lists.
 public final class FetchStep {
   private final SyncPlan plan;
-  private final Store store;
-  private final Listener listener;
-  private final Lazy<Indexes> indexes;
+  private final CacheStore store;
+  private final ProgressListener listener;
+  private final Lazy<IndexClients> indexes;
   private final List<Wheelhouse> wheelhouses;
 
-  public FetchStep(SyncPlan plan, Planner planner) {
+  public FetchStep(SyncPlan plan, BuildPlanner planner) {
     this.plan = plan;
     this.store = planner.host().store();
     this.listener = planner.listener();
@@ -77,9 +77,9 @@ public final class FetchStep {
     plan.wheels()
         .forEach(
             planned -> plan.fetchable(planned).forEach(file -> wanted.putIfAbsent(file, planned)));
-    listener.on(new Event.Stage("fetching wheels"));
+    listener.on(new ProgressEvent.Stage("fetching wheels"));
     List<Download> downloads =
-        Parallel.fetch(
+        ParallelTasks.fetch(
             List.copyOf(wanted.entrySet()),
             entry -> {
               Download download = fetch(entry.getValue(), entry.getKey());
@@ -104,7 +104,7 @@ public final class FetchStep {
     List<String> details = new ArrayList<>(reasons);
     if (!unlisted.isEmpty() && !wheelhouses.isEmpty()) {
       details.add(
-          Wording.some(unlisted, PlanRestrictions.MOST_NAMED)
+          ProblemFormatter.some(unlisted, PlanRestrictions.MOST_NAMED)
               + ": "
               + request.verifiedFile()
               + " has no hash for the present lock and settings");
@@ -165,7 +165,7 @@ public final class FetchStep {
     }
     return subjects.entrySet().stream()
         .map(entry ->
-            Wording.some(List.copyOf(entry.getValue()), PlanRestrictions.MOST_NAMED)
+            ProblemFormatter.some(List.copyOf(entry.getValue()), PlanRestrictions.MOST_NAMED)
                 + ": "
                 + text(entry.getKey()))
         .toList();

@@ -10,16 +10,16 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.Event;
-import org.asaman.engine.service.event.Listener;
-import org.asaman.engine.lock.TargetResult;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.lock.TargetBuildResult;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.LockTargets;
+import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.plan.LockPlan;
-import org.asaman.engine.plan.Planner;
-import org.asaman.engine.service.request.LockChoice;
-import org.asaman.engine.build.scheduler.Outcome;
+import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.engine.service.request.LockUpdateOptions;
+import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.TargetPlan;
 import org.asaman.formats.problem.AsamanException;
@@ -35,11 +35,11 @@ import org.asaman.sync.read.WheelFile;
 
 /// Pins the build tools of new and changed packages, and builds their wheels in the same pass. The
 /// updated lock stays in memory.
-public record LockUpdater(BuildService engine, Planner planner) {
+public record LockUpdater(BuildService engine, BuildPlanner planner) {
   /// Returns the plan with the updated lock, for `--dry-run`. It builds no wheel of the project.
   public SyncPlan preview(SyncPlan plan) throws InterruptedException {
     BuildResults results = run(BuildResults.start(plan), _ -> {}, false);
-    AsamanException.throwIfAny(results.failures().stream().map(Outcome.Failed::problem).toList());
+    AsamanException.throwIfAny(results.failures().stream().map(PackageOutcome.Failed::problem).toList());
     return results.plan();
   }
 
@@ -49,10 +49,10 @@ public record LockUpdater(BuildService engine, Planner planner) {
   BuildResults run(BuildResults before, Consumer<SyncRequest> beforeBuilds, boolean buildsWheels)
       throws InterruptedException {
     SyncProject project = before.plan().project();
-    LockChoice upgrade = before.plan().upgrade();
-    Listener log = planner.listener();
+    LockUpdateOptions upgrade = before.plan().upgrade();
+    ProgressListener log = planner.listener();
     PythonFinder pythons = new PythonFinder(project.request(), planner);
-    log.on(new Event.Stage("getting Python"));
+    log.on(new ProgressEvent.Stage("getting Python"));
     List<LockPlan> plans =
         planner.toLock(
             pythons.buildRequest(project.targets().stream().map(SyncTarget::python).toList()),
@@ -66,8 +66,8 @@ public record LockUpdater(BuildService engine, Planner planner) {
     List<BuildLock> locks = new ArrayList<>();
     for (LockPlan plan : plans) {
       LockedInterpreter python = LockedInterpreter.of(plan.unlocked().python());
-      log.on(new Event.Stage("building for Python " + python.target()));
-      TargetResult result =
+      log.on(new ProgressEvent.Stage("building for Python " + python.target()));
+      TargetBuildResult result =
           engine.build(
               buildsWheels
                   ? target(plan, python, results)
@@ -79,7 +79,7 @@ public record LockUpdater(BuildService engine, Planner planner) {
     if (locks.size() < plans.size()) {
       return results;
     }
-    LockTargets lock = new LockTargets(locks);
+    MultiTargetLock lock = new MultiTargetLock(locks);
     planner.warnOfUnusedNames(request.build(), upgrade, lock);
     SyncProject relocked =
         ProjectReader.withLock(project, new PythonFinder(request, planner), lock);

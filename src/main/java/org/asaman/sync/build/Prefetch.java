@@ -6,35 +6,35 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
-import org.asaman.engine.execution.sandbox.RootFolder;
+import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.source.fetch.SdistRequest;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.fetch.Sources;
-import org.asaman.engine.toolchain.hermetic.PinChooser;
+import org.asaman.engine.source.fetch.SourceFetcher;
+import org.asaman.engine.toolchain.hermetic.CondaPinResolver;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.settings.IndexOptions;
-import org.asaman.engine.host.concurrent.Once;
-import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.plan.Indexes;
-import org.asaman.engine.plan.Planner;
+import org.asaman.engine.plan.IndexClients;
+import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.toolchain.platform.PythonTarget;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.Store;
-import org.asaman.engine.toolchain.conda.CondaForge;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.Prereleases;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
@@ -55,12 +55,12 @@ final class Prefetch implements AutoCloseable {
   private volatile boolean stopped;
 
   /// Begins to resolve the shared packages of the first target that has a wheel to build.
-  Prefetch(SyncPlan plan, Planner planner) {
+  Prefetch(SyncPlan plan, BuildPlanner planner) {
     downloads =
         plan.wheels(PlannedWheel.Action.BUILD).stream()
             .findFirst()
             .filter(_ -> plan.request().kind().hermetic() && !plan.request().upgrade().isUpgrade())
-            .flatMap(first -> Attempt.get(() -> new Downloads(plan, first.target(), planner)));
+            .flatMap(first -> ExceptionTranslator.get(() -> new Downloads(plan, first.target(), planner)));
     downloads.ifPresent(Downloads::resolve);
   }
 
@@ -93,13 +93,13 @@ final class Prefetch implements AutoCloseable {
   private final class Downloads {
     private final SyncTarget target;
     private final List<PlannedWheel> wheels;
-    private final Store store;
-    private final Indexes indexes;
-    private final Sources sources;
-    private final CondaForge channel;
+    private final CacheStore store;
+    private final IndexClients indexes;
+    private final SourceFetcher sources;
+    private final CondaToolchainProvider channel;
     private final Supplier<PinnedToolchain> shared;
 
-    Downloads(SyncPlan plan, SyncTarget target, Planner planner) {
+    Downloads(SyncPlan plan, SyncTarget target, BuildPlanner planner) {
       BuildRequest request = plan.request().build().withTargets(List.of(target.key()));
       this.target = target;
       wheels =
@@ -110,7 +110,7 @@ final class Prefetch implements AutoCloseable {
       store = planner.host().store();
       indexes = planner.hermeticIndexes(request, List.of(target.input()), target.markers());
       sources =
-          new Sources(
+          new SourceFetcher(
               store,
               indexes.sdists(),
               _ -> Prereleases.IF_NEEDED,
@@ -120,12 +120,12 @@ final class Prefetch implements AutoCloseable {
           plan.project().needsNewLock()
               ? planner.toolchainToLock(request, channel)
               : target.lock().hermetic()::orElseThrow;
-      Once<PythonTarget, PinnedToolchain> solutions = new Once<>();
+      OnceMap<PythonTarget, PinnedToolchain> solutions = new OnceMap<>();
       shared = () -> solutions.get(target.key(), solver::get);
     }
 
     private static Optional<Version> pin(RequirementLine line) {
-      return line.target() instanceof Target.Named(Requirement named)
+      return line.target() instanceof RequirementTarget.Named(Requirement named)
           ? named.specifier().pin()
           : Optional.empty();
     }
@@ -146,7 +146,7 @@ final class Prefetch implements AutoCloseable {
       submit(
           fromChannel,
           () -> {
-            RootFolder _ = channel.root(shared.get());
+            RootfsDirectory _ = channel.root(shared.get());
             stopped = true;
           });
       for (PlannedWheel wheel : wheels) {
@@ -163,7 +163,7 @@ final class Prefetch implements AutoCloseable {
 
     private void fetchLocked(PlannedWheel wheel, LockedPackage entry) {
       SourcePackage _ = sources.get(wheel.toBuild(false).wanted());
-      PackageIndex index = indexes.tools();
+      IndexClient index = indexes.tools();
       for (Release tool : entry.buildRequirements()) {
         // Only the Python itself can choose among several wheels.
         List<DistributionFile> files =
@@ -206,7 +206,7 @@ final class Prefetch implements AutoCloseable {
     }
 
     private PackagePins choosePins(SourcePackage source) {
-      return new PinChooser(
+      return new CondaPinResolver(
               store,
               channel,
               shared.get(),

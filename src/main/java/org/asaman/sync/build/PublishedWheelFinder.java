@@ -7,11 +7,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import org.asaman.engine.toolchain.cross.BuildMethod;
+import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.host.concurrent.Once;
+import org.asaman.engine.host.concurrent.OnceMap;
 import org.asaman.engine.index.SdistFinder;
-import org.asaman.engine.plan.Planner;
+import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.engine.toolchain.platform.PythonTarget;
 import org.asaman.formats.config.OnlyBinary;
@@ -29,10 +29,10 @@ final class PublishedWheelFinder {
 
   private final SyncPlan plan;
   private final Lazy<SdistFinder> finder;
-  private final Once<RequirementLine, Optional<List<WheelName>>> wheels = new Once<>();
+  private final OnceMap<RequirementLine, Optional<List<WheelName>>> wheels = new OnceMap<>();
   private volatile boolean indexFailed;
 
-  PublishedWheelFinder(SyncPlan plan, Planner planner) {
+  PublishedWheelFinder(SyncPlan plan, BuildPlanner planner) {
     this.plan = plan;
     this.finder =
         new Lazy<>(() -> new SdistFinder(plan.project().indexesOfBuilds(planner).sdists()));
@@ -92,7 +92,7 @@ final class PublishedWheelFinder {
     return widened(
         builtElsewhere && failed.platform() == Platform.BUILDER
             ? new OnlyBinary(name, Optional.of(failed.python()))
-            : BuildMethod.of(failed.platform()).onlyBinary(name));
+            : PlatformBuildStrategy.of(failed.platform()).onlyBinary(name));
   }
 
   /// Whether the package is known to have no published wheel for one of the locked Pythons.

@@ -6,13 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.plan.BuildPlan;
-import org.asaman.engine.plan.Planner;
-import org.asaman.engine.build.scheduler.Outcome;
+import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.TargetPlan;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.config.PythonName;
-import org.asaman.formats.problem.Printable;
+import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.WheelContents;
 import org.asaman.sync.plan.PlannedWheel;
@@ -22,11 +22,11 @@ import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.WheelFile;
 
 /// Checks that a wheel with the stable ABI loads in each Python that shares it.
-record SharedWheelCheck(BuildService engine, Planner planner) {
+record SharedWheelCheck(BuildService engine, BuildPlanner planner) {
   /// Returns a failure for each wheel that a Python cannot load.
-  List<Outcome.Failed> run(BuildResults results) throws InterruptedException {
+  List<PackageOutcome.Failed> run(BuildResults results) throws InterruptedException {
     SyncPlan plan = results.plan();
-    List<Outcome.Failed> failures = new ArrayList<>();
+    List<PackageOutcome.Failed> failures = new ArrayList<>();
     for (SyncTarget target : plan.project().targets()) {
       List<WheelFile> shared =
           plan.wheels(target).stream()
@@ -55,7 +55,7 @@ record SharedWheelCheck(BuildService engine, Planner planner) {
     return failures;
   }
 
-  private static Optional<Outcome.Failed> checkModuleNames(WheelFile wheel, SyncTarget target) {
+  private static Optional<PackageOutcome.Failed> checkModuleNames(WheelFile wheel, SyncTarget target) {
     String python = target.key().python();
     if (PythonName.OLDEST_FIRST.compare(python, "3.15") >= 0) {
       return Optional.empty();
@@ -64,13 +64,13 @@ record SharedWheelCheck(BuildService engine, Planner planner) {
         .filter(WheelContents::needsPython315)
         .findFirst()
         .map(path ->
-            new Outcome.Failed(
+            new PackageOutcome.Failed(
                 wheel.release().subject(),
                 Optional.of(wheel.name().name()),
                 new Problem.BadFile(
                     wheel.fileName(),
                     "has the module "
-                        + Printable.of(path)
+                        + PrintableText.of(path)
                         + ", which Python "
                         + python
                         + " cannot find",
@@ -78,7 +78,7 @@ record SharedWheelCheck(BuildService engine, Planner planner) {
                 Duration.ZERO));
   }
 
-  private List<Outcome.Failed> load(SyncPlan plan, SyncTarget target, List<Path> wheels)
+  private List<PackageOutcome.Failed> load(SyncPlan plan, SyncTarget target, List<Path> wheels)
       throws InterruptedException {
     BuildPlan system =
         planner.toSync(
@@ -88,7 +88,7 @@ record SharedWheelCheck(BuildService engine, Planner planner) {
             List.of(),
             List.of());
     TargetPlan.Destination test = new TargetPlan.ToLoadTest(plan.finished(target), wheels);
-    return Outcome.failures(
+    return PackageOutcome.failures(
         engine.build(new TargetPlan(system, Optional.empty(), test), planner).outcomes());
   }
 }

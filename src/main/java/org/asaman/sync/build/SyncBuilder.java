@@ -4,8 +4,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.plan.Planner;
-import org.asaman.engine.build.scheduler.Outcome;
+import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.service.BuildService;
 import org.asaman.formats.config.Config;
 import org.asaman.sync.log.SyncLog;
@@ -31,7 +31,7 @@ public record SyncBuilder(BuildService engine, SyncLog log, List<String> command
   /// @throws AsamanException with every failure, and a command that helps
   public SyncPlan build(SyncPlan plan, Replanner replanner) throws InterruptedException {
     SyncRequest request = plan.request();
-    Planner planner = engine.planner(plan.project().files(), log);
+    BuildPlanner planner = engine.planner(plan.project().files(), log);
     PublishedWheelFinder published = new PublishedWheelFinder(plan, planner);
     BuildAnnouncer announcer = new BuildAnnouncer(plan, published, engine.store(), log.console());
     log.setObserver(announcer);
@@ -49,7 +49,7 @@ public record SyncBuilder(BuildService engine, SyncLog log, List<String> command
               .run(results);
     }
     SyncProject project = results.plan().project();
-    List<Outcome.Failed> unloadable =
+    List<PackageOutcome.Failed> unloadable =
         project.needsNewLock()
             ? List.of()
             : new SharedWheelCheck(engine, engine.planner(project.files(), log)).run(results);
@@ -63,7 +63,7 @@ public record SyncBuilder(BuildService engine, SyncLog log, List<String> command
           replanner.plan(SettingsWriter.saveAndRead(project, project.request().oldestFirst(), log)),
           replanner);
     }
-    List<Outcome.Failed> failures =
+    List<PackageOutcome.Failed> failures =
         Stream.of(results.failures(), unloadable, ReproducibilityCheck.failures(results.plan()))
             .flatMap(List::stream)
             .toList();
@@ -77,7 +77,7 @@ public record SyncBuilder(BuildService engine, SyncLog log, List<String> command
   }
 
   private BuildResults retry(BuildResults start) throws InterruptedException {
-    Planner planner = engine.planner(start.plan().project().files(), log);
+    BuildPlanner planner = engine.planner(start.plan().project().files(), log);
     return new BuildStep(engine, planner, new BuildForSync(planner, log, Optional.empty()))
         .run(start);
   }

@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.asaman.engine.service.event.Event;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.BuildService;
-import org.asaman.engine.host.files.Owners;
-import org.asaman.formats.config.ResultWord;
+import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.formats.config.ResultLabel;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectFiles;
-import org.asaman.formats.requirements.ShellWords;
+import org.asaman.formats.requirements.ShellTokenizer;
 import org.asaman.proof.input.SyncedWheels;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Result;
@@ -28,7 +28,7 @@ import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 
 /// Compares each newly added `only-binary` wheel with its sdist, and warns if they differ.
-record WheelSdistComparison(BuildService engine, Listener log) {
+record WheelSdistComparison(BuildService engine, ProgressListener log) {
   void run(SyncPlan plan) throws InterruptedException {
     Map<Path, SyncedWheels.Published> added = new TreeMap<>();
     for (PlannedWheel planned : plan.wheels()) {
@@ -42,12 +42,12 @@ record WheelSdistComparison(BuildService engine, Listener log) {
     if (added.isEmpty()) {
       return;
     }
-    log.on(new Event.Stage("comparing published wheels with their sdists"));
+    log.on(new ProgressEvent.Stage("comparing published wheels with their sdists"));
     BuildRequest build = plan.request().build().withPythons(List.of());
     Policy policy =
         Policy.of(
-            Optional.of(ResultWord.COMPILED),
-            Owners.settingsToVerify(ProjectFiles.besideSettings(plan.request().input())).verify());
+            Optional.of(ResultLabel.COMPILED),
+            FileOwnership.settingsToVerify(ProjectFiles.besideSettings(plan.request().input())).verify());
     try {
       new Verifier(
               engine,
@@ -64,7 +64,7 @@ record WheelSdistComparison(BuildService engine, Listener log) {
     } catch (AsamanException e) {
       log.warn(
           "the published wheels are not compared with their sdists: "
-              + Wording.oneLine(e.problem()));
+              + ProblemFormatter.oneLine(e.problem()));
     }
   }
 
@@ -80,7 +80,7 @@ record WheelSdistComparison(BuildService engine, Listener log) {
                   findings.isEmpty()
                       ? "its published wheel is not compared: " + result.summary()
                       : "in its published wheel, " + ResultText.worst(findings),
-                  ShellWords.quote(result.artifact().subject().replace(" ", "=="))));
+                  ShellTokenizer.quote(result.artifact().subject().replace(" ", "=="))));
     }
   }
 }

@@ -12,15 +12,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Printable;
+import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.RealPath;
 import org.asaman.proof.evidence.BuildTools;
 import org.asaman.sync.plan.PlannedWheel;
@@ -51,7 +51,7 @@ public record BuildInventory(
 
   /// Reads these folders and their subfolders.
   public static BuildInventory read(
-      List<Path> folders, Map<String, String> variables, Listener listener)
+      List<Path> folders, Map<String, String> variables, ProgressListener listener)
       throws InterruptedException {
     Map<Path, SyncOutputFolder> outputs = new TreeMap<>();
     List<Path> files = new ArrayList<>();
@@ -100,7 +100,7 @@ public record BuildInventory(
         synced, files.stream().flatMap(file -> BuildTools.read(file).stream()).toList(), outdated);
   }
 
-  private static void warnOfUnlisted(List<Path> files, List<SyncPlan> plans, Listener listener) {
+  private static void warnOfUnlisted(List<Path> files, List<SyncPlan> plans, ProgressListener listener) {
     Set<Path> listed =
         plans.stream()
             .flatMap(plan -> plan.project().allWheels().stream())
@@ -109,13 +109,13 @@ public record BuildInventory(
     List<String> names =
         files.stream()
             .filter(file -> file.toString().endsWith(".whl") && !listed.contains(file))
-            .map(file -> Printable.of(String.valueOf(file.getFileName())))
+            .map(file -> PrintableText.of(String.valueOf(file.getFileName())))
             .sorted()
             .toList();
     if (!names.isEmpty()) {
       listener.warn(
           "not searched, as no verified file lists them: "
-              + Wording.some(names, 5)
+              + ProblemFormatter.some(names, 5)
               + "; to search them, copy the folder out of the project, and name the copy");
     }
   }

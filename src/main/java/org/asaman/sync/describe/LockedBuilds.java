@@ -3,7 +3,7 @@ package org.asaman.sync.describe;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.buildenv.resolver.BuildPin;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedPackage;
@@ -63,7 +63,7 @@ public final class LockedBuilds {
   }
 
   /// A build tool gets a hash only if the lock allows a single wheel of it.
-  private static Part tool(BuildPin pin, BuildLock lock) {
+  private static Part tool(PinnedBuildRequirement pin, BuildLock lock) {
     List<String> hashes =
         lock.files(pin).orElse(List.of()).stream()
             .filter(DistributionFile::isWheel)

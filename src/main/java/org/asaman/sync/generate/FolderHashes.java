@@ -7,15 +7,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.build.output.WheelFolder;
-import org.asaman.engine.plan.InputFiles;
+import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.formats.applock.InputReader;
-import org.asaman.formats.applock.Selection;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.proof.evidence.Witnesses;
@@ -31,11 +31,11 @@ import org.asaman.sync.verified.VerifiedNotes;
 /// The hashes of the wheels that `asaman build` wrote into a folder, in a project that does not use
 /// `asaman sync`.
 final class FolderHashes implements HashSource {
-  private final InputReader.Parsed input;
-  private final InputFiles.Lock lock;
+  private final DependencyFileReader.Parsed input;
+  private final InputFileCache.Lock lock;
   private final Map<String, String> variables;
   private final Supplier<Interpreter> host;
-  private final Listener listener;
+  private final ProgressListener listener;
   private final Lazy<WheelFolder> folder;
 
   /// Says which wheel belongs to which target. Empty unless asaman's lock has several.
@@ -46,9 +46,9 @@ final class FolderHashes implements HashSource {
       Path wheels,
       Map<String, String> variables,
       Supplier<Interpreter> host,
-      Listener listener)
+      ProgressListener listener)
       throws InterruptedException {
-    InputFiles files = new InputFiles(variables, Selection.TO_BUILD);
+    InputFileCache files = new InputFileCache(variables, DependencySelection.TO_BUILD);
     this.input = files.parsed(layout.input());
     this.lock = files.lockOf(layout.input());
     this.variables = variables;
@@ -86,12 +86,12 @@ final class FolderHashes implements HashSource {
   }
 
   @Override
-  public InputReader.Parsed input() {
+  public DependencyFileReader.Parsed input() {
     return input;
   }
 
   @Override
-  public Optional<Selection> savedSelection() {
+  public Optional<DependencySelection> savedSelection() {
     return Optional.empty();
   }
 
@@ -119,7 +119,7 @@ final class FolderHashes implements HashSource {
   }
 
   @Override
-  public List<Release> releasesBeside(Selection selection) {
+  public List<Release> releasesBeside(DependencySelection selection) {
     return List.of();
   }
 

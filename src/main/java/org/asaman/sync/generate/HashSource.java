@@ -3,8 +3,8 @@ package org.asaman.sync.generate;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.build.output.WheelFolder;
-import org.asaman.formats.applock.InputReader;
-import org.asaman.formats.applock.Selection;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.proof.evidence.Witnesses;
@@ -13,10 +13,10 @@ import org.asaman.sync.verified.VerifiedFile;
 /// Where `asaman-generate` gets the requirements and the hashes that it lists.
 sealed interface HashSource permits FolderHashes, SyncedHashes {
   /// The application's lock or requirements file.
-  InputReader.Parsed input();
+  DependencyFileReader.Parsed input();
 
   /// The groups and extras that the project builds, if its settings say so.
-  Optional<Selection> savedSelection();
+  Optional<DependencySelection> savedSelection();
 
   /// The Pythons to select requirements for, unless `--python` names one.
   List<MarkerEnvironment> environments();
@@ -24,7 +24,7 @@ sealed interface HashSource permits FolderHashes, SyncedHashes {
   WheelFolder wheels(MarkerEnvironment environment);
 
   /// The releases that an installer may find beside those of this selection.
-  List<Release> releasesBeside(Selection selection);
+  List<Release> releasesBeside(DependencySelection selection);
 
   /// Throws if a wheel of this file has other inputs than the locks pin, or too few signatures.
   void checkProvenance(

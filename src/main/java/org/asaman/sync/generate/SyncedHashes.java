@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.build.output.WheelFolder;
-import org.asaman.formats.applock.InputReader;
-import org.asaman.formats.applock.Selection;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.LfsPointer;
@@ -29,14 +29,14 @@ import org.asaman.sync.verified.VerifiedFileCheck;
 /// proves, so a file in the wheel folder cannot add one.
 ///
 /// @param needsFiles whether each wheel must also be in the folder
-record SyncedHashes(SyncPlan plan, boolean needsFiles, Listener listener) implements HashSource {
+record SyncedHashes(SyncPlan plan, boolean needsFiles, ProgressListener listener) implements HashSource {
   @Override
-  public InputReader.Parsed input() {
+  public DependencyFileReader.Parsed input() {
     return plan.project().input();
   }
 
   @Override
-  public Optional<Selection> savedSelection() {
+  public Optional<DependencySelection> savedSelection() {
     return Optional.of(plan.request().build().packages().selection());
   }
 
@@ -75,7 +75,7 @@ record SyncedHashes(SyncPlan plan, boolean needsFiles, Listener listener) implem
   }
 
   @Override
-  public List<Release> releasesBeside(Selection selection) {
+  public List<Release> releasesBeside(DependencySelection selection) {
     return savedSelection().equals(Optional.of(selection))
         ? List.of()
         : plan.wheels().stream().map(PlannedWheel::lockedRelease).toList();

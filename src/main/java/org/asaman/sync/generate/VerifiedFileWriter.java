@@ -12,20 +12,20 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.build.output.WheelFolder;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.host.files.Owners;
+import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.formats.config.TrustConfig;
-import org.asaman.formats.applock.InputReader;
-import org.asaman.formats.applock.Omissions;
-import org.asaman.formats.applock.Selection;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.OmittedPackages;
+import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementsFile;
@@ -54,21 +54,21 @@ public record VerifiedFileWriter(
     Optional<String> python,
     Optional<Integer> quorum,
     Map<String, String> variables,
-    Listener listener) {
+    ProgressListener listener) {
   /// The path and the content of a verified file.
   public record Generated(Path path, VerifiedFile content) {}
 
   /// The requirements that apply to one Python.
   private record Selected(
-      MarkerEnvironment environment, RequirementsFile file, Omissions omissions) {}
+      MarkerEnvironment environment, RequirementsFile file, OmittedPackages omissions) {}
 
   /// Writes the verified file for a lock or requirements file.
   ///
   /// @param options applies `--group` and `--extra` to the groups and extras in the settings
-  public Generated write(Path input, UnaryOperator<Selection> options) throws InterruptedException {
+  public Generated write(Path input, UnaryOperator<DependencySelection> options) throws InterruptedException {
     HashSource source =
         source(input, format == OutputFormat.PYLOCK || wheels.isPresent() || quorum.isPresent());
-    Selection selection = options.apply(source.savedSelection().orElse(Selection.TO_BUILD));
+    DependencySelection selection = options.apply(source.savedSelection().orElse(DependencySelection.TO_BUILD));
     List<Selected> targets = select(source, selection);
     Path path = path(targets.getFirst().file());
     VerifiedFile content = generate(source, targets, selection, source::wheels);
@@ -92,10 +92,10 @@ public record VerifiedFileWriter(
   /// @param withoutWheels true to check names and versions only, without reading any wheel
   /// @param command the command that regenerates the file, for the error message
   public Generated check(
-      Path input, UnaryOperator<Selection> options, boolean withoutWheels, String command)
+      Path input, UnaryOperator<DependencySelection> options, boolean withoutWheels, String command)
       throws InterruptedException {
     HashSource source = source(input, !withoutWheels);
-    Selection selection =
+    DependencySelection selection =
         options.apply(
             source
                 .savedSelection()
@@ -104,7 +104,7 @@ public record VerifiedFileWriter(
     List<Selected> targets = select(source, selection);
     Path path = path(targets.getFirst().file());
     VerifiedFileCheck file = new VerifiedFileCheck(path, format, command);
-    Owners.require(path, input);
+    FileOwnership.require(path, input);
     Function<MarkerEnvironment, WheelFolder> folders =
         withoutWheels && source instanceof FolderHashes
             ? environment -> environment.listedIn(file)
@@ -127,7 +127,7 @@ public record VerifiedFileWriter(
             listener)
         : new FolderHashes(
             layout,
-            wheels.orElseGet(() -> Owners.settings(input).forInput(input).output()),
+            wheels.orElseGet(() -> FileOwnership.settings(input).forInput(input).output()),
             variables,
             host(),
             listener);
@@ -139,13 +139,13 @@ public record VerifiedFileWriter(
         () -> Interpreter.probe(python.orElse(BuildRequest.DEFAULT_PYTHON), variables));
   }
 
-  private List<Selected> select(HashSource source, Selection selection) {
+  private List<Selected> select(HashSource source, DependencySelection selection) {
     List<Selected> targets = new ArrayList<>();
     for (MarkerEnvironment environment :
         python.isPresent() ? List.of(MarkerEnvironment.of(host())) : source.environments()) {
       List<Problem> problems = new ArrayList<>();
-      InputReader.Input requirements =
-          new InputReader(variables, environment.markers(), selection)
+      DependencyFileReader.Input requirements =
+          new DependencyFileReader(variables, environment.markers(), selection)
               .select(source.input(), problems);
       AsamanException.throwIfAny(problems);
       requirements.omissions().notes(source.input().file()).forEach(listener::note);
@@ -157,7 +157,7 @@ public record VerifiedFileWriter(
   private VerifiedFile generate(
       HashSource source,
       List<Selected> targets,
-      Selection selection,
+      DependencySelection selection,
       Function<MarkerEnvironment, WheelFolder> folders) {
     if (wheels.filter(Files::notExists).isPresent()) {
       throw AsamanException.badFile(wheels.get(), "not found", "name the folder of your wheels");
@@ -192,7 +192,7 @@ public record VerifiedFileWriter(
 
   private Witnesses builders(Path input, int count) {
     TrustConfig trust =
-        Owners.settings(input)
+        FileOwnership.settings(input)
             .trust()
             .orElseThrow(() ->
                 AsamanException.usage(
@@ -202,12 +202,12 @@ public record VerifiedFileWriter(
         "--quorum "
             + count
             + " cannot be met: you trust "
-            + Wording.count(trust.builders().size(), "builder"),
+            + ProblemFormatter.count(trust.builders().size(), "builder"),
         "add others to [tool.asaman.trust]; a build here does not count");
     return new Witnesses(
         trust.withQuorum(count),
         Result.MATCH,
-        PackageIndex.withoutIndex(Path.of(python.orElse(BuildRequest.DEFAULT_PYTHON)), variables),
+        IndexClient.withoutIndex(Path.of(python.orElse(BuildRequest.DEFAULT_PYTHON)), variables),
         _ -> {},
         listener);
   }

@@ -8,16 +8,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
-import org.asaman.engine.plan.packagemanager.InstallerReader;
+import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.LockFile;
-import org.asaman.engine.lock.file.LockTargets;
+import org.asaman.engine.lock.file.BuildLockFile;
+import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.build.output.WheelFolder;
-import org.asaman.engine.plan.buildrecord.ExpectedInputs;
-import org.asaman.engine.host.files.Owners;
+import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
+import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -33,23 +33,23 @@ import org.asaman.sync.verified.VerifiedFile;
 /// trusted builders have signed.
 public final class WheelProvenanceCheck {
   private final RequirementsFile input;
-  private final Lazy<Optional<LockTargets>> lock;
+  private final Lazy<Optional<MultiTargetLock>> lock;
   private final Lazy<InstallerConfig> installer;
-  private final Listener listener;
+  private final ProgressListener listener;
 
   /// Loads asaman's lock and pip's and uv's settings lazily, as only some wheels need them.
   public WheelProvenanceCheck(
       RequirementsFile input,
       Map<String, String> environment,
       Supplier<Map<String, String>> markers,
-      Listener listener) {
+      ProgressListener listener) {
     this.input = input;
-    this.lock = new Lazy<>(() -> LockFile.read(input.path()));
+    this.lock = new Lazy<>(() -> BuildLockFile.read(input.path()));
     this.installer =
         new Lazy<>(() ->
-            new InstallerReader(
+            new InstallerConfigReader(
                     input.path(), input.applying(markers.get()), environment, markers.get())
-                .read(Owners.settings(input.path()), input.optionLines(), Set.of()));
+                .read(FileOwnership.settings(input.path()), input.optionLines(), Set.of()));
     this.listener = listener;
   }
 
@@ -88,12 +88,12 @@ public final class WheelProvenanceCheck {
         lock.get()
             .map(found -> found.all().stream().map(Optional::of).toList())
             .orElse(List.of(Optional.empty()));
-    ExpectedInputs expected =
+    ExpectedBuildInputs expected =
         targets.stream()
             .map(target ->
-                ExpectedInputs.of(
+                ExpectedBuildInputs.of(
                     WheelName.parse(name), input.path(), lines, target, installer.get()))
-            .min(ExpectedInputs.bestFor(Optional.of(record)))
+            .min(ExpectedBuildInputs.bestFor(Optional.of(record)))
             .orElseThrow();
     if (lock.get().isPresent() && expected.line().isEmpty()) {
       return Optional.of(
@@ -101,7 +101,7 @@ public final class WheelProvenanceCheck {
               wheel.toString(),
               "",
               "is not the version in "
-                  + LockFile.of(input.path())
+                  + BuildLockFile.of(input.path())
                   + "; delete it, and run asaman build"));
     }
     return expected
@@ -112,7 +112,7 @@ public final class WheelProvenanceCheck {
                 checkQuorum(name, trusted.ask(Witnesses.Question.of(record, expected)), listener)));
   }
 
-  static Optional<Problem> checkQuorum(String wheel, Votes votes, Listener listener) {
+  static Optional<Problem> checkQuorum(String wheel, Votes votes, ProgressListener listener) {
     if (!votes.suffice()) {
       return Optional.of(new Problem.BadWheel(wheel, "", votes.toString()));
     }

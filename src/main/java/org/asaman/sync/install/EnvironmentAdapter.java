@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.ToolSettings;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.toolchain.BuildHost;
+import org.asaman.engine.toolchain.BuildContext;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.snapshot.FileSnapshot;
@@ -40,7 +40,7 @@ interface EnvironmentAdapter {
   /// Returns the executable to ask for the environment, or empty to use [#guessLocation].
   ///
   /// @param onPath the manager's executable, if it is on `PATH`
-  default Optional<Path> executable(Optional<Path> onPath, SyncRequest request, BuildHost host) {
+  default Optional<Path> executable(Optional<Path> onPath, SyncRequest request, BuildContext host) {
     return onPath;
   }
 
@@ -70,7 +70,7 @@ interface EnvironmentAdapter {
   }
 
   /// Lists the files that affect the environment's location, besides the project's settings files.
-  default List<Path> locationFiles(ToolSettings settings, Path venv) {
+  default List<Path> locationFiles(ManagerSettingsReader settings, Path venv) {
     return List.of();
   }
 

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import org.asaman.engine.host.files.Deletion;
+import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PortablePath;
@@ -96,7 +96,7 @@ record EnvironmentCleanup(VirtualEnvironment environment, InstallManifest manife
 
   private static void delete(Path path) {
     try {
-      Deletion.of(path);
+      RecursiveDeleter.of(path);
     } catch (IOException e) {
       throw AsamanException.badFile(path, "is outdated, and cannot be removed", e, "delete it");
     }

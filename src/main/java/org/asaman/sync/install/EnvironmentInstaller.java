@@ -15,16 +15,16 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.ToolSettings;
-import org.asaman.engine.plan.packagemanager.UvFiles;
-import org.asaman.engine.plan.Indexes;
-import org.asaman.engine.plan.OutputInputs;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.engine.plan.packagemanager.UvConfigFiles;
+import org.asaman.engine.plan.IndexClients;
+import org.asaman.engine.plan.OutputFolderGuard;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.toolchain.BuildHost;
+import org.asaman.engine.toolchain.BuildContext;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.LocalFolder;
@@ -33,7 +33,7 @@ import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.WheelFile;
 
 /// Creates the virtual environment, and installs and removes its packages with the bundled uv.
-record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Interpreter python) {
+record EnvironmentInstaller(BuildContext host, ProjectEnvironment environment, Interpreter python) {
   private static final Duration TIMEOUT = Duration.ofHours(1);
   private static final int MAX_ERROR_LINES = 20;
   private static final List<String> UV_INDEX_VARIABLES =
@@ -115,7 +115,7 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
   }
 
   /// Installs the user's own projects as uv or Poetry would: with their settings, and no sandbox.
-  void installLocal(List<LocalFolder> folders, Indexes indexes) {
+  void installLocal(List<LocalFolder> folders, IndexClients indexes) {
     SyncRequest request = environment.request();
     boolean searchesOutput = searchesOutputFolder(request);
     boolean usesUvIndexes =
@@ -191,7 +191,7 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
     Path folder = host.store().temporaryFolder("setuptools").toAbsolutePath();
     Path file = folder.resolve("extra.cfg");
     String text = "[build]\nbuild_base = " + folder.toString().replace("%", "%%") + "\n";
-    Attempt.write(file, "choose another --cache-dir", () -> Files.writeString(file, text));
+    ExceptionTranslator.write(file, "choose another --cache-dir", () -> Files.writeString(file, text));
     return file;
   }
 
@@ -208,8 +208,8 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
 
   /// Whether the user's uv settings list asaman's wheel folder under `find-links`.
   private boolean searchesOutputFolder(SyncRequest request) {
-    UvFiles files =
-        new UvFiles(ToolSettings.beside(request.input(), host.environment(), python.markers()));
+    UvConfigFiles files =
+        new UvConfigFiles(ManagerSettingsReader.beside(request.input(), host.environment(), python.markers()));
     List<String> locations = new ArrayList<>();
     files.files(files.own()).stream()
         .flatMap(uv -> Stream.of(uv, uv.tableOrEmpty("pip")))
@@ -221,7 +221,7 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
         });
     UV_INDEX_VARIABLES.forEach(name ->
         locations.addAll(List.of(host.environment().getOrDefault(name, "").split("[, =]"))));
-    OutputInputs folder = new OutputInputs(request.output(), List.of());
+    OutputFolderGuard folder = new OutputFolderGuard(request.output(), List.of());
     return locations.stream().anyMatch(location -> folder.holds(location, request.root()));
   }
 

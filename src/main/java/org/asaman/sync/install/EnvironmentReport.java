@@ -2,7 +2,7 @@ package org.asaman.sync.install;
 
 import java.nio.file.Path;
 import java.util.List;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 
 /// Lists the packages and files in an environment that asaman could not verify.
 ///
@@ -14,8 +14,8 @@ public record EnvironmentReport(
   public String summary() {
     return "; installed and verified in "
         + folder
-        + (packages.isEmpty() ? "" : "; unchecked: " + Wording.some(packages, 4))
-        + (startup.isEmpty() ? "" : " (Python starts with " + Wording.some(startup, 10) + ")")
-        + (dataFiles.isEmpty() ? "" : "; data of no package: " + Wording.some(dataFiles, 3));
+        + (packages.isEmpty() ? "" : "; unchecked: " + ProblemFormatter.some(packages, 4))
+        + (startup.isEmpty() ? "" : " (Python starts with " + ProblemFormatter.some(startup, 10) + ")")
+        + (dataFiles.isEmpty() ? "" : "; data of no package: " + ProblemFormatter.some(dataFiles, 3));
   }
 }

@@ -15,19 +15,19 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.Event;
+import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.formats.applock.InputReader;
-import org.asaman.formats.applock.InstallPart;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.InstallFilter;
 import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.proof.check.installed.LockedPackages;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.sync.read.SyncRequest;
@@ -58,8 +58,8 @@ final class ExtraneousPackages {
   /// @param built the packages that asaman had built when this sync began
   ExtraneousPackages(
       SyncRequest request,
-      InstallPart part,
-      InputReader.Parsed input,
+      InstallFilter part,
+      DependencyFileReader.Parsed input,
       Set<ProjectName> built,
       Map<String, String> markers) {
     this.tool = request.installer();
@@ -114,9 +114,9 @@ final class ExtraneousPackages {
 
   /// Warns about each installed package that has another version than the application's lock, or
   /// whose requirements conflict with an installed version.
-  List<Event> warnings(VirtualEnvironment environment, List<Release> others) {
+  List<ProgressEvent> warnings(VirtualEnvironment environment, List<Release> others) {
     List<String> outdated = new ArrayList<>();
-    List<Event> warnings = new ArrayList<>();
+    List<ProgressEvent> warnings = new ArrayList<>();
     for (Release release : others) {
       if (!isTool(release)
           && !locked.get().pins(release.name()).isEmpty()
@@ -128,7 +128,7 @@ final class ExtraneousPackages {
             if (installed.name().equals(needed.name())
                 && !needed.specifier().contains(installed.version())) {
               warnings.add(
-                  new Event.Warning(
+                  new ProgressEvent.Warning(
                       "%s needs %s%s, and %s has %s; update or uninstall it"
                           .formatted(
                               release.subject(),
@@ -143,11 +143,11 @@ final class ExtraneousPackages {
     }
     if (!outdated.isEmpty()) {
       warnings.add(
-          new Event.Warning(
+          new ProgressEvent.Warning(
               "outdated in %s: %s; asaman does not build that part of your lock, so update it with %s"
                   .formatted(
                       environment.root(),
-                      Wording.some(outdated, 5),
+                      ProblemFormatter.some(outdated, 5),
                       tool.format().updateCommand())));
     }
     return warnings;
@@ -186,7 +186,7 @@ final class ExtraneousPackages {
   private Set<String> extras(ProjectName name) {
     return locked.get().lines().stream()
         .flatMap(line ->
-            line.target() instanceof Target.Named(Requirement named) && named.name().equals(name)
+            line.target() instanceof RequirementTarget.Named(Requirement named) && named.name().equals(name)
                 ? named.extras().stream()
                 : Stream.empty())
         .collect(Collectors.toSet());

@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.asaman.engine.host.files.WholeFile;
+import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PortablePath;
@@ -139,10 +139,10 @@ final class InstallManifest {
     if (text.equals(saved)) {
       return;
     }
-    Attempt.write(
+    ExceptionTranslator.write(
         file,
         "check its folder's permissions",
-        () -> WholeFile.publish(file, out -> out.write(text.getBytes(UTF_8))));
+        () -> AtomicFile.publish(file, out -> out.write(text.getBytes(UTF_8))));
     saved = text;
   }
 }

@@ -9,15 +9,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.Event;
+import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.lock.file.LockTargets;
-import org.asaman.engine.plan.Planner;
+import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.formats.applock.InputReader;
+import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Printable;
+import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.LocalFolder;
 import org.asaman.formats.requirements.ProjectName;
@@ -44,7 +44,7 @@ public final class InstallStep {
   /// package unused, and uninstalling that package can delete a file that another one shares.
   private static final int MAX_ROUNDS = 4;
 
-  private final Planner planner;
+  private final BuildPlanner planner;
   private final SyncProject project;
   private final SyncRequest request;
   private final InstallTarget target;
@@ -67,8 +67,8 @@ public final class InstallStep {
 
   /// Selects the wheels for the environment's Python, and then creates the environment if needed.
   public InstallStep(
-      Planner planner, SyncPlan plan, InstallTarget target, WheelHasher hasher, SyncLog log) {
-    log.on(new Event.Stage("installing"));
+      BuildPlanner planner, SyncPlan plan, InstallTarget target, WheelHasher hasher, SyncLog log) {
+    log.on(new ProgressEvent.Stage("installing"));
     this.planner = planner;
     this.request = plan.request();
     this.target = target;
@@ -82,7 +82,7 @@ public final class InstallStep {
     this.wanted =
         WheelsToInstall.of(
             target.select(input.lines()),
-            new LockTargets(project.targets().stream().map(SyncTarget::lock).toList())
+            new MultiTargetLock(project.targets().stream().map(SyncTarget::lock).toList())
                 .nearest(python.target()),
             planned,
             python,
@@ -111,7 +111,7 @@ public final class InstallStep {
             .collect(Collectors.toSet());
     target.local().watchedPaths().forEach(log.memory()::watch);
 
-    InputReader.Parsed parsed = project.input();
+    DependencyFileReader.Parsed parsed = project.input();
     List<Release> before = environment.releases();
     try {
       EnvironmentReport report =
@@ -206,7 +206,7 @@ public final class InstallStep {
         venv.folder(),
         Stream.concat(packages, links.stream().map(link -> link.name())).distinct().toList(),
         drift.uncheckedAtStart(),
-        data.stream().map(stray -> Printable.of(stray.member())).toList());
+        data.stream().map(stray -> PrintableText.of(stray.member())).toList());
   }
 
   private void apply(List<Release> obsolete, List<WheelFile> wheels, List<LocalFolder> folders) {

@@ -7,16 +7,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.lock.file.LockedInterpreter;
-import org.asaman.engine.plan.Planner;
+import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.host.process.Site;
+import org.asaman.engine.host.process.ExecutionContext;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.service.BuildService;
-import org.asaman.engine.toolchain.BuildHost;
-import org.asaman.formats.applock.InputReader;
-import org.asaman.formats.applock.InstallPart;
+import org.asaman.engine.toolchain.BuildContext;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.InstallFilter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.RequirementLine;
@@ -33,23 +33,23 @@ import org.asaman.sync.read.UvSettings;
 public record InstallTarget(
     ProjectEnvironment environment,
     Interpreter python,
-    InstallPart part,
+    InstallFilter part,
     List<RequirementLine> lines,
     LocalPackages local) {
 
   /// Finds the environment and the packages to install. Returns empty with `--no-install`.
-  public static Optional<InstallTarget> of(SyncPlan plan, BuildService engine, Listener listener) {
+  public static Optional<InstallTarget> of(SyncPlan plan, BuildService engine, ProgressListener listener) {
     return plan.request()
         .install()
         .map(_ -> of(plan, engine.planner(plan.project().files(), listener)));
   }
 
-  private static InstallTarget of(SyncPlan plan, Planner planner) {
+  private static InstallTarget of(SyncPlan plan, BuildPlanner planner) {
     SyncRequest request = plan.request();
     ProjectEnvironment environment = ProjectEnvironment.find(request, planner.host());
-    InputReader.Parsed input = plan.project().input();
+    DependencyFileReader.Parsed input = plan.project().input();
     Path cwd = RealPath.of(Path.of(""));
-    InstallPart part =
+    InstallFilter part =
         request
             .install()
             .orElseThrow()
@@ -105,10 +105,10 @@ public record InstallTarget(
   private static Interpreter python(
       PythonFinder finder, ProjectEnvironment environment, List<LockedInterpreter> locked) {
     SyncRequest request = finder.request();
-    BuildHost host = finder.planner().host();
+    BuildContext host = finder.planner().host();
     Function<Path, Interpreter> probe =
         program ->
-            Interpreter.probe(program.toString(), host.environment(), Site.HOST, host.files());
+            Interpreter.probe(program.toString(), host.environment(), ExecutionContext.HOST, host.files());
     List<String> chosen = finder.planner().kindToLock(request.build(), request.upgrade()).minors();
     List<LockedInterpreter> pythons =
         locked.stream()
@@ -165,7 +165,7 @@ public record InstallTarget(
   }
 
   /// Returns the environment, after creating it if it does not exist.
-  ProjectEnvironment createIfMissing(Planner planner) {
+  ProjectEnvironment createIfMissing(BuildPlanner planner) {
     if (environment.exists()) {
       return environment;
     }

@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.host.files.WholeFile;
+import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Printable;
+import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PortablePath;
@@ -28,7 +28,7 @@ record LegacyEditables(Path site, List<EggLink> links) {
   /// An `.egg-link` file. Line 1 is the source folder, and line 2 the path from it to the project.
   record EggLink(Path file, String sourceFolder, Optional<Path> project) {
     String name() {
-      return Printable.of(String.valueOf(file.getFileName()).replace(".egg-link", ""));
+      return PrintableText.of(String.valueOf(file.getFileName()).replace(".egg-link", ""));
     }
   }
 
@@ -84,7 +84,7 @@ record LegacyEditables(Path site, List<EggLink> links) {
       if (kept.isEmpty()) {
         Files.deleteIfExists(pth);
       } else if (!kept.equals(before)) {
-        WholeFile.replace(pth, out -> out.write((String.join("\n", kept) + "\n").getBytes(UTF_8)));
+        AtomicFile.replace(pth, out -> out.write((String.join("\n", kept) + "\n").getBytes(UTF_8)));
       }
       for (EggLink link : obsolete) {
         Files.deleteIfExists(link.file());

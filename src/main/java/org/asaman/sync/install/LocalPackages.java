@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.ToolSettings;
-import org.asaman.formats.applock.InstallPart;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.formats.applock.InstallFilter;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.project.LocalProjects;
 import org.asaman.formats.project.RealPath;
@@ -16,8 +16,8 @@ import org.asaman.formats.requirements.LocalFolder;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.Target;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.check.installed.EnvironmentDrift;
 import org.asaman.proof.check.installed.OwnProject;
 import org.asaman.proof.check.installed.VirtualEnvironment;
@@ -29,10 +29,10 @@ import org.asaman.sync.read.SyncRequest;
 ///   `--no-install-project` excludes it
 record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
   static LocalPackages of(
-      SyncRequest request, InstallPart part, List<RequirementLine> lines, boolean editable) {
+      SyncRequest request, InstallFilter part, List<RequirementLine> lines, boolean editable) {
     List<LocalFolder> folders = new ArrayList<>();
     for (RequirementLine line : lines) {
-      if (line.target() instanceof Target.OwnProject project && !part.skips(line, request.root())) {
+      if (line.target() instanceof RequirementTarget.OwnProject project && !part.skips(line, request.root())) {
         project.folder().ifPresent(folders::add);
       }
     }
@@ -58,7 +58,7 @@ record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
     if (LocalProjects.name(project).isEmpty()) {
       return false;
     }
-    Table settings = ToolSettings.tool(project, tool);
+    TomlTableReader settings = ManagerSettingsReader.tool(project, tool);
     return settings.has(key)
         ? settings.isTrue(key)
         : !settings.textIfAny("package-type").equals(Optional.of("application"));

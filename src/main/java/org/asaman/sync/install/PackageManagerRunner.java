@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.ToolSettings;
-import org.asaman.engine.build.output.RunMemory;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.engine.build.output.LastRunCache;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.host.process.SearchPath;
-import org.asaman.engine.toolchain.BuildHost;
+import org.asaman.engine.host.process.ExecutableSearchPath;
+import org.asaman.engine.toolchain.BuildContext;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.project.LocalProjects;
 import org.asaman.formats.project.ProjectFiles;
@@ -24,7 +24,7 @@ import org.asaman.sync.read.SyncRequest;
 
 /// Runs the project's package manager, such as Poetry, to find or create its environment.
 public record PackageManagerRunner(
-    PackageManager kind, Path program, Path project, BuildHost host) {
+    PackageManager kind, Path program, Path project, BuildContext host) {
   /// Matches the variables that affect the environment's location. pip's variables never do.
   private static final String VARIABLES =
       "PATH|HOME|VIRTUAL_ENV|WORKON_HOME|CONDA_(PREFIX|DEFAULT_ENV)|XDG_\\w+_HOME|("
@@ -36,9 +36,9 @@ public record PackageManagerRunner(
 
   /// Returns empty if the package manager is not installed, or if asaman can find the environment
   /// without running it.
-  static Optional<PackageManagerRunner> of(SyncRequest request, BuildHost host) {
+  static Optional<PackageManagerRunner> of(SyncRequest request, BuildContext host) {
     PackageManager kind = request.installer();
-    Optional<Path> executable = SearchPath.of(host.environment()).find(kind.program());
+    Optional<Path> executable = ExecutableSearchPath.of(host.environment()).find(kind.program());
     return EnvironmentAdapter.of(kind)
         .executable(executable, request, host)
         .map(program -> new PackageManagerRunner(kind, program, request.root(), host));
@@ -49,14 +49,14 @@ public record PackageManagerRunner(
     Path dotVenv = project.resolve(".venv");
     return List.of(
         TrackedEnvironment.of(environment).matching(VARIABLES),
-        SearchPath.of(environment).find("python").map(RealPath::of),
+        ExecutableSearchPath.of(environment).find("python").map(RealPath::of),
         RealPath.of(dotVenv),
         ProjectFiles.start(dotVenv, 4096));
   }
 
   /// Lists the files that affect which environment the package manager selects.
   Stream<Path> files(Path venv) {
-    ToolSettings settings = new ToolSettings(project, host.environment(), Map.of());
+    ManagerSettingsReader settings = new ManagerSettingsReader(project, host.environment(), Map.of());
     List<Path> files = new ArrayList<>(List.of(program, venv.resolve(VirtualEnvironment.CONFIG)));
     EnvironmentAdapter.all()
         .forEach(adapter -> files.addAll(adapter.locationFiles(settings, venv)));
@@ -77,8 +77,8 @@ public record PackageManagerRunner(
   /// The result is cached, because the package manager starts the environment's Python to find it.
   /// That is slow, and it runs the installed `.pth` files.
   Optional<Path> environment() {
-    RunMemory memory =
-        new RunMemory(
+    LastRunCache memory =
+        new LastRunCache(
             host,
             List.of(
                 program,

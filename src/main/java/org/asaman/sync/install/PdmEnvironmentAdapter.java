@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.index.settings.ToolSettings;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.project.ProjectFiles;
 
@@ -47,7 +47,7 @@ final class PdmEnvironmentAdapter implements EnvironmentAdapter {
   }
 
   @Override
-  public List<Path> locationFiles(ToolSettings settings, Path venv) {
+  public List<Path> locationFiles(ManagerSettingsReader settings, Path venv) {
     List<Path> files = new ArrayList<>();
     files.add(settings.folder().resolve(".pdm-python"));
     settings.userFolder("pdm").ifPresent(folder -> files.add(folder.resolve("config.toml")));

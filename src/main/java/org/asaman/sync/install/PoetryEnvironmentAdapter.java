@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.ToolSettings;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// The virtual environment of a Poetry project.
 final class PoetryEnvironmentAdapter implements EnvironmentAdapter {
@@ -36,7 +36,7 @@ final class PoetryEnvironmentAdapter implements EnvironmentAdapter {
   }
 
   @Override
-  public List<Path> locationFiles(ToolSettings settings, Path venv) {
+  public List<Path> locationFiles(ManagerSettingsReader settings, Path venv) {
     List<Path> files = new ArrayList<>();
     files.add(venv.resolveSibling("envs.toml")); // Poetry records its active environment here.
     Stream.of(settings.variable("POETRY_CONFIG_DIR").map(Path::of), settings.userFolder("pypoetry"))
@@ -67,9 +67,9 @@ final class PoetryEnvironmentAdapter implements EnvironmentAdapter {
   /// Whether no other installer can build this project: it has only Poetry's own tables, or a
   /// constraint with alternatives.
   private static boolean needsPoetry(Path project) {
-    Table file =
-        ToolSettings.file(project.resolve("pyproject.toml"))
-            .orElseGet(() -> Table.parse("", "", ""));
+    TomlTableReader file =
+        ManagerSettingsReader.file(project.resolve("pyproject.toml"))
+            .orElseGet(() -> TomlTableReader.parse("", "", ""));
     return (!file.has("build-system") && !file.has("project"))
         || file.at("tool.poetry.dependencies").leaves().entrySet().stream()
             .anyMatch(entry ->

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.toolchain.python.PythonRequest;
-import org.asaman.engine.toolchain.BuildHost;
+import org.asaman.engine.toolchain.BuildContext;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.RealPath;
@@ -22,7 +22,7 @@ import org.asaman.sync.read.SyncRequest;
 /// @param tool the package manager, if asaman ran it to find the environment
 public record ProjectEnvironment(
     SyncRequest request, Optional<Path> place, Optional<PackageManagerRunner> tool) {
-  public static ProjectEnvironment find(SyncRequest request, BuildHost host) {
+  public static ProjectEnvironment find(SyncRequest request, BuildContext host) {
     Optional<PackageManagerRunner> tool =
         request.install().flatMap(_ -> PackageManagerRunner.of(request, host));
     Path project = request.root();

@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.requirements.ShellWords;
-import org.asaman.formats.toml.TomlText;
+import org.asaman.formats.requirements.ShellTokenizer;
+import org.asaman.formats.toml.TomlLiterals;
 
 /// A shell script that uv runs instead of the environment's Python. uv starts Python to query its
 /// paths, which would run the `.pth` files of every installed wheel. The script reports the same
@@ -26,11 +26,11 @@ final class PythonShim {
     }
     String bootstrap =
         "import sys; _, sys.executable, sys.prefix, *_, code = sys.argv; sys.exec_prefix = sys.prefix; sys._base_executable = %s; del sys.argv[1:]; exec(code)"
-            .formatted(TomlText.string(python.binary()));
+            .formatted(TomlLiterals.string(python.binary()));
     Path prefix = environment.folder().toAbsolutePath().normalize();
     String command =
         Stream.of(python.binary(), "-I", "-S", "-B", "-c", bootstrap, environment.python(), prefix)
-            .map(argument -> ShellWords.quote(argument.toString()))
+            .map(argument -> ShellTokenizer.quote(argument.toString()))
             .collect(Collectors.joining(" "));
     Path script = folder.resolve("python").toAbsolutePath();
     try {

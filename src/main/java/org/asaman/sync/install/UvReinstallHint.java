@@ -5,10 +5,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.asaman.engine.service.event.Event;
-import org.asaman.formats.applock.InputReader;
-import org.asaman.formats.applock.InstallPart;
-import org.asaman.formats.problem.Wording;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.InstallFilter;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.model.Dependency;
 import org.asaman.sync.read.UvSettings;
@@ -21,13 +21,13 @@ import org.asaman.sync.read.WheelFile;
 record UvReinstallHint(UvSettings settings, List<WheelFile> planned, WheelsToInstall installed) {
   /// Returns the warning, unless it was already shown for these packages. `uv sync` removes the
   /// packages that it does not select, and `uv run` installs any that are missing or outdated.
-  Optional<Event> showOnce(
-      InputReader.Parsed input, Map<String, String> markers, InstallManifest manifest) {
+  Optional<ProgressEvent> showOnce(
+      DependencyFileReader.Parsed input, Map<String, String> markers, InstallManifest manifest) {
     if (!settings.runSyncs()) {
       return Optional.empty();
     }
     Set<ProjectName> uvDefaults =
-        InstallPart.ofUvSync(input, markers).stream()
+        InstallFilter.ofUvSync(input, markers).stream()
             .flatMap(line -> line.project().stream())
             .collect(Collectors.toSet());
     List<String> names =
@@ -45,9 +45,9 @@ record UvReinstallHint(UvSettings settings, List<WheelFile> planned, WheelsToIns
             .toList();
     return manifest.markHintShown(names)
         ? Optional.of(
-            new Event.Note(
+            new ProgressEvent.Note(
                 "uv sync and uv run can bring back the published "
-                    + Wording.some(names, 3)
+                    + ProblemFormatter.some(names, 3)
                     + "; to prevent that, set UV_NO_SYNC=1, and run asaman sync in place of uv sync"))
         : Optional.empty();
   }

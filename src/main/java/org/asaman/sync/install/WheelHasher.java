@@ -7,8 +7,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
-import org.asaman.engine.host.concurrent.Once;
-import org.asaman.engine.host.concurrent.Parallel;
+import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.installed.HashedWheel;
 import org.asaman.sync.read.WheelFile;
@@ -16,7 +16,7 @@ import org.asaman.sync.read.WheelFile;
 /// Reads each wheel once for all steps of an install, and begins while others still download.
 public final class WheelHasher implements AutoCloseable {
   private final ExecutorService background = Executors.newSingleThreadExecutor();
-  private final Once<Path, HashedWheel> hashed = new Once<>();
+  private final OnceMap<Path, HashedWheel> hashed = new OnceMap<>();
 
   /// Begins with a wheel that will probably be installed. Only [#read] reports a failure.
   public void begin(WheelFile wheel) {
@@ -28,7 +28,7 @@ public final class WheelHasher implements AutoCloseable {
   }
 
   Map<Release, HashedWheel> readAll(List<WheelFile> wheels) throws InterruptedException {
-    return Parallel.build(
+    return ParallelTasks.build(
             Runtime.getRuntime().availableProcessors(),
             wheels,
             wheel -> Map.entry(wheel.release(), read(wheel)))

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.asaman.engine.buildenv.resolver.WheelChoice;
+import org.asaman.engine.buildenv.resolver.BestWheelSelector;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.LockedPackage;
@@ -21,9 +21,9 @@ import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.problem.Attempt;
-import org.asaman.formats.problem.Wording;
-import org.asaman.formats.project.DirectUrl;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.project.DirectUrlJson;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -48,7 +48,7 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
     // A build may add a local label to the version of its source.
     Map<Release, List<WheelFile>> anyLocal =
         wheels.stream().collect(Collectors.groupingBy(wheel -> wheel.release().withoutLocal()));
-    WheelChoice choice = new WheelChoice(python::tags);
+    BestWheelSelector choice = new BestWheelSelector(python::tags);
     List<LockedPackage> locked = lock.requested();
     Map<ProjectName, Entry> byName = new TreeMap<>();
     List<RequirementLine> missing = new ArrayList<>();
@@ -90,7 +90,7 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
         "the wheels are for %s, and those of %s do not fit the environment (%s%s)"
             .formatted(
                 lock.interpreter(),
-                Wording.some(missing.stream().map(line -> line.target().toString()).toList(), 5),
+                ProblemFormatter.some(missing.stream().map(line -> line.target().toString()).toList(), 5),
                 LockedInterpreter.of(python),
                 python.libc().isEmpty() ? "" : " with " + python.libc()),
         python.platform().equals(lock.interpreter().platform())
@@ -148,8 +148,8 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
                 || drift.changed().containsKey(entry.release())
                 || Files.notExists(environment.info(entry.release()).resolve("RECORD"))
                 || !ProjectFiles.start(
-                        environment.info(entry.release()).resolve(DirectUrl.FILE), 1 << 16)
-                    .equals(DirectUrl.of(entry.line()).orElse("")))
+                        environment.info(entry.release()).resolve(DirectUrlJson.FILE), 1 << 16)
+                    .equals(DirectUrlJson.of(entry.line()).orElse("")))
         .map(Entry::wheel)
         .toList();
   }
@@ -159,16 +159,16 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
   void writeDirectUrls(List<WheelFile> installed, Supplier<VirtualEnvironment> environment) {
     for (WheelFile wheel : installed) {
       Entry entry = Objects.requireNonNull(byName.get(wheel.name().name()));
-      Optional<String> json = DirectUrl.of(entry.line());
+      Optional<String> json = DirectUrlJson.of(entry.line());
       if (json.isPresent()) {
         Path info = environment.get().info(entry.release());
-        String line = info.getFileName() + "/" + DirectUrl.FILE + ",,\n";
-        Attempt.write(
+        String line = info.getFileName() + "/" + DirectUrlJson.FILE + ",,\n";
+        ExceptionTranslator.write(
             info,
             "correct that, and run asaman sync again",
             () -> {
               Files.writeString(info.resolve("RECORD"), line, StandardOpenOption.APPEND);
-              Files.writeString(info.resolve(DirectUrl.FILE), json.get());
+              Files.writeString(info.resolve(DirectUrlJson.FILE), json.get());
             });
       }
     }

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.lock.file.LockChanges;
+import org.asaman.engine.lock.file.BuildLockDiff;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlEdit;
 
@@ -12,7 +12,7 @@ import org.asaman.formats.toml.TomlEdit;
 public sealed interface SyncChange {
   record Chosen(Path settings, List<TomlEdit> edits) implements SyncChange {}
 
-  record Locked(Path file, LockChanges changes) implements SyncChange {}
+  record Locked(Path file, BuildLockDiff changes) implements SyncChange {}
 
   record Listed(Path verifiedFile, Set<Release> otherHashes) implements SyncChange {}
 

@@ -4,25 +4,25 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import org.asaman.engine.service.event.Event;
-import org.asaman.engine.service.event.Listener;
-import org.asaman.engine.build.output.RunMemory;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.build.output.LastRunCache;
 import org.asaman.engine.service.BuildService;
 import org.asaman.formats.requirements.Release;
 
 /// Shows the messages of a sync, and caches them so that an identical next run can exit early.
-public final class SyncLog implements Listener {
-  private final RunMemory memory;
-  private final Listener console;
+public final class SyncLog implements ProgressListener {
+  private final LastRunCache memory;
+  private final ProgressListener console;
   private final Consumer<SyncChange> changes;
   private final boolean quiet;
-  private final Listener withoutRepeats = BuildService.once(this::show);
+  private final ProgressListener withoutRepeats = BuildService.once(this::show);
   private final Set<String> built = ConcurrentHashMap.newKeySet();
-  private volatile Listener observer = _ -> {};
+  private volatile ProgressListener observer = _ -> {};
   private volatile boolean worked;
   private volatile boolean warned;
 
-  public SyncLog(RunMemory memory, Listener console, Consumer<SyncChange> changes, boolean quiet) {
+  public SyncLog(LastRunCache memory, ProgressListener console, Consumer<SyncChange> changes, boolean quiet) {
     this.memory = memory;
     this.console = console;
     this.changes = changes;
@@ -34,7 +34,7 @@ public final class SyncLog implements Listener {
     return quiet;
   }
 
-  public RunMemory memory() {
+  public LastRunCache memory() {
     return memory;
   }
 
@@ -50,12 +50,12 @@ public final class SyncLog implements Listener {
   }
 
   /// Returns a listener that prints messages without caching them for the next run.
-  public Listener console() {
+  public ProgressListener console() {
     return console;
   }
 
   /// Passes every event to one more listener.
-  public void setObserver(Listener listener) {
+  public void setObserver(ProgressListener listener) {
     observer = listener;
   }
 
@@ -65,20 +65,20 @@ public final class SyncLog implements Listener {
   }
 
   @Override
-  public void on(Event event) {
+  public void on(ProgressEvent event) {
     withoutRepeats.on(event);
   }
 
-  private void show(Event event) {
+  private void show(ProgressEvent event) {
     observer.on(event);
-    if (event instanceof Event.Warning || event instanceof Event.Detail) {
+    if (event instanceof ProgressEvent.Warning || event instanceof ProgressEvent.Detail) {
       warned = true;
       memory.on(event);
       return;
     }
-    if (event instanceof Event.Finished(String subject, Event.Outcome outcome, _)) {
+    if (event instanceof ProgressEvent.Finished(String subject, ProgressEvent.Outcome outcome, _)) {
       worked = true;
-      if (outcome == Event.Outcome.BUILT) {
+      if (outcome == ProgressEvent.Outcome.BUILT) {
         built.add(subject);
       }
     }

@@ -2,7 +2,7 @@ package org.asaman.sync.plan;
 
 import java.util.List;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.LfsPointer;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
@@ -73,7 +73,7 @@ public final class PlanRestrictions {
     if (!request.sources().mayBuild() && !packages.isEmpty()) {
       throw AsamanException.outdated(
           request.output(),
-          "lacks " + Wording.some(packages, MOST_NAMED) + ", and --no-build builds nothing",
+          "lacks " + ProblemFormatter.some(packages, MOST_NAMED) + ", and --no-build builds nothing",
           reasons,
           request.sources().hasWheelhouse()
               ? "run asaman sync without --no-build, commit what it changes, and upload the wheels"

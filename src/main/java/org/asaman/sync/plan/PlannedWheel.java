@@ -5,18 +5,18 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.LockFile;
+import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.lock.file.LockedSettings;
+import org.asaman.engine.lock.file.LockedSettingsCheck;
 import org.asaman.engine.plan.PackagePlan;
-import org.asaman.engine.plan.Pins;
-import org.asaman.engine.plan.PublishedPlan;
+import org.asaman.engine.plan.PinSource;
+import org.asaman.engine.plan.PublishedWheelPlan;
 import org.asaman.engine.plan.PublishedWheelCheck;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.plan.buildrecord.ExpectedInputs;
+import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -90,8 +90,8 @@ public record PlannedWheel(
   }
 
   /// Returns the sdist, tools and settings that this wheel must have been built with.
-  public ExpectedInputs expectedInputs(WheelName name) {
-    return new ExpectedInputs(
+  public ExpectedBuildInputs expectedInputs(WheelName name) {
+    return new ExpectedBuildInputs(
         name,
         target.input().path(),
         Optional.of(line),
@@ -116,13 +116,13 @@ public record PlannedWheel(
   }
 
   /// Returns the instructions to download the published wheel.
-  public PublishedPlan toDownload() {
-    return new PublishedPlan(line, published(), Optional.of(lockFile(false)));
+  public PublishedWheelPlan toDownload() {
+    return new PublishedWheelPlan(line, published(), Optional.of(lockFile(false)));
   }
 
   /// Throws unless asaman's lock pins the published wheel that a sync would choose.
   public void requireBestPublished(
-      Supplier<List<Interpreter>> pythons, Supplier<PackageIndex> index) {
+      Supplier<List<Interpreter>> pythons, Supplier<IndexClient> index) {
     new PublishedWheelCheck(target.lock(), line, published().orElseThrow())
         .requireBest(lockFile(true), pythons, index);
   }
@@ -134,8 +134,8 @@ public record PlannedWheel(
         line, file.file(), file.name(), file.digest().hash(), stated, rebuilds);
   }
 
-  private Pins.Locked pins(boolean strict) {
-    return new Pins.Locked(lockFile(strict), target.lock(), entry().orElseThrow());
+  private PinSource.Locked pins(boolean strict) {
+    return new PinSource.Locked(lockFile(strict), target.lock(), entry().orElseThrow());
   }
 
   /// Whether asaman's lock agrees with the current build settings of pip and uv for this package.
@@ -145,13 +145,13 @@ public record PlannedWheel(
         .flatMap(entry -> lock.withSourceTools(entry.release()).stream())
         .flatMap(release -> Stream.ofNullable(lock.packages().get(release)))
         .allMatch(entry ->
-            LockedSettings.outdated(
+            LockedSettingsCheck.outdated(
                     lockFile(false), entry, target.input().installer().of(entry.release().name()))
                 .isEmpty());
   }
 
   private PinFile lockFile(boolean strict) {
-    return new PinFile(LockFile.of(target.input().path()), PinFile.Kind.REQUIREMENTS_LOCK, strict);
+    return new PinFile(BuildLockFile.of(target.input().path()), PinFile.Kind.REQUIREMENTS_LOCK, strict);
   }
 
   /// Whether a build tool comes from a local folder or git. Such a tool can change without a new

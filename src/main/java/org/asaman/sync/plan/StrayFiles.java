@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.Event;
-import org.asaman.engine.plan.OutputInputs;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.plan.OutputFolderGuard;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Printable;
-import org.asaman.formats.problem.Wording;
-import org.asaman.formats.requirements.ArchiveName;
+import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.requirements.ArchiveExtensions;
 
 /// Finds unexpected files in the wheel folder.
 ///
@@ -30,7 +30,7 @@ public final class StrayFiles {
   /// Lists the stray files, links and subfolders.
   ///
   /// @param wanted the names of the planned wheels
-  public static List<Path> in(OutputInputs folder, Set<String> wanted) {
+  public static List<Path> in(OutputFolderGuard folder, Set<String> wanted) {
     if (!Files.isDirectory(folder.output())) {
       return List.of();
     }
@@ -52,23 +52,23 @@ public final class StrayFiles {
 
   /// Whether the application's lock lists this file as a local path dependency. A copy of a
   /// published wheel does not count.
-  private static boolean isSource(Path file, OutputInputs folder) {
+  private static boolean isSource(Path file, OutputFolderGuard folder) {
     String name = String.valueOf(file.getFileName());
     return name.matches("[\\w.+!-]+")
         && folder
             .pinning(file)
-            .filter(line -> ArchiveName.isSdist(name) || folder.supplies(line))
+            .filter(line -> ArchiveExtensions.isSdist(name) || folder.supplies(line))
             .isPresent();
   }
 
-  public static Event warning(List<Path> files) {
-    return new Event.Warning(
+  public static ProgressEvent warning(List<Path> files) {
+    return new ProgressEvent.Warning(
         "%s also has %s, which no verified file lists; an installer could take such files, so move or delete them"
             .formatted(
                 files.getFirst().resolveSibling(""),
-                Wording.some(
+                ProblemFormatter.some(
                     files.stream()
-                        .map(file -> Printable.of(String.valueOf(file.getFileName())))
+                        .map(file -> PrintableText.of(String.valueOf(file.getFileName())))
                         .toList(),
                     3)));
   }

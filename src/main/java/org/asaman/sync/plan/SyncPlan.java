@@ -12,12 +12,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.Wheelhouse;
-import org.asaman.engine.lock.file.LockChanges;
+import org.asaman.engine.lock.file.BuildLockDiff;
 import org.asaman.engine.toolchain.platform.PythonTarget;
-import org.asaman.engine.service.request.LockChoice;
+import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Hash;
@@ -202,13 +202,13 @@ public final class SyncPlan {
   }
 
   /// The options of `--upgrade`, with the libraries that the plan's wheels bundle.
-  public LockChoice upgrade() {
+  public LockUpdateOptions upgrade() {
     return request().upgrade().withWheels(files().stream().map(WheelFile::file).toList());
   }
 
   /// What the updated lock changes.
-  public LockChanges lockChanges() {
-    return LockChanges.between(
+  public BuildLockDiff lockChanges() {
+    return BuildLockDiff.between(
         project.committedLock(),
         project.newLock().or(project::committedLock).orElseThrow(),
         upgrade().bundled());
@@ -275,7 +275,7 @@ public final class SyncPlan {
 
   /// Warns of a published wheel whose hash also counts for a Python that builds the package. No
   /// marker tells 3.14 from 3.14t, so the verified file lists both hashes on one line.
-  public void warnOfSharedHashes(Listener listener) {
+  public void warnOfSharedHashes(ProgressListener listener) {
     for (PlannedWheel planned : wheels) {
       for (SyncTarget other : project.targets()) {
         if (planned.published().isPresent()

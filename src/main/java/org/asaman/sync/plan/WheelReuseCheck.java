@@ -10,11 +10,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Wheelhouse;
-import org.asaman.engine.plan.buildrecord.ExpectedInputs;
-import org.asaman.engine.plan.buildrecord.RecordedWheel;
-import org.asaman.engine.service.request.BuildDeps;
-import org.asaman.engine.service.request.Settings;
-import org.asaman.engine.toolchain.Repair;
+import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.engine.service.request.BuildDepsMode;
+import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
@@ -88,7 +88,7 @@ public final class WheelReuseCheck {
     if (!wheel.hasRecordFile()) {
       return noted;
     }
-    ExpectedInputs expected = planned.expectedInputs(name);
+    ExpectedBuildInputs expected = planned.expectedInputs(name);
     Optional<WheelFile> recorded =
         wheel
             .recorded()
@@ -170,15 +170,15 @@ public final class WheelReuseCheck {
 
   /// Whether the wheel was built with the current `source-date-epoch`, `repair` and `build-deps`.
   public static boolean hasOptions(
-      RecordedWheel wheel, ExpectedInputs expected, SyncRequest request) {
-    Settings settings = request.build().settings();
+      WheelWithBuildRecord wheel, ExpectedBuildInputs expected, SyncRequest request) {
+    BuildSettings settings = request.build().settings();
     BuildRecord record = wheel.record();
     return record.inputs().sourceDateEpoch() == settings.epoch()
         && record
             .inputs()
             .repair()
-            .map(repair -> new Repair(repair.asked(), repair.strip()).equals(request.repair()))
+            .map(repair -> new WheelRepairSettings(repair.asked(), repair.strip()).equals(request.repair()))
             .orElse(record.wheel().pure() || settings.repair().isNone())
-        && (!settings.fromSource() || wheel.buildDeps(expected) == BuildDeps.SOURCE);
+        && (!settings.fromSource() || wheel.buildDeps(expected) == BuildDepsMode.SOURCE);
   }
 }

@@ -12,16 +12,16 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.engine.lock.file.LockKind;
-import org.asaman.engine.lock.file.LockTargets;
-import org.asaman.engine.plan.InputFiles;
-import org.asaman.engine.plan.Planner;
+import org.asaman.engine.lock.file.LockOptions;
+import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.plan.InputFileCache;
+import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.toolchain.python.PythonRequest;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.config.SyncTable;
 import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.applock.Selection;
+import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.check.installed.VirtualEnvironment;
@@ -31,13 +31,13 @@ import org.asaman.proof.check.installed.VirtualEnvironment;
 ///
 /// @param environment finds the project's virtual environment, and may run Poetry or PDM to do so
 public record CommandLineOptions(
-    SyncRequest request, Planner planner, Supplier<Optional<Path>> environment)
+    SyncRequest request, BuildPlanner planner, Supplier<Optional<Path>> environment)
     implements ProjectOptions {
   private static final int OLDEST_MINOR = 10;
   private static final int HIGHEST_MINOR = 40;
 
   @Override
-  public InputFiles files() {
+  public InputFileCache files() {
     return planner.files();
   }
 
@@ -49,7 +49,7 @@ public record CommandLineOptions(
           resolved,
           pythons().selector().select(resolved, files().lockOf(request.input()).readable()));
     } catch (AsamanException e) {
-      Selection stored = request.layout().storedChoice().selection();
+      DependencySelection stored = request.layout().storedChoice().selection();
       if (stored.hasNames()) {
         planner
             .listener()
@@ -67,8 +67,8 @@ public record CommandLineOptions(
   }
 
   private SyncRequest resolveRequest() {
-    LockKind stored = storedKind();
-    LockKind kind =
+    LockOptions stored = storedKind();
+    LockOptions kind =
         planner.kindToLock(request.with(stored, Set.of(), true).build(), request.upgrade());
     boolean named = !request.build().pythons().isEmpty();
     if (!kind.hermetic()) {
@@ -102,22 +102,22 @@ public record CommandLineOptions(
             && kind.equals(stored)
             && layout.storedChoice().options().equals(request.build().packages().options());
     SyncRequest resolved = request.with(kind, onlyBinary(), !staysInLock);
-    Optional<LockTargets> lock = planner.files().lockOf(request.input()).readable();
+    Optional<MultiTargetLock> lock = planner.files().lockOf(request.input()).readable();
     return layout.hasTable() || lock.isEmpty()
         ? resolved
         : pythons().selector().withFullVersions(resolved, lock.get());
   }
 
   /// Returns the project's saved Python versions and platforms, or the defaults for a new project.
-  private LockKind storedKind() {
-    LockKind locked =
+  private LockOptions storedKind() {
+    LockOptions locked =
         planner
             .files()
             .lockOf(request.input())
             .summary()
             .get()
             .kind()
-            .orElse(LockKind.newHermetic(List.of(), List.of()));
+            .orElse(LockOptions.newHermetic(List.of(), List.of()));
     return switch (request.layout().source()) {
       case TABLE -> request.build().packages().stated().orElseThrow().kind();
       case DELETED_TABLE -> locked.withPythons(List.of());

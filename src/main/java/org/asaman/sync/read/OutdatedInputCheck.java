@@ -4,23 +4,23 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.Listener;
-import org.asaman.engine.index.settings.ToolSettings;
-import org.asaman.engine.plan.packagemanager.UvFiles;
-import org.asaman.engine.lock.file.PackageChoice;
-import org.asaman.formats.applock.InputReader;
-import org.asaman.formats.applock.LockDrift;
-import org.asaman.formats.applock.Omissions;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.engine.plan.packagemanager.UvConfigFiles;
+import org.asaman.engine.lock.file.PackageSelection;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.OutdatedLockCheck;
+import org.asaman.formats.applock.OmittedPackages;
 import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.applock.Selection;
+import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.InlineScript;
 import org.asaman.formats.requirements.Release;
 
 /// Checks that the application's lock and the settings are up to date, before a sync changes
 /// anything. With `--locked` a mismatch is an error, and otherwise a warning.
-public record OutdatedInputCheck(SyncProject project, UvSettings uv, Listener listener) {
+public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressListener listener) {
   public void run() {
     SyncRequest request = project.request();
     checkInput(request);
@@ -31,7 +31,7 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, Listener li
     String verified = project.listed().text();
     if (!request.layout().isSynced()
         && !verified.isBlank()
-        && !verified.contains(InputReader.GENERATED)) {
+        && !verified.contains(DependencyFileReader.GENERATED)) {
       throw AsamanException.badFile(
           request.verifiedFile(), "was not written by asaman", "move or delete it");
     }
@@ -48,27 +48,27 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, Listener li
 
   /// Checks that the application's lock satisfies the file that it was made from.
   private void checkInput(SyncRequest request) {
-    LockDrift drift =
-        new LockDrift(project.input(), project.targets().getFirst().markers(), this::workspace);
+    OutdatedLockCheck drift =
+        new OutdatedLockCheck(project.input(), project.targets().getFirst().markers(), this::workspace);
     String manifest = drift.manifest();
     String problem;
     if (!drift.unmet().isEmpty()) {
-      problem = "lacks what " + manifest + " requires of " + Wording.some(drift.unmet(), 3);
+      problem = "lacks what " + manifest + " requires of " + ProblemFormatter.some(drift.unmet(), 3);
     } else if (!drift.unneeded().isEmpty()) {
       problem =
           "has "
-              + Wording.some(drift.unneeded(), 3)
+              + ProblemFormatter.some(drift.unneeded(), 3)
               + ", which "
               + manifest
               + " no longer requires";
     } else if (!drift.changed().isEmpty()) {
-      problem = "was made before " + manifest + " changed " + Wording.some(drift.changed(), 3);
+      problem = "was made before " + manifest + " changed " + ProblemFormatter.some(drift.changed(), 3);
     } else {
-      if (request.locked() && drift.finds() != LockDrift.Finds.ALL) {
+      if (request.locked() && drift.finds() != OutdatedLockCheck.Finds.ALL) {
         listener.note(
             "asaman cannot tell whether "
                 + request.input()
-                + (drift.finds() == LockDrift.Finds.NOTHING
+                + (drift.finds() == OutdatedLockCheck.Finds.NOTHING
                     ? " is up to date"
                     : " has packages that " + manifest + " no longer requires")
                 + "; check that with the tool that wrote it");
@@ -94,8 +94,8 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, Listener li
 
   /// The folders of the uv workspace whose root has the lock.
   private List<Path> workspace() {
-    ToolSettings settings = ToolSettings.beside(project.request().input(), Map.of(), Map.of());
-    List<Path> folders = new UvFiles(settings).projects();
+    ManagerSettingsReader settings = ManagerSettingsReader.beside(project.request().input(), Map.of(), Map.of());
+    List<Path> folders = new UvConfigFiles(settings).projects();
     return folders.getFirst().equals(settings.folder()) ? folders : List.of();
   }
 
@@ -104,8 +104,8 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, Listener li
     if (update.edits().isEmpty()) {
       return;
     }
-    Selection stored = request.layout().storedChoice().selection();
-    Selection named = request.build().packages().selection();
+    DependencySelection stored = request.layout().storedChoice().selection();
+    DependencySelection named = request.build().packages().selection();
     if (request.locked() && project.input().hasConflicts() && !stored.includes(named)) {
       throw AsamanException.outdated(
           update.file(),
@@ -131,8 +131,8 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, Listener li
 
   /// Tells the user which groups and extras are not built. Throws if that would silently drop
   /// packages that an older asaman version had locked.
-  private void checkSelection(SyncRequest request, Omissions omissions) {
-    PackageChoice recorded = project.recordedChoice();
+  private void checkSelection(SyncRequest request, OmittedPackages omissions) {
+    PackageSelection recorded = project.recordedChoice();
     boolean sameSelection = recorded.selection().equals(request.build().packages().selection());
     List<String> dropped =
         project.committedLock().stream()
@@ -149,7 +149,7 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, Listener li
         && !dropped.isEmpty()) {
       throw AsamanException.badFile(
           request.lockFile(),
-          "pins " + Wording.some(dropped, 3) + " for a group or an extra that it does not name",
+          "pins " + ProblemFormatter.some(dropped, 3) + " for a group or an extra that it does not name",
           "name it once with --group or --extra, or drop these pins with asaman lock "
               + request.input());
     }

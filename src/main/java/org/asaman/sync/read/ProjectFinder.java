@@ -5,15 +5,15 @@ import static org.asaman.formats.problem.AsamanException.refuseIf;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.lock.file.LockFile;
-import org.asaman.engine.host.files.Owners;
+import org.asaman.engine.lock.file.BuildLockFile;
+import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.SyncTable;
 import org.asaman.formats.applock.InputDiscovery;
-import org.asaman.formats.applock.InputReader;
+import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.LocalProjects;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.ProjectRoot;
@@ -34,9 +34,9 @@ public final class ProjectFinder {
       // In a synced project, docs/requirements.txt does not make docs a project of its own.
       if (start.toString().isEmpty()
           && folders.indexOf(folder) < folders.indexOf(nearest)
-          && !Owners.settingsIn(nearest).sync().isEmpty()
-          && LockFile.lockedIn(folder).isEmpty()
-          && InputDiscovery.of(folder).stream().noneMatch(InputReader::isLock)) {
+          && !FileOwnership.settingsIn(nearest).sync().isEmpty()
+          && BuildLockFile.lockedIn(folder).isEmpty()
+          && InputDiscovery.of(folder).stream().noneMatch(DependencyFileReader::isLock)) {
         continue;
       }
       if (folders.indexOf(folder) > folders.indexOf(nearest)
@@ -56,9 +56,9 @@ public final class ProjectFinder {
       refuseIf(
           files.size() > 1,
           "this folder has several requirements files",
-          "name one of " + Wording.some(files.stream().map(Path::toString).toList(), 5));
+          "name one of " + ProblemFormatter.some(files.stream().map(Path::toString).toList(), 5));
       if (!files.isEmpty()) {
-        Owners.require(files.getFirst(), start);
+        FileOwnership.require(files.getFirst(), start);
         return ProjectLayout.of(files.getFirst());
       }
     }
@@ -73,7 +73,7 @@ public final class ProjectFinder {
     boolean unpinned =
         files.stream()
             .noneMatch(file ->
-                InputReader.isLock(file) || ProjectFiles.start(file, 1 << 20).contains("--hash"));
+                DependencyFileReader.isLock(file) || ProjectFiles.start(file, 1 << 20).contains("--hash"));
     return unpinned ? InputDiscovery.otherLock(folder).map(List::of).orElse(files) : files;
   }
 
@@ -81,7 +81,7 @@ public final class ProjectFinder {
   public static List<ProjectLayout> in(Path folder) {
     List<ProjectLayout> layouts = withTables(folder);
     return layouts.isEmpty()
-        ? LockFile.lockedIn(folder).stream().distinct().map(ProjectLayout::of).toList()
+        ? BuildLockFile.lockedIn(folder).stream().distinct().map(ProjectLayout::of).toList()
         : layouts;
   }
 
@@ -100,14 +100,14 @@ public final class ProjectFinder {
   public static List<Config> settingsIn(Path folder) {
     Path nested = folder.resolve("requirements");
     return ProjectRoot.hasSettings(nested)
-        ? List.of(Owners.settingsIn(folder), Owners.settingsIn(nested))
-        : List.of(Owners.settingsIn(folder));
+        ? List.of(FileOwnership.settingsIn(folder), FileOwnership.settingsIn(nested))
+        : List.of(FileOwnership.settingsIn(folder));
   }
 
   /// Returns the default file for `lock` and `build`, if `[tool.asaman.sync]` names exactly one.
   public static Optional<Path> onlyInput() {
     List<Path> inputs =
-        Owners.settingsIn(Path.of("")).sync().stream()
+        FileOwnership.settingsIn(Path.of("")).sync().stream()
             .map(SyncTable::input)
             .filter(FileSnapshot::isRegularFile)
             .toList();

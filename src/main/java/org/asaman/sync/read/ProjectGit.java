@@ -7,11 +7,11 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.asaman.engine.source.git.Git;
+import org.asaman.engine.source.git.GitRunner;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.RealPath;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// Asks git about a project's generated files. Without git or a repository, it finds nothing.
 public record ProjectGit(Path root, Map<String, String> environment) {
@@ -48,7 +48,7 @@ public record ProjectGit(Path root, Map<String, String> environment) {
   /// Whether a line of this file matched a POSIX regular expression in a commit of any branch, or
   /// of the reflog.
   public boolean hasEverMatched(Path file, String pattern) {
-    return Attempt.get(() ->
+    return ExceptionTranslator.get(() ->
             git()
                 .text(
                     "log",
@@ -65,7 +65,7 @@ public record ProjectGit(Path root, Map<String, String> environment) {
         .isPresent();
   }
 
-  private Git git() {
-    return new Git(root.toAbsolutePath(), environment, Duration.ofMinutes(1), Table.LOCK_LIMIT);
+  private GitRunner git() {
+    return new GitRunner(root.toAbsolutePath(), environment, Duration.ofMinutes(1), TomlTableReader.LOCK_LIMIT);
   }
 }

@@ -4,11 +4,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.asaman.engine.lock.file.LockFile;
-import org.asaman.engine.lock.file.LockKind;
-import org.asaman.engine.lock.file.PackageChoice;
-import org.asaman.engine.plan.InputFiles;
-import org.asaman.engine.host.files.Owners;
+import org.asaman.engine.lock.file.BuildLockFile;
+import org.asaman.engine.lock.file.LockOptions;
+import org.asaman.engine.lock.file.PackageSelection;
+import org.asaman.engine.plan.InputFileCache;
+import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.SyncTable;
 import org.asaman.formats.problem.AsamanException;
@@ -18,7 +18,7 @@ import org.asaman.formats.project.ProjectRoot;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.proof.model.Dependency;
 import org.asaman.sync.verified.OutputFormat;
@@ -48,28 +48,28 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
 
   /// Creates the layout from parsed settings, which need not be saved on disk.
   public static ProjectLayout of(Path input, Config parsed) {
-    Config root = LockKind.withLockedOrder(parsed, input);
+    Config root = LockOptions.withLockedOrder(parsed, input);
     ChoiceSource source =
         root.tableOf(input).isPresent() ? ChoiceSource.TABLE : sourceWithoutTable(input);
     boolean besideInput =
         (source == ChoiceSource.LOCK && root.sync().isEmpty())
             || InlineScript.ofLock(input).isPresent();
-    Config settings = besideInput ? Owners.settings(input) : root.orNewFile();
+    Config settings = besideInput ? FileOwnership.settings(input) : root.orNewFile();
     return new ProjectLayout(input, settings.forInput(input), root, source);
   }
 
   public static ProjectLayout of(Path input) {
-    return of(input, Owners.settingsIn(ProjectRoot.settingsFolder(input)));
+    return of(input, FileOwnership.settingsIn(ProjectRoot.settingsFolder(input)));
   }
 
   private static ChoiceSource sourceWithoutTable(Path input) {
-    return switch (LockFile.choice(LockFile.of(input)).author()) {
+    return switch (BuildLockFile.choice(BuildLockFile.of(input)).author()) {
       case SYNC -> ChoiceSource.DELETED_TABLE;
       case EARLIER_SYNC -> ChoiceSource.LOCK;
       // Older syncs left no trace in asaman's lock, so look for their comments in the verified
       // file.
       case LOCK ->
-          FileSnapshot.exists(LockFile.of(input))
+          FileSnapshot.exists(BuildLockFile.of(input))
                   && !VerifiedNotes.inputs(
                           ProjectFiles.start(OutputFormat.REQUIREMENTS.beside(input), MOST_BYTES))
                       .isEmpty()
@@ -102,7 +102,7 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
   /// Whether a requirement leaves its version to asaman's lock, although this project makes all its
   /// choices in reviewed files.
   public boolean lacksPin(RequirementLine line) {
-    return hasTable() && line.target() instanceof Target.Named && Dependency.of(line).isEmpty();
+    return hasTable() && line.target() instanceof RequirementTarget.Named && Dependency.of(line).isEmpty();
   }
 
   /// Whether another revision of the project keeps its choices in the same file: the settings, or
@@ -144,18 +144,18 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
   }
 
   /// Returns the saved groups, extras and `only-binary` packages, ignoring the command line.
-  public PackageChoice storedChoice() {
+  public PackageSelection storedChoice() {
     return switch (source) {
-      case TABLE -> PackageChoice.of(rootSettings.tableOf(input).orElseThrow(), settings);
-      case DELETED_TABLE -> PackageChoice.DEFAULT;
+      case TABLE -> PackageSelection.of(rootSettings.tableOf(input).orElseThrow(), settings);
+      case DELETED_TABLE -> PackageSelection.DEFAULT;
       case LOCK, NONE -> choiceInLock();
     };
   }
 
   /// Old locks of asaman record no groups or extras, so this infers them from the locked packages.
-  private PackageChoice choiceInLock() {
-    PackageChoice recorded = LockFile.choice(LockFile.of(input));
-    InputFiles files = new InputFiles(Map.of(), recorded.selection());
+  private PackageSelection choiceInLock() {
+    PackageSelection recorded = BuildLockFile.choice(BuildLockFile.of(input));
+    InputFileCache files = new InputFileCache(Map.of(), recorded.selection());
     return recorded.synced()
         ? recorded
         : files
@@ -175,12 +175,12 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
     List<Path> others =
         Stream.concat(
                 rootSettings.sync().stream().map(SyncTable::input),
-                LockFile.lockedIn(input.resolveSibling("")).stream())
+                BuildLockFile.lockedIn(input.resolveSibling("")).stream())
             .toList();
     for (Path other : others) {
       if (FileSnapshot.exists(other)
           && !isSame(other, input)
-          && (isSame(LockFile.of(other), LockFile.of(input))
+          && (isSame(BuildLockFile.of(other), BuildLockFile.of(input))
               || isSame(OutputFormat.REQUIREMENTS.beside(other), verifiedFile()))) {
         throw AsamanException.badFile(
             input, "would share its generated files with " + other, "rename one of them");

@@ -8,19 +8,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import org.asaman.engine.lock.file.LockFile;
-import org.asaman.engine.lock.file.LockKind;
-import org.asaman.engine.lock.file.LockTargets;
-import org.asaman.engine.lock.file.PackageChoice;
-import org.asaman.engine.plan.InputFiles;
+import org.asaman.engine.lock.file.BuildLockFile;
+import org.asaman.engine.lock.file.LockOptions;
+import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.lock.file.PackageSelection;
+import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.plan.LockStatus;
-import org.asaman.engine.plan.Planner;
+import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.service.request.Settings;
+import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.PinFile;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.LfsPointer;
 import org.asaman.formats.requirements.Release;
 
@@ -34,7 +34,7 @@ public final class ProjectReader {
   public static SyncProject read(ProjectOptions options) throws InterruptedException {
     ProjectLayout layout = options.request().layout();
     layout.requireOwnFiles();
-    InputFiles files = options.files();
+    InputFileCache files = options.files();
     files.open(
         layout.input(),
         layout.root(),
@@ -45,7 +45,7 @@ public final class ProjectReader {
     SyncRequest request = matrix.request();
     VerifiedFileIndex listed = verifiedFile(request);
     Map<Release, List<WheelFile>> wheels = wheels(request, listed);
-    InputFiles.Lock lock = files.lockOf(request.input());
+    InputFileCache.Lock lock = files.lockOf(request.input());
     boolean describes = request.mode() == SyncRequest.Mode.DESCRIBE;
     // Only a sync follows this machine's Python, and its settings of pip and uv.
     boolean ignoresMachine = describes || request.verifies();
@@ -90,14 +90,14 @@ public final class ProjectReader {
   static VerifiedFileIndex verifiedFile(SyncRequest request) {
     Supplier<VerifiedFileIndex> file =
         () -> VerifiedFileIndex.read(request.verifiedFile(), request.input());
-    return request.verifies() ? Attempt.get(file).orElse(VerifiedFileIndex.NONE) : file.get();
+    return request.verifies() ? ExceptionTranslator.get(file).orElse(VerifiedFileIndex.NONE) : file.get();
   }
 
   /// Returns a copy of the project that uses an updated lock, which is not written to disk yet.
-  public static SyncProject withLock(SyncProject project, PythonFinder pythons, LockTargets lock) {
+  public static SyncProject withLock(SyncProject project, PythonFinder pythons, MultiTargetLock lock) {
     SyncRequest request = pythons.request();
-    Optional<LockTargets> newLock =
-        Optional.of(LockFile.asWritten(lock, request.build().packages(), request.lockFile()));
+    Optional<MultiTargetLock> newLock =
+        Optional.of(BuildLockFile.asWritten(lock, request.build().packages(), request.lockFile()));
     List<SyncTarget> targets =
         new RequirementSelector(project.files(), lock.first()::interpreter, pythons::defaultPython)
             .select(request, newLock);
@@ -116,17 +116,17 @@ public final class ProjectReader {
 
   /// Returns the edits that save the options of `asaman lock` in the settings, for later syncs.
   public static SettingsUpdate settingsFor(
-      BuildRequest options, LockTargets lock, Planner planner) {
+      BuildRequest options, MultiTargetLock lock, BuildPlanner planner) {
     ProjectLayout layout = ProjectLayout.of(options.requirements().getFirst());
     planner.files().open(layout.input(), layout.root(), layout.settings());
-    Settings settings =
+    BuildSettings settings =
         options
             .settings()
             .with(layout.settings())
             .withOutput(layout.output())
             .withEpoch(options.settings().epoch());
-    LockKind kind = LockKind.of(lock);
-    LockKind stated = options.packages().stated().orElseThrow().kind();
+    LockOptions kind = LockOptions.of(lock);
+    LockOptions stated = options.packages().stated().orElseThrow().kind();
     BuildRequest build = options.with(options.requirements(), settings);
     SyncRequest request =
         SyncRequest.of(layout, build, SyncRequest.Mode.DEFAULT)
@@ -137,7 +137,7 @@ public final class ProjectReader {
   }
 
   private static List<LockStatus.Difference> lockDifferences(
-      SyncRequest request, List<SyncTarget> targets, InputFiles.Lock lock) {
+      SyncRequest request, List<SyncTarget> targets, InputFileCache.Lock lock) {
     try {
       if (lock.content().get().isEmpty()) {
         return List.of(new LockStatus.Difference(LockStatus.Reason.UNREADABLE, "it is missing"));
@@ -147,11 +147,11 @@ public final class ProjectReader {
         throw e;
       }
       return List.of(
-          new LockStatus.Difference(LockStatus.Reason.UNREADABLE, Wording.oneLine(e.problem())));
+          new LockStatus.Difference(LockStatus.Reason.UNREADABLE, ProblemFormatter.oneLine(e.problem())));
     }
     Set<LockStatus.Difference> differences = new LinkedHashSet<>();
-    PackageChoice recorded = lock.summary().get().recorded();
-    PackageChoice chosen = request.build().packages();
+    PackageSelection recorded = lock.summary().get().recorded();
+    PackageSelection chosen = request.build().packages();
     // Compare the groups and extras only if the lock records them, which the oldest locks do not.
     if ((recorded.synced() || !recorded.options().isEmpty())
         && (!recorded.selection().equals(chosen.selection())

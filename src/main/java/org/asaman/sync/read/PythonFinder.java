@@ -5,18 +5,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.lock.file.LockTargets;
+import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
-import org.asaman.engine.plan.Planner;
-import org.asaman.engine.plan.ProjectPython;
-import org.asaman.engine.plan.VerifyPythons;
+import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.engine.plan.ProjectPythonFinder;
+import org.asaman.engine.plan.VerificationInterpreters;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.host.process.SearchPath;
-import org.asaman.engine.host.process.Site;
+import org.asaman.engine.host.process.ExecutableSearchPath;
+import org.asaman.engine.host.process.ExecutionContext;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.toolchain.python.PythonRequest;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.toolchain.BuildHost;
+import org.asaman.engine.toolchain.BuildContext;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -27,9 +27,9 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.snapshot.FileSnapshot;
 
 /// Finds the Pythons of this machine that a project can use. It downloads none.
-public record PythonFinder(SyncRequest request, Planner planner) {
+public record PythonFinder(SyncRequest request, BuildPlanner planner) {
   RequirementSelector selector() {
-    Optional<LockTargets> lock = planner.files().lockOf(request.input()).readable();
+    Optional<MultiTargetLock> lock = planner.files().lockOf(request.input()).readable();
     return new RequirementSelector(
         planner.files(),
         new Lazy<>(() ->
@@ -48,7 +48,7 @@ public record PythonFinder(SyncRequest request, Planner planner) {
   public Stream<PythonRequest> requested() {
     return Stream.concat(
             ofUvVariable().stream(),
-            new ProjectPython(List.of(), planner.host().environment())
+            new ProjectPythonFinder(List.of(), planner.host().environment())
                 .requests(request.input(), planner.listener()).stream())
         .filter(python -> python.minor().contains("."));
   }
@@ -77,11 +77,11 @@ public record PythonFinder(SyncRequest request, Planner planner) {
 
   /// The program that `UV_PYTHON` names, if it is no version. A folder stands for its `bin/python`.
   public Optional<Interpreter> uvProgram() {
-    BuildHost host = planner.host();
+    BuildContext host = planner.host();
     return uvPython()
         .filter(name -> PythonRequest.parse(Path.of(""), name).isEmpty())
         .flatMap(
-            name -> SearchPath.of(host.environment()).find(name).or(() -> PortablePath.parse(name)))
+            name -> ExecutableSearchPath.of(host.environment()).find(name).or(() -> PortablePath.parse(name)))
         .map(path ->
             FileSnapshot.isDirectory(path)
                 ? path.resolve(OperatingSystem.current().script("python"))
@@ -89,7 +89,7 @@ public record PythonFinder(SyncRequest request, Planner planner) {
         .filter(FileSnapshot::isRegularFile)
         .map(program ->
             Interpreter.probe(
-                RealPath.of(program).toString(), host.environment(), Site.HOST, host.files()));
+                RealPath.of(program).toString(), host.environment(), ExecutionContext.HOST, host.files()));
   }
 
   private Optional<String> uvPython() {
@@ -99,7 +99,7 @@ public record PythonFinder(SyncRequest request, Planner planner) {
   }
 
   Interpreter defaultPython() {
-    return planner.systems().toVerify(request.build(), VerifyPythons.Scope.TARGET).getFirst();
+    return planner.systems().toVerify(request.build(), VerificationInterpreters.Scope.TARGET).getFirst();
   }
 
   SpecifierSet requiresPython() {

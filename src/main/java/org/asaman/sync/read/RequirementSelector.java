@@ -6,11 +6,11 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.LockTargets;
+import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
-import org.asaman.engine.plan.InputFiles;
+import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.plan.LockStatus;
-import org.asaman.engine.plan.OutputInputs;
+import org.asaman.engine.plan.OutputFolderGuard;
 import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.engine.toolchain.platform.PythonTarget;
@@ -27,10 +27,10 @@ import org.asaman.formats.requirements.Version;
 /// @param machine this machine's Python, used unless asaman's lock pins one to download
 /// @param host supplies the markers of a system other than Linux
 record RequirementSelector(
-    InputFiles files, Supplier<LockedInterpreter> machine, Supplier<Interpreter> host) {
+    InputFileCache files, Supplier<LockedInterpreter> machine, Supplier<Interpreter> host) {
   private static final int NEWEST_PATCH = 99;
 
-  List<SyncTarget> select(SyncRequest request, Optional<LockTargets> lock) {
+  List<SyncTarget> select(SyncRequest request, Optional<MultiTargetLock> lock) {
     List<SyncTarget> targets = new ArrayList<>();
     for (Platform platform : request.kind().platforms()) {
       for (String version : request.kind().pythons()) {
@@ -75,7 +75,7 @@ record RequirementSelector(
                     .toList()));
   }
 
-  SyncRequest withFullVersions(SyncRequest request, LockTargets lock) {
+  SyncRequest withFullVersions(SyncRequest request, MultiTargetLock lock) {
     return withFullVersions(request, lock.all().stream().map(BuildLock::interpreter).toList());
   }
 
@@ -106,7 +106,7 @@ record RequirementSelector(
   private RequirementsInput requirements(SyncRequest request, LockedInterpreter python) {
     RequirementsInput input =
         files.select(request.input(), request.build().noHash(), python.markers(host));
-    OutputInputs folder = new OutputInputs(request.output(), input.lines());
+    OutputFolderGuard folder = new OutputFolderGuard(request.output(), input.lines());
     for (RequirementLine line : input.lines()) {
       if (request.usesTable()
           && line.hashes().isEmpty()

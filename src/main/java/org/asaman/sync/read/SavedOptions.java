@@ -4,16 +4,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.asaman.engine.lock.file.LockKind;
-import org.asaman.engine.lock.file.LockTargets;
+import org.asaman.engine.lock.file.LockOptions;
+import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
-import org.asaman.engine.lock.file.PackageChoice;
-import org.asaman.engine.plan.InputFiles;
+import org.asaman.engine.lock.file.PackageSelection;
+import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.plan.buildrecord.RecordedWheel;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.service.request.Settings;
-import org.asaman.engine.toolchain.Repair;
+import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.problem.AsamanException;
 
@@ -21,7 +21,7 @@ import org.asaman.formats.problem.AsamanException;
 /// `asaman-generate`. No command-line option can override them.
 ///
 /// @param host this machine's Python, which is started only if a marker needs it
-public record SavedOptions(SyncRequest request, InputFiles files, Supplier<Interpreter> host)
+public record SavedOptions(SyncRequest request, InputFileCache files, Supplier<Interpreter> host)
     implements ProjectOptions {
   /// Creates the options. `base` supplies the general ones, such as the output folder and the
   /// index.
@@ -31,7 +31,7 @@ public record SavedOptions(SyncRequest request, InputFiles files, Supplier<Inter
       SyncRequest.Mode mode,
       Map<String, String> variables,
       Supplier<Interpreter> host) {
-    PackageChoice choice = layout.storedChoice();
+    PackageSelection choice = layout.storedChoice();
     boolean noHash =
         !layout.hasTable() || base.noHash() || layout.settings().option("--no-hash").isPresent();
     BuildRequest build =
@@ -39,16 +39,16 @@ public record SavedOptions(SyncRequest request, InputFiles files, Supplier<Inter
             .with(choice)
             .withNoHash(noHash);
     return new SavedOptions(
-        SyncRequest.of(layout, build, mode), new InputFiles(variables, choice.selection()), host);
+        SyncRequest.of(layout, build, mode), new InputFileCache(variables, choice.selection()), host);
   }
 
   @Override
   public BuildMatrix resolve() throws InterruptedException {
-    LockTargets lock =
+    MultiTargetLock lock =
         files.lockOf(request.input()).content().get().orElseThrow(() -> unusableLock("is missing"));
-    PackageChoice choice = request.build().packages();
-    LockKind kind =
-        choice.stated().map(PackageChoice.Stated::kind).orElseGet(() -> LockKind.of(lock));
+    PackageSelection choice = request.build().packages();
+    LockOptions kind =
+        choice.stated().map(PackageSelection.Stated::kind).orElseGet(() -> LockOptions.of(lock));
     ProjectLayout layout = request.layout();
     if (layout.source() == ProjectLayout.ChoiceSource.DELETED_TABLE
         || kind.pythons().isEmpty()
@@ -78,7 +78,7 @@ public record SavedOptions(SyncRequest request, InputFiles files, Supplier<Inter
   /// Recovers `--source-date-epoch` and `--repair`, which older versions saved only with each
   /// wheel.
   private SyncRequest withRecordedOptions() throws InterruptedException {
-    List<RecordedWheel> recorded =
+    List<WheelWithBuildRecord> recorded =
         WheelFile.readAll(request.output()).values().stream()
             .flatMap(List::stream)
             .filter(ProjectReader.verifiedFile(request)::has)
@@ -88,7 +88,7 @@ public record SavedOptions(SyncRequest request, InputFiles files, Supplier<Inter
       return request;
     }
     BuildRequest build = request.build();
-    Settings settings =
+    BuildSettings settings =
         build
             .settings()
             .toRebuild(
@@ -96,10 +96,10 @@ public record SavedOptions(SyncRequest request, InputFiles files, Supplier<Inter
                 recorded.getFirst().record().inputs().sourceDateEpoch(),
                 build.settings().buildDeps(),
                 recorded.stream()
-                    .map(RecordedWheel::repair)
+                    .map(WheelWithBuildRecord::repair)
                     .filter(repair -> !repair.isNone())
                     .findFirst()
-                    .orElse(Repair.NONE));
+                    .orElse(WheelRepairSettings.NONE));
     return SyncRequest.of(
         request.layout(), build.with(build.requirements(), settings), request.mode());
   }

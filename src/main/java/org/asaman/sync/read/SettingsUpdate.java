@@ -9,24 +9,24 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.buildenv.resolver.ToolWheel;
-import org.asaman.engine.service.event.Event;
-import org.asaman.engine.service.event.Listener;
-import org.asaman.engine.lock.file.LockKind;
-import org.asaman.engine.lock.file.LockTargets;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.lock.file.LockOptions;
+import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.service.request.Settings;
-import org.asaman.engine.toolchain.Repair;
+import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.config.Config;
-import org.asaman.formats.config.SettingsFile;
+import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.config.SyncTable;
-import org.asaman.formats.applock.Selection;
+import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.project.ProjectRoot;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.toml.TomlEdit;
 
 /// The options of this sync that the settings file lacks, and that must be saved to it.
@@ -48,11 +48,11 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
         .filter(update -> request.usesTable() && !request.locked() && !update.edits().isEmpty());
   }
 
-  static SettingsUpdate of(SyncRequest request, Optional<LockTargets> lock) {
+  static SettingsUpdate of(SyncRequest request, Optional<MultiTargetLock> lock) {
     Config root = request.layout().rootSettings();
     Path file = Path.of(root.orNewFile().file());
     Optional<SyncTable> stored = root.tableOf(request.input());
-    SettingsFile settings = SettingsFile.withoutTable(file.toString());
+    PackageSettingsFile settings = PackageSettingsFile.withoutTable(file.toString());
     SettingsUpdate update =
         new SettingsUpdate(
             file,
@@ -68,14 +68,14 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
       update.topLevel.values().put("build-tag", "auto");
     }
     lock.ifPresent(pins -> {
-      update.addTools("seed", root.seeds(), pins, ToolWheel.Origin.SEED);
-      update.addTools("allow-binary", root.binaries(), pins, ToolWheel.Origin.ALLOWED);
+      update.addTools("seed", root.seeds(), pins, BuildToolWheel.Origin.SEED);
+      update.addTools("allow-binary", root.binaries(), pins, BuildToolWheel.Origin.ALLOWED);
     });
     return update;
   }
 
   private void addTools(
-      String key, Set<ProjectName> stated, LockTargets lock, ToolWheel.Origin origin) {
+      String key, Set<ProjectName> stated, MultiTargetLock lock, BuildToolWheel.Origin origin) {
     Set<ProjectName> names = new HashSet<>(stated);
     lock.all().forEach(target -> names.addAll(target.binaries(origin)));
     if (!names.equals(stated)) {
@@ -93,15 +93,15 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
 
   private void comparePackages(SyncRequest request, Optional<SyncTable> stored) {
     Config settings = request.layout().settings();
-    LockKind kind = request.kind();
-    Optional<LockKind> stated = stored.map(entry -> LockKind.of(entry, settings));
-    Selection now = request.build().packages().selection();
-    Selection before = stored.map(SyncTable::selection).orElse(Selection.TO_BUILD);
+    LockOptions kind = request.kind();
+    Optional<LockOptions> stated = stored.map(entry -> LockOptions.of(entry, settings));
+    DependencySelection now = request.build().packages().selection();
+    DependencySelection before = stored.map(SyncTable::selection).orElse(DependencySelection.TO_BUILD);
     set(
         "python",
         kind.pythons(),
-        stated.map(LockKind::pythons).orElse(LockKind.usualPython(settings)));
-    set("platform", names(kind.platforms()), names(stated.orElse(LockKind.PLAIN).platforms()));
+        stated.map(LockOptions::pythons).orElse(LockOptions.usualPython(settings)));
+    set("platform", names(kind.platforms()), names(stated.orElse(LockOptions.PLAIN).platforms()));
     set("groups", sorted(now.groups()), sorted(before.groups()));
     set("all-groups", now.allGroups(), before.allGroups());
     set("extras", sorted(now.extras()), sorted(before.extras()));
@@ -110,7 +110,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
         "only-binary",
         sorted(request.build().packages().onlyBinary()),
         sorted(stored.map(SyncTable::onlyBinary).orElse(Set.of())));
-    set("hermetic", kind.hermetic(), stated.map(LockKind::hermetic).orElse(true));
+    set("hermetic", kind.hermetic(), stated.map(LockOptions::hermetic).orElse(true));
     if (kind.hermetic()) {
       set(
           "build-rules",
@@ -125,8 +125,8 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
 
   private void compareOptions(SyncRequest request) {
     Config config = request.layout().settings();
-    Settings wanted = request.build().settings();
-    Settings stated = wanted.with(config);
+    BuildSettings wanted = request.build().settings();
+    BuildSettings stated = wanted.with(config);
     // With --locked, --output and --no-hash apply to this run only, and are not saved.
     if (!request.locked() || !request.layout().hasTable()) {
       Path usual =
@@ -141,8 +141,8 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
     set("repair", wanted.repair().platform().isPresent(), stated.repair().platform().isPresent());
     set(
         "plat",
-        wanted.repair().platform().orElse(Repair.AUTO),
-        stated.repair().platform().orElse(Repair.AUTO));
+        wanted.repair().platform().orElse(WheelRepairSettings.AUTO),
+        stated.repair().platform().orElse(WheelRepairSettings.AUTO));
     set("strip", wanted.repair().strip(), stated.repair().strip());
   }
 
@@ -165,7 +165,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
   }
 
   /// Warns if the settings lack `[tool.asaman.sync]`, because an older version synced the project.
-  public static void warnOfMissingTable(SyncProject project, Listener listener) {
+  public static void warnOfMissingTable(SyncProject project, ProgressListener listener) {
     if (project.request().layout().hasTable()) {
       return;
     }
@@ -179,7 +179,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
   }
 
   /// Prints the `[tool.asaman.sync]` table that the user should add to the settings.
-  void warn(Path lock, Listener listener) {
+  void warn(Path lock, ProgressListener listener) {
     listener.warn(
         "your choice of %s rests on %s alone, so whoever edits that file can change what is installed; add this table to %s, as asaman sync --fix does:"
             .formatted(
@@ -188,11 +188,11 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
                     .collect(Collectors.joining(", ")),
                 lock,
                 file));
-    lines().forEach(line -> listener.on(new Event.Detail(line)));
+    lines().forEach(line -> listener.on(new ProgressEvent.Detail(line)));
   }
 
   /// The text that a settings file would have after these edits.
   public static String edited(Path file, List<TomlEdit> edits) {
-    return TomlEdit.applyAll(edits, file, Files.exists(file) ? Table.text(file, LIMIT, "") : "");
+    return TomlEdit.applyAll(edits, file, Files.exists(file) ? TomlTableReader.text(file, LIMIT, "") : "");
   }
 }

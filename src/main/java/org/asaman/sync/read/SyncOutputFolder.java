@@ -10,15 +10,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.source.checkout.MadeFolders;
-import org.asaman.engine.lock.file.LockFile;
-import org.asaman.engine.plan.buildrecord.RecordedWheel;
-import org.asaman.engine.plan.buildrecord.UserLocks;
-import org.asaman.engine.host.files.Owners;
+import org.asaman.engine.source.checkout.GeneratedDirectories;
+import org.asaman.engine.lock.file.BuildLockFile;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.engine.plan.buildrecord.UserLockFinder;
+import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.SyncTable;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.ProjectRoot;
 import org.asaman.formats.project.RealPath;
@@ -47,7 +47,7 @@ public record SyncOutputFolder(
   /// or a plain file, so that a pull request cannot skip the check by replacing the folder.
   public static List<SyncOutputFolder> find(Path path) {
     Path folder = path.normalize();
-    boolean isLikelyOutput = folder.endsWith("wheels") || UserLocks.hasRecords(folder);
+    boolean isLikelyOutput = folder.endsWith("wheels") || UserLockFinder.hasRecords(folder);
     try {
       // Trust the settings first, as edited generated files could otherwise select a weaker check.
       Optional<SyncOutputFolder> found = findByTable(folder, isLikelyOutput);
@@ -104,7 +104,7 @@ public record SyncOutputFolder(
                     .filter(ProjectRoot::hasSettings)
                     // Ignore errors here, as the invalid settings may belong to another project in
                     // the repository.
-                    .flatMap(root -> Attempt.find(() -> withTables(folder, root)).stream())
+                    .flatMap(root -> ExceptionTranslator.find(() -> withTables(folder, root)).stream())
                     .findFirst()
                 : Optional.empty());
   }
@@ -127,7 +127,7 @@ public record SyncOutputFolder(
     Path parent = folder.resolve("..").normalize();
     return Stream.of(ancestors(Path.of(""), folder), ancestors(parent, folder))
         .flatMap(roots -> roots.stream().takeWhile(root -> !hasSyncTable(root)))
-        .filter(root -> !verifiedFiles(root).isEmpty() || !LockFile.lockedIn(root).isEmpty())
+        .filter(root -> !verifiedFiles(root).isEmpty() || !BuildLockFile.lockedIn(root).isEmpty())
         .flatMap(root -> withoutTables(folder, root).stream())
         .findFirst()
         .or(() -> isLikelyOutput ? findInSubprojects(folder, parent) : Optional.empty());
@@ -154,7 +154,7 @@ public record SyncOutputFolder(
   }
 
   private static Optional<SyncOutputFolder> withoutTables(Path folder, Path root) {
-    Config settings = Owners.settingsIn(root);
+    Config settings = FileOwnership.settingsIn(root);
     List<ProjectLayout> synced =
         ProjectFinder.in(root).stream().filter(ProjectLayout::isSynced).toList();
     boolean isDefault =
@@ -165,7 +165,7 @@ public record SyncOutputFolder(
             || synced.stream()
                 .anyMatch(project ->
                     isSamePath(project.output(), folder)
-                        || (UserLocks.hasRecords(folder)
+                        || (UserLockFinder.hasRecords(folder)
                             && hasAllWheels(folder, project.verifiedFile())))
         ? Optional.of(
             new SyncOutputFolder(
@@ -186,7 +186,7 @@ public record SyncOutputFolder(
     List<Path> found = new ArrayList<>();
     if (levels > 0) {
       subfolders(top)
-          .filter(child -> !isSamePath(child, wheels) && !MadeFolders.includes(child))
+          .filter(child -> !isSamePath(child, wheels) && !GeneratedDirectories.includes(child))
           .forEach(child -> {
             found.add(child);
             found.addAll(descendants(child, wheels, levels - 1));
@@ -266,7 +266,7 @@ public record SyncOutputFolder(
       Set<Hash> listed = VerifiedFileIndex.read(verified, folder).allHashes();
       return !listed.isEmpty()
           && ProjectFiles.matching(folder, "*.whl").stream()
-              .map(wheel -> Hash.sha256(RecordedWheel.digest(wheel).hash()))
+              .map(wheel -> Hash.sha256(WheelWithBuildRecord.digest(wheel).hash()))
               .collect(Collectors.toSet())
               .containsAll(listed);
     } catch (AsamanException _) {

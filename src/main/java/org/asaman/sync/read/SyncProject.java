@@ -5,13 +5,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.asaman.engine.lock.file.LockTargets;
-import org.asaman.engine.lock.file.PackageChoice;
-import org.asaman.engine.plan.Indexes;
-import org.asaman.engine.plan.InputFiles;
+import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.lock.file.PackageSelection;
+import org.asaman.engine.plan.IndexClients;
+import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.plan.LockStatus;
-import org.asaman.engine.plan.Planner;
-import org.asaman.formats.applock.InputReader;
+import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 
@@ -25,16 +25,16 @@ import org.asaman.formats.requirements.RequirementLine;
 /// @param wheels the wheels in the output folder, by name and public version
 public record SyncProject(
     SyncRequest request,
-    InputFiles files,
+    InputFileCache files,
     List<SyncTarget> targets,
-    Optional<LockTargets> committedLock,
-    Optional<LockTargets> newLock,
+    Optional<MultiTargetLock> committedLock,
+    Optional<MultiTargetLock> newLock,
     List<LockStatus.Difference> outdated,
     VerifiedFileIndex listed,
     Map<Release, List<WheelFile>> wheels) {
 
   /// The application's lock or requirements file, with all its groups and extras.
-  public InputReader.Parsed input() {
+  public DependencyFileReader.Parsed input() {
     return files.parsed(request.input());
   }
 
@@ -44,7 +44,7 @@ public record SyncProject(
   }
 
   /// The groups, extras and `only-binary` packages that asaman's lock was made with.
-  public PackageChoice recordedChoice() {
+  public PackageSelection recordedChoice() {
     return files.lockOf(request.input()).summary().get().recorded();
   }
 
@@ -74,7 +74,7 @@ public record SyncProject(
   }
 
   /// The indexes that its builds use. A page that is read before them is not fetched again.
-  public Indexes indexesOfBuilds(Planner planner) {
+  public IndexClients indexesOfBuilds(BuildPlanner planner) {
     return request.kind().hermetic()
         ? planner.hermeticIndexes(
             request.build(),
@@ -84,7 +84,7 @@ public record SyncProject(
   }
 
   /// The package indexes from the application's lock and the command line.
-  public Indexes indexes(Planner planner) {
+  public IndexClients indexes(BuildPlanner planner) {
     return planner.indexes(request.build(), targets.stream().map(SyncTarget::input).toList());
   }
 }

@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.lock.file.LockAuthor;
-import org.asaman.engine.lock.file.LockFile;
-import org.asaman.engine.lock.file.LockKind;
-import org.asaman.engine.lock.file.PackageChoice;
-import org.asaman.engine.service.request.BuildDeps;
+import org.asaman.engine.lock.file.BuildLockFile;
+import org.asaman.engine.lock.file.LockOptions;
+import org.asaman.engine.lock.file.PackageSelection;
+import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.service.request.LockChoice;
-import org.asaman.engine.service.request.Settings;
-import org.asaman.engine.toolchain.Repair;
+import org.asaman.engine.service.request.LockUpdateOptions;
+import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.config.OnlyBinary;
-import org.asaman.formats.applock.InstallPart;
+import org.asaman.formats.applock.InstallFilter;
 import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.applock.Selection;
+import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.InlineScript;
 
@@ -30,10 +30,10 @@ import org.asaman.formats.project.InlineScript;
 public record SyncRequest(
     ProjectLayout layout,
     BuildRequest build,
-    LockChoice upgrade,
-    LockKind kind,
+    LockUpdateOptions upgrade,
+    LockOptions kind,
     Mode mode,
-    Optional<InstallPart> install,
+    Optional<InstallFilter> install,
     WheelSources sources) {
   /// Which of the project's files a run may change.
   public enum Mode {
@@ -54,8 +54,8 @@ public record SyncRequest(
     return new SyncRequest(
         layout,
         build,
-        LockChoice.USUAL,
-        LockKind.PLAIN,
+        LockUpdateOptions.USUAL,
+        LockOptions.PLAIN,
         mode,
         Optional.empty(),
         WheelSources.BUILD_ONLY);
@@ -64,17 +64,17 @@ public record SyncRequest(
   /// Returns a copy with these Pythons, platforms and `only-binary` packages.
   ///
   /// @param inSettings true to save them in the settings, and false to keep them in asaman's lock
-  SyncRequest with(LockKind newKind, Set<OnlyBinary> onlyBinary, boolean inSettings) {
-    Settings settings = build.settings();
-    PackageChoice packages =
-        new PackageChoice(
+  SyncRequest with(LockOptions newKind, Set<OnlyBinary> onlyBinary, boolean inSettings) {
+    BuildSettings settings = build.settings();
+    PackageSelection packages =
+        new PackageSelection(
             build.packages().selection(),
             onlyBinary,
             inSettings ? LockAuthor.SYNC : LockAuthor.EARLIER_SYNC,
             inSettings
-                ? Optional.of(new PackageChoice.Stated(newKind, output()))
+                ? Optional.of(new PackageSelection.Stated(newKind, output()))
                 : Optional.empty());
-    BuildDeps tools = newKind.fromSource() ? BuildDeps.SOURCE : BuildDeps.BINARY;
+    BuildDepsMode tools = newKind.fromSource() ? BuildDepsMode.SOURCE : BuildDepsMode.BINARY;
     return new SyncRequest(
         layout,
         build
@@ -89,15 +89,15 @@ public record SyncRequest(
         sources);
   }
 
-  SyncRequest with(LockKind newKind) {
+  SyncRequest with(LockOptions newKind) {
     return with(newKind, build.packages().onlyBinary(), usesTable());
   }
 
   /// Returns a copy that builds all groups and extras of the settings, if it names only some of
   /// them. It installs those.
   public SyncRequest withSelectionAsPart() {
-    PackageChoice packages = build.packages();
-    Selection stored = layout.storedChoice().selection();
+    PackageSelection packages = build.packages();
+    DependencySelection stored = layout.storedChoice().selection();
     return stored.equals(packages.selection()) || !stored.includes(packages.selection())
         ? this
         : new SyncRequest(
@@ -139,8 +139,8 @@ public record SyncRequest(
   }
 
   /// Returns how wheels get their shared libraries bundled, as `auditwheel repair` does it.
-  public Repair repair() {
-    Repair repair = build.settings().repair();
+  public WheelRepairSettings repair() {
+    WheelRepairSettings repair = build.settings().repair();
     return kind.hermetic() ? repair.grafting() : repair;
   }
 
@@ -153,7 +153,7 @@ public record SyncRequest(
   }
 
   public Path lockFile() {
-    return LockFile.of(input());
+    return BuildLockFile.of(input());
   }
 
   public Path verifiedFile() {

@@ -8,7 +8,7 @@ import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.plan.LockStatus;
 import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.toolchain.platform.PythonTarget;
-import org.asaman.engine.toolchain.Repair;
+import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
@@ -39,7 +39,7 @@ public record SyncTarget(
   /// Returns a digest of a wheel's hash together with the pins that it was built with. Verified
   /// files store this digest, so the formula must never change.
   public String seal(Release release, Hash wheel, SyncRequest request) {
-    Repair repair = request.repair();
+    WheelRepairSettings repair = request.repair();
     List<?> parts =
         List.of(
             wheel,

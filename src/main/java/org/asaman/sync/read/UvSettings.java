@@ -9,24 +9,24 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.ToolSettings;
-import org.asaman.engine.plan.packagemanager.UvFiles;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.engine.plan.packagemanager.UvConfigFiles;
 import org.asaman.engine.plan.packagemanager.UnappliedSettings;
-import org.asaman.engine.plan.InputFiles;
-import org.asaman.formats.applock.InputReader;
-import org.asaman.formats.applock.InstallPart;
+import org.asaman.engine.plan.InputFileCache;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.InstallFilter;
 import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.applock.Selection;
+import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// The settings of `uv sync` that choose what is installed, and where. Variables override the
 /// settings files.
 ///
 /// @param files the parsed settings files; empty unless the input is a `uv.lock`
-public record UvSettings(Path input, Map<String, String> variables, List<Table> files) {
+public record UvSettings(Path input, Map<String, String> variables, List<TomlTableReader> files) {
   private static final String PARTS = "use --no-install-project or --package";
 
   /// The variables that asaman does not follow, each with what to do instead.
@@ -42,7 +42,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<Table> 
               "UV_MALWARE_CHECK", "run uv audit"));
 
   public static UvSettings of(Path input, Map<String, String> variables) {
-    UvFiles uv = new UvFiles(ToolSettings.beside(input, variables, Map.of()));
+    UvConfigFiles uv = new UvConfigFiles(ManagerSettingsReader.beside(input, variables, Map.of()));
     return new UvSettings(
         input, variables, PackageManager.UV.isProjectLock(input) ? uv.files(uv.own()) : List.of());
   }
@@ -50,7 +50,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<Table> 
   /// Adds the variables that count like `--no-dev` and `--no-install-project`.
   ///
   /// @param named the groups on the command line, which count even if they are default groups
-  public InstallPart narrow(InstallPart part, Selection named) {
+  public InstallFilter narrow(InstallFilter part, DependencySelection named) {
     Set<String> noGroups = new HashSet<>(part.noGroups());
     text("UV_NO_GROUP").stream()
         .flatMap(names -> Stream.of(names.split("\\s+")))
@@ -60,12 +60,12 @@ public record UvSettings(Path input, Map<String, String> variables, List<Table> 
       noGroups.add("dev");
     }
     if (isOn("UV_NO_DEFAULT_GROUPS")) {
-      InstallPart.defaultGroups(new InputFiles(variables, Selection.TO_BUILD).parsed(input))
+      InstallFilter.defaultGroups(new InputFileCache(variables, DependencySelection.TO_BUILD).parsed(input))
           .stream()
           .filter(group -> !named.hasGroup(group))
           .forEach(noGroups::add);
     }
-    return new InstallPart(
+    return new InstallFilter(
         part.chosen(), noGroups, part.noProject() || isOn("UV_NO_INSTALL_PROJECT"), part.members());
   }
 
@@ -88,7 +88,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<Table> 
   ///
   /// @param createsEnvironment whether this run chooses the Python of a new environment
   public List<String> warnings(
-      InputReader.Parsed lock, InstallPart part, Selection built, boolean createsEnvironment) {
+      DependencyFileReader.Parsed lock, InstallFilter part, DependencySelection built, boolean createsEnvironment) {
     UnappliedSettings unapplied = new UnappliedSettings();
     BiConsumer<String, String> variable =
         (name, instead) -> unapplied.add("the environment", name, instead);
@@ -114,7 +114,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<Table> 
                   .filter(name -> text(name).isPresent()))
           .forEach(name -> variable.accept(name, ownEnvironment));
     }
-    for (Table file : files) {
+    for (TomlTableReader file : files) {
       if (createsEnvironment) {
         unapplied.find(file, "python-preference", ownEnvironment);
       }
@@ -126,11 +126,11 @@ public record UvSettings(Path input, Map<String, String> variables, List<Table> 
         unapplied.add(file.file(), "managed = false", "remove uv.lock if uv no longer keeps it");
       }
     }
-    List<Table> naming = files.stream().filter(file -> file.has("default-groups")).toList();
+    List<TomlTableReader> naming = files.stream().filter(file -> file.has("default-groups")).toList();
     List<String> missing =
         naming.isEmpty()
             ? List.of()
-            : InstallPart.defaultGroups(lock).stream()
+            : InstallFilter.defaultGroups(lock).stream()
                 .filter(group -> !built.hasGroup(group) && !part.noGroups().contains(group))
                 .toList();
     if (!missing.isEmpty()) {
@@ -163,7 +163,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<Table> 
   /// This setting also counts for the locks of other tools.
   public boolean compilesBytecode() {
     return Stream.concat(
-            Stream.ofNullable(variables.get("UV_COMPILE_BYTECODE")).map(UvFiles::isOn),
+            Stream.ofNullable(variables.get("UV_COMPILE_BYTECODE")).map(UvConfigFiles::isOn),
             flags("compile-bytecode"))
         .findFirst()
         .orElse(false);
@@ -174,7 +174,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<Table> 
   }
 
   private boolean isOn(String variable, String key) {
-    return Stream.concat(text(variable).map(UvFiles::isOn).stream(), flags(key))
+    return Stream.concat(text(variable).map(UvConfigFiles::isOn).stream(), flags(key))
         .findFirst()
         .orElse(false);
   }
@@ -184,7 +184,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<Table> 
   }
 
   private boolean isOn(String variable) {
-    return text(variable).filter(UvFiles::isOn).isPresent();
+    return text(variable).filter(UvConfigFiles::isOn).isPresent();
   }
 
   /// Returns the value of a variable, if uv wrote the input.

@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.asaman.engine.host.files.Owners;
+import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.MergeConflict;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.formats.requirements.HashedPins;
+import org.asaman.formats.requirements.HashPinnedRequirements;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.wheel.WheelName;
@@ -42,8 +42,8 @@ public record VerifiedFileIndex(
     if (Files.notExists(FileSnapshot.track(file))) {
       return NONE;
     }
-    Owners.require(file, input);
-    String text = HashedPins.text(file, HINT);
+    FileOwnership.require(file, input);
+    String text = HashPinnedRequirements.text(file, HINT);
     OutputFormat format =
         file.toString().endsWith(".toml") ? OutputFormat.PYLOCK : OutputFormat.REQUIREMENTS;
     try {
@@ -64,7 +64,7 @@ public record VerifiedFileIndex(
           Set.of());
     } catch (AsamanException e) {
       throw AsamanException.badFile(
-          file, "cannot be read (" + Wording.oneLine(e.problem()) + ")", HINT);
+          file, "cannot be read (" + ProblemFormatter.oneLine(e.problem()) + ")", HINT);
     }
   }
 

@@ -8,19 +8,19 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.output.WheelFolder;
-import org.asaman.engine.host.concurrent.Parallel;
-import org.asaman.engine.plan.buildrecord.RecordedWheel;
-import org.asaman.engine.host.cache.Store;
-import org.asaman.formats.archive.Limits;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.wheel.Wheel;
+import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.formats.wheel.WheelName;
 
 /// A wheel in the output folder or in the cache.
@@ -57,7 +57,7 @@ public record WheelFile(
   }
 
   /// Refers to a downloaded wheel in the cache.
-  public static WheelFile inCache(Store store, String fileName, Digest content, Origin origin) {
+  public static WheelFile inCache(CacheStore store, String fileName, Digest content, Origin origin) {
     return new WheelFile(store.withName(content, fileName), content, Optional.empty(), origin);
   }
 
@@ -67,7 +67,7 @@ public record WheelFile(
         ProjectFiles.matching(folder, "*.whl").stream()
             .filter(file -> WheelName.tryParse(String.valueOf(file.getFileName())).isPresent())
             .toList();
-    return Parallel.build(Runtime.getRuntime().availableProcessors(), files, WheelFile::read)
+    return ParallelTasks.build(Runtime.getRuntime().availableProcessors(), files, WheelFile::read)
         .stream()
         .collect(
             Collectors.groupingBy(
@@ -75,11 +75,11 @@ public record WheelFile(
   }
 
   private static WheelFile read(Path file) {
-    Optional<RecordedWheel> recorded = Attempt.get(() -> RecordedWheel.read(file));
+    Optional<WheelWithBuildRecord> recorded = ExceptionTranslator.get(() -> WheelWithBuildRecord.read(file));
     return new WheelFile(
         file,
-        recorded.map(RecordedWheel::digest).orElseGet(() -> RecordedWheel.digest(file)),
-        recorded.map(RecordedWheel::record),
+        recorded.map(WheelWithBuildRecord::digest).orElseGet(() -> WheelWithBuildRecord.digest(file)),
+        recorded.map(WheelWithBuildRecord::record),
         recorded.map(wheel -> wheel.record().inputs().lockedDigest()),
         Origin.KEPT,
         WheelFolder.hasRecord(file));
@@ -110,8 +110,8 @@ public record WheelFile(
   }
 
   /// Pairs the wheel with the JSON file that says how it was built, if it has one.
-  public Optional<RecordedWheel> recorded() {
-    return record.map(build -> new RecordedWheel(file, digest, build));
+  public Optional<WheelWithBuildRecord> recorded() {
+    return record.map(build -> new WheelWithBuildRecord(file, digest, build));
   }
 
   /// Whether asaman built this wheel from source, as opposed to downloading the published one.
@@ -126,7 +126,7 @@ public record WheelFile(
   /// Whether the tags in its name are those in its `WHEEL` file. A renamed wheel could be installed
   /// for a Python that it was not built for.
   public boolean hasOriginalTags() {
-    try (Wheel wheel = Wheel.open(file, Limits.DEFAULT)) {
+    try (ValidatedWheel wheel = ValidatedWheel.open(file, ArchiveLimits.DEFAULT)) {
       return Set.copyOf(MetadataHeaders.parse(wheel.info("WHEEL")).all("Tag"))
           .equals(name().tags().stream().map(Object::toString).collect(Collectors.toSet()));
     } catch (AsamanException _) {

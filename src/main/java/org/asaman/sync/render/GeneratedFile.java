@@ -11,10 +11,10 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Printable;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.sync.verified.OutputFormat;
 import org.asaman.sync.verified.VerifiedFileCheck;
 import org.asaman.sync.verified.VerifiedNotes;
@@ -52,7 +52,7 @@ public record GeneratedFile(
   /// Throws unless the file on disk has this text. `asaman verify wheels` makes this check.
   ///
   /// @param command the command that regenerates the file, for the error message
-  public void requireSameText(String command, Listener listener) {
+  public void requireSameText(String command, ProgressListener listener) {
     if (format.isPresent() && Files.isSymbolicLink(path)) {
       throw AsamanException.outdated(
           path,
@@ -65,7 +65,7 @@ public record GeneratedFile(
             ? difference(
                 new VerifiedFileCheck(path, format.get(), command).text(),
                 requireSameMeaning(command, listener))
-            : unknownComment(Table.text(path, Table.LOCK_LIMIT, ""))
+            : unknownComment(TomlTableReader.text(path, TomlTableReader.LOCK_LIMIT, ""))
                 .map(comment -> "it has the comment " + quote(comment));
     if (difference.isPresent()) {
       throw AsamanException.outdated(
@@ -80,7 +80,7 @@ public record GeneratedFile(
   /// differ. `--locked` makes this check.
   ///
   /// @return the expected text, in the old or new format, whichever the file uses
-  public String requireSameMeaning(String command, Listener listener) {
+  public String requireSameMeaning(String command, ProgressListener listener) {
     String form =
         new VerifiedFileCheck(path, format.orElseThrow(), command).check(text, textWithoutMarkers);
     if (!form.equals(text) && format.get() == OutputFormat.REQUIREMENTS) {
@@ -129,6 +129,6 @@ public record GeneratedFile(
   }
 
   private static String quote(String line) {
-    return "'" + Printable.cut(Printable.of(line.strip()), LONGEST_QUOTE) + "'";
+    return "'" + PrintableText.cut(PrintableText.of(line.strip()), LONGEST_QUOTE) + "'";
   }
 }

@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.asaman.engine.lock.file.LockFile;
+import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.build.output.WheelFolder;
 import org.asaman.engine.toolchain.platform.PythonTarget;
-import org.asaman.formats.applock.Selection;
+import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.sync.plan.PlannedWheel;
@@ -50,8 +50,8 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
     Path file = project.request().lockFile();
     String text =
         project.newLock().isPresent()
-            ? LockFile.render(project.newLock().get(), project.request().build().packages(), file)
-            : LockFile.render(
+            ? BuildLockFile.render(project.newLock().get(), project.request().build().packages(), file)
+            : BuildLockFile.render(
                 project.committedLock().orElseThrow(), project.recordedChoice(), file);
     return new GeneratedFile(file, Optional.empty(), text, () -> text);
   }
@@ -78,7 +78,7 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
           new VerifiedFileGenerator(wheels, Set.of(), target::markers, _ -> {})
               .generate(target.input().file(), file));
     }
-    Selection selection = plan.request().build().packages().selection();
+    DependencySelection selection = plan.request().build().packages().selection();
     VerifiedFile merged =
         VerifiedFile.join(parts, index -> targets.get(index).markers(), selection);
     return format.text(merged.withNotes(notes(plan)), file);

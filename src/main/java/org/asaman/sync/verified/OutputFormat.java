@@ -10,13 +10,13 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.host.files.WholeFile;
+import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Attempt;
-import org.asaman.formats.requirements.HashedPins;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.requirements.HashPinnedRequirements;
 import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.formats.snapshot.FileSnapshot;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// The format of a verified file, which `asaman-generate --format` selects.
 public enum OutputFormat {
@@ -89,13 +89,13 @@ public enum OutputFormat {
       return text.equals(expected)
           || switch (this) {
             case REQUIREMENTS ->
-                HashedPins.of(text)
-                    .filter(pins -> HashedPins.of(expected).equals(Optional.of(pins)))
+                HashPinnedRequirements.of(text)
+                    .filter(pins -> HashPinnedRequirements.of(expected).equals(Optional.of(pins)))
                     .isPresent();
             case PYLOCK ->
-                Table.parseLock("", text, "")
+                TomlTableReader.parseLock("", text, "")
                     .leaves()
-                    .equals(Table.parse("", expected, "").leaves());
+                    .equals(TomlTableReader.parse("", expected, "").leaves());
           };
     } catch (AsamanException _) {
       return false;
@@ -111,7 +111,7 @@ public enum OutputFormat {
           new RequirementsReader(Map.of(), Path.of(""))
               .lines(file, text).stream().map(PackageEntry::of).toList();
       case PYLOCK ->
-          Table.parseLock(file.toString(), text, "").tables("packages").stream()
+          TomlTableReader.parseLock(file.toString(), text, "").tables("packages").stream()
               .map(PackageEntry::of)
               .toList();
     };
@@ -123,7 +123,7 @@ public enum OutputFormat {
       throw AsamanException.badFile(target, "is a folder", "name a file with -o");
     }
     try {
-      WholeFile.write(target, out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
+      AtomicFile.write(target, out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
     } catch (IOException _) {
       throw AsamanException.badFile(target, "cannot be written", "check that its folder is there");
     }
@@ -131,6 +131,6 @@ public enum OutputFormat {
 
   /// Whether the text parses back to the same entries. It may not if a marker contains ` #`.
   private boolean roundTrips(VerifiedFile file, Path target, String text) {
-    return Attempt.get(() -> listed(target, text)).equals(Optional.of(PackageEntry.of(file)));
+    return ExceptionTranslator.get(() -> listed(target, text)).equals(Optional.of(PackageEntry.of(file)));
   }
 }

@@ -9,9 +9,9 @@ import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// A package entry of a verified file, with the fields that both output formats have.
 public record PackageEntry(Release release, Optional<Marker> marker, Set<Hash> hashes) {
@@ -25,7 +25,7 @@ public record PackageEntry(Release release, Optional<Marker> marker, Set<Hash> h
   /// Converts a line of a requirements file. Throws if it has no package name or no `==` pin.
   static PackageEntry of(RequirementLine line) {
     Optional<Version> version =
-        line.target() instanceof Target.Named named
+        line.target() instanceof RequirementTarget.Named named
             ? named.requirement().specifier().pin()
             : Optional.empty();
     Release release =
@@ -36,9 +36,9 @@ public record PackageEntry(Release release, Optional<Marker> marker, Set<Hash> h
   }
 
   /// Converts a `[[packages]]` table of a `pylock.toml`. Throws if a field is missing or invalid.
-  static PackageEntry of(Table table) {
+  static PackageEntry of(TomlTableReader table) {
     Set<Hash> hashes = new TreeSet<>();
-    table.tables("wheels").stream().map(Table::hashes).forEach(hashes::addAll);
+    table.tables("wheels").stream().map(TomlTableReader::hashes).forEach(hashes::addAll);
     return new PackageEntry(
         new Release(table.parsed("name", ProjectName::of), table.parsed("version", Version::parse)),
         table.parsedIfAny("marker", Marker::parse),

@@ -4,16 +4,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.engine.index.Sdist;
+import org.asaman.engine.index.SdistCandidate;
 import org.asaman.engine.build.output.WheelFolder;
-import org.asaman.formats.requirements.ArchiveName;
+import org.asaman.formats.requirements.ArchiveExtensions;
 import org.asaman.formats.requirements.Prereleases;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.SpecifierSet;
-import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 
@@ -29,13 +29,13 @@ record ResolvedRequirement(ProjectName name, Optional<Version> version, String l
   ///
   /// @throws IllegalArgumentException if the package or its version cannot be determined
   static ResolvedRequirement of(RequirementLine line, WheelFolder wheels, Prereleases prereleases) {
-    if (line.target() instanceof Target.Git git) {
+    if (line.target() instanceof RequirementTarget.Git git) {
       return ofCommit(git, wheels);
     }
     Optional<Release> wheel =
         line.target()
             .fileName()
-            .filter(ArchiveName::isWheel)
+            .filter(ArchiveExtensions::isWheel)
             .map(name -> WheelName.parse(name).release());
     if (wheel.isPresent()) {
       ProjectName name = wheel.get().name();
@@ -44,7 +44,7 @@ record ResolvedRequirement(ProjectName name, Optional<Version> version, String l
           wheel.map(Release::version).filter(wheels.versions(name)::contains),
           wheel.get().toString());
     }
-    if (!(line.target() instanceof Target.Named(Requirement requirement))) {
+    if (!(line.target() instanceof RequirementTarget.Named(Requirement requirement))) {
       return ofArchive(line.target().name(), line.target().fileName().orElseThrow(), wheels);
     }
     List<Version> versions = wheels.versions(requirement.name());
@@ -57,7 +57,7 @@ record ResolvedRequirement(ProjectName name, Optional<Version> version, String l
   }
 
   /// Picks the wheel of a git requirement by its commit, as several commits can share a version.
-  private static ResolvedRequirement ofCommit(Target.Git git, WheelFolder wheels) {
+  private static ResolvedRequirement ofCommit(RequirementTarget.Git git, WheelFolder wheels) {
     Optional<Version> built =
         wheels.versions(git.project()).stream()
             .filter(git::allows)
@@ -78,7 +78,7 @@ record ResolvedRequirement(ProjectName name, Optional<Version> version, String l
             .map(Stream::of)
             .orElseGet(() -> possibleNames(fileName))
             .flatMap(name ->
-                Sdist.version(fileName, name).map(version -> new Release(name, version)).stream())
+                SdistCandidate.version(fileName, name).map(version -> new Release(name, version)).stream())
             .findFirst();
     ProjectName name =
         declaredName

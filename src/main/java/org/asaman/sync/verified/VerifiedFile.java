@@ -16,15 +16,15 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.engine.build.output.WheelFolder;
-import org.asaman.formats.applock.InputReader;
-import org.asaman.formats.applock.Selection;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.SpecifierSet;
-import org.asaman.formats.toml.TomlText;
+import org.asaman.formats.toml.TomlLiterals;
 
 /// The content of a verified file: pip options, then pinned requirements with their wheel hashes.
 ///
@@ -33,9 +33,9 @@ import org.asaman.formats.toml.TomlText;
 public record VerifiedFile(
     List<String> options,
     SortedSet<Line> lines,
-    Selection selection,
+    DependencySelection selection,
     Optional<Map<String, WheelNote>> notes) {
-  private static final String BY_SYNC = InputReader.GENERATED + " sync";
+  private static final String BY_SYNC = DependencyFileReader.GENERATED + " sync";
 
   static final Comparator<Line> ORDER =
       Comparator.comparing(Line::release).thenComparing(Line::toText);
@@ -75,7 +75,7 @@ public record VerifiedFile(
   ///
   /// @param markers returns the marker variables for the file at an index
   public static VerifiedFile join(
-      List<VerifiedFile> files, IntFunction<Map<String, String>> markers, Selection selection) {
+      List<VerifiedFile> files, IntFunction<Map<String, String>> markers, DependencySelection selection) {
     SortedSet<Line> lines = new TreeSet<>(ORDER);
     List<String> varying =
         Stream.of("python_version", "platform_machine")
@@ -164,7 +164,7 @@ public record VerifiedFile(
   }
 
   private String header() {
-    return (notes.isPresent() ? BY_SYNC : InputReader.GENERATED + "-generate")
+    return (notes.isPresent() ? BY_SYNC : DependencyFileReader.GENERATED + "-generate")
         + ": the hashes are those of wheels that were built from source.\n"
         + VerifiedNotes.of(selection)
         + published().stream().map(VerifiedFile::publishedComment).collect(Collectors.joining());
@@ -194,12 +194,12 @@ public record VerifiedFile(
     text.append("lock-version = \"1.0\"\ncreated-by = \"asaman\"\n");
     for (Line line : lines) {
       text.append("\n[[packages]]\n");
-      text.append("name = " + TomlText.string(line.release().name()) + "\n");
-      text.append("version = " + TomlText.string(line.release().version()) + "\n");
-      line.marker().ifPresent(marker -> text.append("marker = " + TomlText.string(marker) + "\n"));
+      text.append("name = " + TomlLiterals.string(line.release().name()) + "\n");
+      text.append("version = " + TomlLiterals.string(line.release().version()) + "\n");
+      line.marker().ifPresent(marker -> text.append("marker = " + TomlLiterals.string(marker) + "\n"));
       List<String> wheels =
           line.wheels().stream().map(wheel -> toTomlTable(wheel, folder)).sorted().toList();
-      text.append("wheels = " + TomlText.lines(wheels) + "\n");
+      text.append("wheels = " + TomlLiterals.lines(wheels) + "\n");
     }
     return text.toString();
   }
@@ -207,10 +207,10 @@ public record VerifiedFile(
   private static String toTomlTable(WheelFolder.Checked wheel, Path folder) {
     Path path = wheel.file().toAbsolutePath().normalize();
     Map<String, String> fields = new LinkedHashMap<>();
-    fields.put("name", TomlText.string(String.valueOf(path.getFileName())));
-    fields.put("path", TomlText.string(PortablePath.between(folder, path)));
+    fields.put("name", TomlLiterals.string(String.valueOf(path.getFileName())));
+    fields.put("path", TomlLiterals.string(PortablePath.between(folder, path)));
     fields.put("size", Long.toString(wheel.size()));
-    fields.put("hashes", TomlText.hashes(List.of(wheel.hash())));
-    return TomlText.inline(fields);
+    fields.put("hashes", TomlLiterals.hashes(List.of(wheel.hash())));
+    return TomlLiterals.inline(fields);
   }
 }

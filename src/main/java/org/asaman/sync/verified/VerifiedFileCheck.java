@@ -14,13 +14,13 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.output.WheelFolder;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.formats.requirements.HashedPins;
+import org.asaman.formats.requirements.HashPinnedRequirements;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// Checks that a verified file is up to date, by comparing it with freshly generated text.
 ///
@@ -72,7 +72,7 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
       }
       return wheels;
     } catch (AsamanException e) {
-      throw outdated(Wording.lines(e.problem()));
+      throw outdated(ProblemFormatter.lines(e.problem()));
     }
   }
 
@@ -92,8 +92,8 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
   public String text() {
     String hint = "remove it, then run " + command;
     return format == OutputFormat.PYLOCK
-        ? Table.text(file, MAX_BYTES, hint)
-        : HashedPins.text(file, hint);
+        ? TomlTableReader.text(file, MAX_BYTES, hint)
+        : HashPinnedRequirements.text(file, hint);
   }
 
   private AsamanException outdated(List<String> differences) {
@@ -110,7 +110,7 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
     try {
       actual = byName(format.listed(file, text));
     } catch (AsamanException e) {
-      return Wording.lines(e.problem());
+      return ProblemFormatter.lines(e.problem());
     }
     Map<ProjectName, List<PackageEntry>> wanted = byName(format.listed(file, expected));
     List<String> differences = new ArrayList<>();

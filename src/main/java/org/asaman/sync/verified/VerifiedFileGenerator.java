@@ -11,13 +11,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
-import org.asaman.engine.service.event.Listener;
-import org.asaman.engine.index.Hashes;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.build.output.WheelFolder;
-import org.asaman.formats.applock.Selection;
+import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.requirements.LineOption;
+import org.asaman.formats.requirements.RequirementsOption;
 import org.asaman.formats.requirements.OptionLine;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.Prereleases;
@@ -25,7 +25,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
-import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.RequirementTarget;
 
 /// Generates a verified file, which pins each requirement to the hashes of its built wheels.
 ///
@@ -43,7 +43,7 @@ public record VerifiedFileGenerator(
     WheelFolder wheels,
     Set<ProjectName> skipped,
     Supplier<Map<String, String>> markers,
-    Listener listener) {
+    ProgressListener listener) {
 
   /// Returns the content of the verified file that will be written to `target`.
   ///
@@ -71,18 +71,18 @@ public record VerifiedFileGenerator(
       }
     }
     AsamanException.throwIfAny(problems.stream().distinct().toList());
-    return new VerifiedFile(options, lines, Selection.TO_BUILD, Optional.empty());
+    return new VerifiedFile(options, lines, DependencySelection.TO_BUILD, Optional.empty());
   }
 
   /// Returns an option line for the verified file. `--no-binary` is dropped, since pip would ignore
   /// the wheels. A local `--find-links` path is made relative to the verified file's folder.
   private static Optional<String> rewriteOption(OptionLine line, Path folder) {
-    for (LineOption.Use use : line.options()) {
+    for (RequirementsOption.Use use : line.options()) {
       Optional<String> relocated =
-          use.option() == LineOption.FIND_LINKS
+          use.option() == RequirementsOption.FIND_LINKS
               ? relativize(use.value(), line, folder)
               : Optional.empty();
-      if (relocated.isPresent() || use.option() == LineOption.NO_BINARY) {
+      if (relocated.isPresent() || use.option() == RequirementsOption.NO_BINARY) {
         if (line.options().size() > 1) {
           throw new IllegalArgumentException(
               "'" + use.option() + "' cannot be kept as it is and must stand on a line of its own");
@@ -108,8 +108,8 @@ public record VerifiedFileGenerator(
 
   private Optional<VerifiedFile.Line> toVerifiedLine(
       RequirementLine original, RequirementsFile file) {
-    if (original.target() instanceof Target.NoArchive source) {
-      if (source instanceof Target.OwnProject
+    if (original.target() instanceof RequirementTarget.NoArchive source) {
+      if (source instanceof RequirementTarget.OwnProject
           || source.name().filter(skipped::contains).isPresent()
           || (source.marker().isPresent() && !original.appliesTo(markers.get()))) {
         return Optional.empty();
@@ -141,7 +141,7 @@ public record VerifiedFileGenerator(
     if (!wheel.readable() || wheel.buildRecord().isPresent()) {
       return wheel.foreign();
     }
-    boolean published = Hashes.hasAny(wheel.file(), line.wheelHashes());
+    boolean published = FileHasher.hasAny(wheel.file(), line.wheelHashes());
     if (wheel.foreign() && !published && !line.hashes().isEmpty()) {
       throw AsamanException.badWheel(
           wheel.file(),

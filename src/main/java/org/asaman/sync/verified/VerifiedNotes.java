@@ -17,11 +17,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.output.WheelFolder;
-import org.asaman.engine.plan.buildrecord.RecordedWheel;
-import org.asaman.formats.applock.Selection;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Attempt;
-import org.asaman.formats.problem.Printable;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.wheel.WheelName;
 
@@ -52,10 +52,10 @@ public final class VerifiedNotes {
         && line.matches(INPUTS + "( ([0-9a-f]{16}|unknown|published)){1,99}");
   }
 
-  static String of(Selection selection) {
+  static String of(DependencySelection selection) {
     return selection.options().isEmpty()
         ? ""
-        : OPTIONS + Printable.of(String.join(" ", selection.options())) + "\n";
+        : OPTIONS + PrintableText.of(String.join(" ", selection.options())) + "\n";
   }
 
   /// Renders a package's `# inputs:` line, then its `# wheel:` lines in the same order.
@@ -123,13 +123,13 @@ public final class VerifiedNotes {
     Set<String> names = wheels(text).stream().map(WheelNote::fileName).collect(Collectors.toSet());
     return wheel ->
         names.contains(String.valueOf(wheel.getFileName()))
-            && text.contains(RecordedWheel.digest(wheel).hash());
+            && text.contains(WheelWithBuildRecord.digest(wheel).hash());
   }
 
   /// Reads the groups and extras that a verified file was generated with.
-  public static Selection selection(Path file) {
-    return Attempt.parse(
-        () -> Selection.parse(valuesAfter(ProjectFiles.start(file, 1 << 16), OPTIONS)),
+  public static DependencySelection selection(Path file) {
+    return ExceptionTranslator.parse(
+        () -> DependencySelection.parse(valuesAfter(ProjectFiles.start(file, 1 << 16), OPTIONS)),
         reason -> AsamanException.badFile(file, reason, "run asaman-generate"));
   }
 

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.asaman.engine.service.event.Listener;
-import org.asaman.engine.plan.OutputInputs;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.plan.OutputFolderGuard;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
@@ -30,7 +30,7 @@ import org.asaman.sync.verified.OutputFormat;
 /// Compares a project's generated files with the text that a sync would write. It also fails any
 /// unexpected file that pip or uv could install from.
 record GeneratedFileComparer(
-    SyncOutputFolder folder, GeneratedFileErrors errors, Listener listener) {
+    SyncOutputFolder folder, GeneratedFileErrors errors, ProgressListener listener) {
   /// The result of rebuilding the wheels of one lock or requirements file.
   ///
   /// @param files the expected generated files; empty if a wheel failed
@@ -83,7 +83,7 @@ record GeneratedFileComparer(
       checkUnplanned(file, wheelNames, targets);
     }
     if (folder.isSynced() && inputs.size() == folder.projects().size()) {
-      checkStrays(StrayFiles.in(new OutputInputs(folder.folder(), lines), wheelNames));
+      checkStrays(StrayFiles.in(new OutputFolderGuard(folder.folder(), lines), wheelNames));
     }
   }
 

@@ -3,10 +3,10 @@ package org.asaman.sync.verify;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.asaman.engine.plan.buildrecord.RecordedWheel;
-import org.asaman.formats.problem.Printable;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
@@ -21,7 +21,7 @@ final class GeneratedFileErrors {
 
   void add(Path file, String problem) {
     results.add(
-        VerificationResult.notInPlan(Artifact.named(Printable.of(file.toString())), problem));
+        VerificationResult.notInPlan(Artifact.named(PrintableText.of(file.toString())), problem));
   }
 
   void add(Path file, Problem problem) {
@@ -31,10 +31,10 @@ final class GeneratedFileErrors {
                 instanceof
                 Problem.Outdated(_, String summary, List<String> differences, String hint)
             ? summary
-                + (differences.isEmpty() ? "" : " (" + Wording.some(differences, 3) + ")")
+                + (differences.isEmpty() ? "" : " (" + ProblemFormatter.some(differences, 3) + ")")
                 + "; "
                 + hint
-            : Wording.oneLine(problem));
+            : ProblemFormatter.oneLine(problem));
   }
 
   void add(Release release, String problem) {
@@ -46,7 +46,7 @@ final class GeneratedFileErrors {
   void addOutdated(Path wheel) {
     results.add(
         VerificationResult.of(
-            Artifact.named(Printable.of(wheel.toString())),
+            Artifact.named(PrintableText.of(wheel.toString())),
             WheelOutcome.of(
                 Result.UNKNOWN,
                 "is outdated: git ignores it, and it belongs to an earlier sync; run asaman sync",
@@ -56,7 +56,7 @@ final class GeneratedFileErrors {
   }
 
   /// Records that a rebuilt wheel's hash differs from the one in the verified file.
-  void addWrongHash(RecordedWheel rebuilt, Path verifiedFile) {
+  void addWrongHash(WheelWithBuildRecord rebuilt, Path verifiedFile) {
     results.add(
         VerificationResult.of(
             Artifact.of(rebuilt.name(), rebuilt.digest().hash()),

@@ -6,10 +6,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.lock.file.LockKind;
-import org.asaman.engine.plan.Planner;
+import org.asaman.engine.lock.file.LockOptions;
+import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.BuildService;
@@ -46,14 +46,14 @@ public final class ProjectVerifier {
   private final BuildService engine;
   private final VerifyOptions options;
   private final Optional<Baseline> since;
-  private final Listener listener;
+  private final ProgressListener listener;
   private final GeneratedFileErrors errors = new GeneratedFileErrors();
   private final List<SyncedWheels> wheels = new ArrayList<>();
   private final Set<Coverage.LeftOut> unchanged = new LinkedHashSet<>();
   private final List<SyncPlan> plans = new ArrayList<>();
 
   public ProjectVerifier(
-      BuildService engine, VerifyOptions options, Optional<Baseline> since, Listener listener) {
+      BuildService engine, VerifyOptions options, Optional<Baseline> since, ProgressListener listener) {
     this.engine = engine;
     this.options = options;
     this.since = since;
@@ -66,7 +66,7 @@ public final class ProjectVerifier {
     SyncPlan committed =
         SyncPlan.of(project.withWheels(wheel -> !storage.outdated().contains(wheel.file())));
     committed.warnOfSharedHashes(listener);
-    Planner planner = engine.planner(project.files(), listener);
+    BuildPlanner planner = engine.planner(project.files(), listener);
     TrustedRevision trusted = TrustedRevision.read(since, project, engine.store(), listener);
     WheelVerifier verifier = new WheelVerifier(committed, storage, trusted, planner, errors);
 
@@ -131,7 +131,7 @@ public final class ProjectVerifier {
   }
 
   private Coverage coverage() {
-    List<LockKind> kinds = plans.stream().map(plan -> plan.request().kind()).toList();
+    List<LockOptions> kinds = plans.stream().map(plan -> plan.request().kind()).toList();
     if (kinds.isEmpty()) {
       return Coverage.NONE;
     }

@@ -8,25 +8,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.LockFile;
-import org.asaman.engine.lock.file.LockKind;
-import org.asaman.engine.lock.file.LockReader;
-import org.asaman.engine.lock.file.LockTargets;
-import org.asaman.engine.service.request.Settings;
-import org.asaman.engine.host.files.Owners;
+import org.asaman.engine.lock.file.BuildLockFile;
+import org.asaman.engine.lock.file.LockOptions;
+import org.asaman.engine.lock.file.BuildLockReader;
+import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.config.Config;
-import org.asaman.formats.applock.InputReader;
-import org.asaman.formats.applock.Selection;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectRoot;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.input.Baseline;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.read.SyncProject;
@@ -43,12 +43,12 @@ import org.asaman.sync.verified.WheelNote;
 /// @param lock asaman's lock at that revision; empty if all wheels must be rebuilt
 record TrustedRevision(
     SyncProject project,
-    Optional<LockTargets> lock,
+    Optional<MultiTargetLock> lock,
     VerifiedFileIndex listed,
     List<RequirementLine> lines) {
 
   static TrustedRevision read(
-      Optional<Baseline> since, SyncProject project, Store store, Listener listener) {
+      Optional<Baseline> since, SyncProject project, CacheStore store, ProgressListener listener) {
     TrustedRevision nothing =
         new TrustedRevision(project, Optional.empty(), VerifiedFileIndex.NONE, List.of());
     if (since.isEmpty()) {
@@ -73,28 +73,28 @@ record TrustedRevision(
     SyncRequest request = project.request();
     Path input = copy.file();
     Path verified = OutputFormat.REQUIREMENTS.beside(input);
-    copy.revision().orElseThrow().copy(List.of(LockFile.of(input), verified), copy.root());
+    copy.revision().orElseThrow().copy(List.of(BuildLockFile.of(input), verified), copy.root());
     try {
       Config before =
           copy.settings(ProjectRoot.settingsFolder(input).resolve("pyproject.toml"))
               .forInput(input);
       Config now =
-          Owners.settingsToVerify(Path.of(request.layout().rootSettings().file()))
+          FileOwnership.settingsToVerify(Path.of(request.layout().rootSettings().file()))
               .forInput(request.input());
-      Settings options = request.build().settings();
+      BuildSettings options = request.build().settings();
       if (!request.layout().storesChoicesLike(input, before)
           || !options.with(before).equals(options.with(now))
           || !before.judgesLike(now)) {
         return Optional.empty();
       }
-      InputReader reader = new InputReader(Map.of(), Map::of, Selection.TO_BUILD);
+      DependencyFileReader reader = new DependencyFileReader(Map.of(), Map::of, DependencySelection.TO_BUILD);
       copy.completeIncludes(reader);
-      LockTargets lock =
-          LockReader.read(
+      MultiTargetLock lock =
+          BuildLockReader.read(
               "",
-              Table.text(LockFile.of(input), Table.LOCK_LIMIT, ""),
+              TomlTableReader.text(BuildLockFile.of(input), TomlTableReader.LOCK_LIMIT, ""),
               request.lockFile().toAbsolutePath().resolveSibling(""));
-      return LockKind.of(lock).targets().equals(request.kind().targets())
+      return LockOptions.of(lock).targets().equals(request.kind().targets())
           ? Optional.of(
               new TrustedRevision(
                   project,

@@ -7,20 +7,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.execution.sandbox.SandboxChoice;
-import org.asaman.engine.plan.Planner;
+import org.asaman.engine.execution.sandbox.SandboxKind;
+import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.toolchain.platform.PythonTarget;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.build.rebuild.Rebuilds;
-import org.asaman.engine.plan.buildrecord.RecordedBuild;
-import org.asaman.engine.plan.buildrecord.RecordedWheel;
+import org.asaman.engine.build.rebuild.VariantRebuilder;
+import org.asaman.engine.plan.buildrecord.RecordedWheelRebuild;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.build.scheduler.Outcome;
+import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.build.scheduler.WheelHandler;
 import org.asaman.engine.service.TargetPlan;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.config.PythonName;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.LfsPointer;
 import org.asaman.formats.requirements.Hash;
@@ -39,7 +39,7 @@ import org.asaman.sync.read.WheelFile;
 /// wheels are stored outside git, it compares the hash in the verified file instead.
 final class WheelRebuilds implements BuildPurpose {
   private final SyncProject project;
-  private final Planner planner;
+  private final BuildPlanner planner;
   private final Map<Key, WheelFile> inFolder = new HashMap<>();
   private final Map<Key, Rebuild> rebuilds = new ConcurrentHashMap<>();
   private final Map<ProjectName, Problem> problems = new ConcurrentHashMap<>();
@@ -55,10 +55,10 @@ final class WheelRebuilds implements BuildPurpose {
   ///
   /// @param verdict empty if the project has no wheel file, and the verified file lists another
   ///   hash
-  record Rebuild(RecordedWheel wheel, Optional<Verdict> verdict) {}
+  record Rebuild(WheelWithBuildRecord wheel, Optional<Verdict> verdict) {}
 
   /// @param committed the plan that a sync would make for the project as it is
-  WheelRebuilds(SyncPlan committed, Planner planner) {
+  WheelRebuilds(SyncPlan committed, BuildPlanner planner) {
     this.project = committed.project();
     this.planner = planner;
     committed
@@ -96,7 +96,7 @@ final class WheelRebuilds implements BuildPurpose {
     }
     PythonName locked = target.lock().interpreter().name();
     return build.withPython(
-        RecordedBuild.nearest(planner.pythonsToVerify(build), locked, locked.version())
+        RecordedWheelRebuild.nearest(planner.pythonsToVerify(build), locked, locked.version())
             .executable());
   }
 
@@ -105,19 +105,19 @@ final class WheelRebuilds implements BuildPurpose {
     return new TargetPlan.ToVerifier(engine ->
         new WheelHandler<>() {
           @Override
-          public Outcome wheel(BuiltWheel wheel) throws InterruptedException {
+          public PackageOutcome wheel(BuiltWheel wheel) throws InterruptedException {
             return compare(new Key(target.key(), wheel.source().release()), wheel, engine);
           }
 
           @Override
-          public Outcome failed(Outcome.Failed failure) {
+          public PackageOutcome failed(PackageOutcome.Failed failure) {
             addFailure(failure, plan.wheels(target));
             return failure;
           }
         });
   }
 
-  private void addFailure(Outcome.Failed failure, List<PlannedWheel> wheels) {
+  private void addFailure(PackageOutcome.Failed failure, List<PlannedWheel> wheels) {
     failure.project().ifPresent(name -> problems.put(name, failure.problem()));
     for (PlannedWheel planned : wheels) {
       if (planned.lockedRelease().subject().equals(failure.subject())) {
@@ -132,25 +132,25 @@ final class WheelRebuilds implements BuildPurpose {
 
   /// Compares a rebuilt wheel with the project's wheel. Returns the one whose hash belongs in the
   /// verified file.
-  private Outcome compare(Key key, BuiltWheel built, Rebuilds engine) throws InterruptedException {
-    Store store = engine.store();
-    RecordedWheel rebuilt =
-        new RecordedWheel(
+  private PackageOutcome compare(Key key, BuiltWheel built, VariantRebuilder engine) throws InterruptedException {
+    CacheStore store = engine.store();
+    WheelWithBuildRecord rebuilt =
+        new WheelWithBuildRecord(
             store.withName(built.digest(), built.fileName()), built.digest(), engine.record(built));
     Optional<WheelFile> file =
         Optional.ofNullable(inFolder.get(key)).filter(wheel -> !LfsPointer.is(wheel.file()));
-    RecordedWheel tested = file.map(wheel -> withRecord(wheel, rebuilt)).orElse(rebuilt);
+    WheelWithBuildRecord tested = file.map(wheel -> withRecord(wheel, rebuilt)).orElse(rebuilt);
     Optional<Verdict> verdict = Optional.empty();
     if (file.isPresent() || isListed(rebuilt)) {
-      boolean sandbox = project.request().build().sandbox() != SandboxChoice.NONE;
-      Map<Release, RecordedWheel> expected = Map.of(built.release(), tested);
+      boolean sandbox = project.request().build().sandbox() != SandboxKind.NONE;
+      Map<Release, WheelWithBuildRecord> expected = Map.of(built.release(), tested);
       Rebuilder rebuilder =
           new Rebuilder(engine, Set.of(), false, sandbox, expected, List.of(), planner.listener());
       verdict = Optional.of(rebuilder.wheel(built).getFirst());
     }
     rebuilds.put(key, new Rebuild(tested, verdict));
-    RecordedWheel wheel = isListed(tested) ? tested : rebuilt;
-    return Outcome.Wheel.unchecked(
+    WheelWithBuildRecord wheel = isListed(tested) ? tested : rebuilt;
+    return PackageOutcome.Wheel.unchecked(
         built.name(),
         built.version(),
         wheel.wheel(),
@@ -160,19 +160,19 @@ final class WheelRebuilds implements BuildPurpose {
 
   /// Pairs a wheel with the record of its rebuild. Its own record is read only if the two wheels
   /// differ, to name a cause such as another compiler.
-  private static RecordedWheel withRecord(WheelFile wheel, RecordedWheel rebuilt) {
-    RecordedWheel described = new RecordedWheel(wheel.file(), wheel.digest(), rebuilt.record());
+  private static WheelWithBuildRecord withRecord(WheelFile wheel, WheelWithBuildRecord rebuilt) {
+    WheelWithBuildRecord described = new WheelWithBuildRecord(wheel.file(), wheel.digest(), rebuilt.record());
     return wheel.digest().equals(rebuilt.digest())
         ? described
         : withOwnRecord(wheel).orElse(described);
   }
 
-  private static Optional<RecordedWheel> withOwnRecord(WheelFile wheel) {
-    return Attempt.get(() -> RecordedWheel.claimed(wheel.file()));
+  private static Optional<WheelWithBuildRecord> withOwnRecord(WheelFile wheel) {
+    return ExceptionTranslator.get(() -> WheelWithBuildRecord.claimed(wheel.file()));
   }
 
   /// Whether the verified file has this wheel's hash.
-  boolean isListed(RecordedWheel wheel) {
+  boolean isListed(WheelWithBuildRecord wheel) {
     return project
         .listed()
         .hashesOf(wheel.name().release())

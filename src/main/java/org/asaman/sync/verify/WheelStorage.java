@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.asaman.engine.service.BuildService;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.sync.read.ProjectGit;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
@@ -54,7 +54,7 @@ record WheelStorage(boolean isOutsideGit, Set<Path> outdated) {
   /// without its repository, those records are the only sign.
   private static boolean areCommitted(List<WheelFile> wheels, TrackedFiles tracked) {
     return wheels.stream().anyMatch(WheelFile::hasRecordFile)
-        || !Attempt.get(() -> tracked.among(wheels.stream().map(WheelFile::file).toList()))
+        || !ExceptionTranslator.get(() -> tracked.among(wheels.stream().map(WheelFile::file).toList()))
             .orElse(List.of())
             .isEmpty();
   }

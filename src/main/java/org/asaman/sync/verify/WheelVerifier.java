@@ -11,22 +11,22 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.plan.Planner;
+import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.host.concurrent.Parallel;
+import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.plan.buildrecord.ExpectedInputs;
-import org.asaman.engine.plan.buildrecord.RecordedBuild;
-import org.asaman.engine.plan.buildrecord.RecordedWheel;
+import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
+import org.asaman.engine.plan.buildrecord.RecordedWheelRebuild;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.LfsPointer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.wheel.Tag;
+import org.asaman.formats.wheel.WheelTag;
 import org.asaman.proof.input.SyncedWheels;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.verify.RebuildMode;
@@ -47,7 +47,7 @@ final class WheelVerifier {
   private final SyncProject project;
   private final WheelStorage storage;
   private final TrustedRevision trusted;
-  private final Planner planner;
+  private final BuildPlanner planner;
   private final GeneratedFileErrors errors;
   private final WheelRebuilds rebuilds;
   private final Lazy<List<Interpreter>> pythons;
@@ -59,7 +59,7 @@ final class WheelVerifier {
       SyncPlan committed,
       WheelStorage storage,
       TrustedRevision trusted,
-      Planner planner,
+      BuildPlanner planner,
       GeneratedFileErrors errors) {
     this.committed = committed;
     this.project = committed.project();
@@ -97,7 +97,7 @@ final class WheelVerifier {
                     && rebuilds.fileInFolder(planned).isEmpty())
             .toList();
     Iterator<ValueOrProblem<WheelFile>> downloads =
-        Parallel.fetch(absent, fetcher::downloadPublished).iterator();
+        ParallelTasks.fetch(absent, fetcher::downloadPublished).iterator();
     for (PlannedWheel planned : absent) {
       ValueOrProblem<WheelFile> download = downloads.next();
       download
@@ -161,7 +161,7 @@ final class WheelVerifier {
           own(planned).ifPresent(own::add);
         }
       } catch (AsamanException e) {
-        errors.add(release, Wording.oneLine(e.problem()));
+        errors.add(release, ProblemFormatter.oneLine(e.problem()));
       }
     }
     return new SyncedWheels(
@@ -171,7 +171,7 @@ final class WheelVerifier {
   private Optional<SyncedWheels.Own> own(PlannedWheel planned) {
     SyncRequest request = project.request();
     Optional<WheelRebuilds.Rebuild> rebuild = rebuilds.of(planned);
-    Optional<RecordedWheel> wheel =
+    Optional<WheelWithBuildRecord> wheel =
         rebuild
             .map(WheelRebuilds.Rebuild::wheel)
             .or(() -> planned.wheel().flatMap(WheelFile::recorded));
@@ -185,7 +185,7 @@ final class WheelVerifier {
       errors.addWrongHash(wheel.get(), request.verifiedFile());
       return Optional.empty();
     }
-    ExpectedInputs expected = planned.expectedInputs(wheel.get().name());
+    ExpectedBuildInputs expected = planned.expectedInputs(wheel.get().name());
     if (!WheelReuseCheck.hasOptions(wheel.get(), expected, request)) {
       throw AsamanException.badFile(
           wheel.get().wheel(),
@@ -195,7 +195,7 @@ final class WheelVerifier {
     BuildRequest build = request.build().with(List.of(), request.build().settings());
     return Optional.of(
         new SyncedWheels.Own(
-            RecordedBuild.of(
+            RecordedWheelRebuild.of(
                 wheel.get(), expected, build, pythons.get(), List.of(planned.target().input())),
             rebuild.flatMap(WheelRebuilds.Rebuild::verdict),
             "find out who changed it, delete it"
@@ -228,7 +228,7 @@ final class WheelVerifier {
     boolean canRebuild =
         planned.target().lock().hermetic().isEmpty()
             || planned.target().key().platform() == Platform.BUILDER
-            || wheel.name().tags().stream().anyMatch(Tag::isAnyPlatform);
+            || wheel.name().tags().stream().anyMatch(WheelTag::isAnyPlatform);
     boolean stated = project.request().layout().choosesPublished(release.name());
     return Optional.of(planned.toVerify(stated, canRebuild));
   }
@@ -239,7 +239,7 @@ final class WheelVerifier {
         release,
         Optional.ofNullable(failedDownloads.get(release.name()))
             .or(() -> rebuilds.problem(release.name()))
-            .map(Wording::oneLine)
+            .map(ProblemFormatter::oneLine)
             .orElse(
                 "only a build can prove it without its wheel and record; leave out --no-rebuild"));
   }

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.file.Path;
 import java.util.List;
-import org.asaman.engine.host.files.WholeFile;
+import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.ConfigReader;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.toml.TomlEdit;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
@@ -40,8 +40,8 @@ public final class SettingsWriter {
 
   public static SyncChange save(Path file, List<TomlEdit> edits) {
     byte[] text = SettingsUpdate.edited(file, edits).getBytes(UTF_8);
-    Attempt.write(
-        file, "check its folder's permissions", () -> WholeFile.save(file, out -> out.write(text)));
+    ExceptionTranslator.write(
+        file, "check its folder's permissions", () -> AtomicFile.save(file, out -> out.write(text)));
     return new SyncChange.Chosen(file, edits);
   }
 }

@@ -9,20 +9,20 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.source.git.BlobId;
-import org.asaman.engine.source.git.Git;
+import org.asaman.engine.source.git.GitBlobId;
+import org.asaman.engine.source.git.GitRunner;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.plan.ProjectPython;
-import org.asaman.formats.problem.Attempt;
-import org.asaman.formats.toml.Table;
+import org.asaman.engine.plan.ProjectPythonFinder;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// What git has of the files in the wheel folder.
 public final class TrackedFiles {
-  private final Git git;
+  private final GitRunner git;
   private final Supplier<Map<String, String>> blobIds;
 
   public TrackedFiles(Path folder, Map<String, String> environment) {
-    git = new Git(folder.toAbsolutePath(), environment, Duration.ofMinutes(1), Table.LOCK_LIMIT);
+    git = new GitRunner(folder.toAbsolutePath(), environment, Duration.ofMinutes(1), TomlTableReader.LOCK_LIMIT);
     blobIds = new Lazy<>(this::readBlobIds);
   }
 
@@ -44,25 +44,25 @@ public final class TrackedFiles {
   }
 
   private static boolean hasBlobId(Path file, String id) {
-    return Attempt.read(
+    return ExceptionTranslator.read(
         file,
         () -> {
           try (InputStream content = Files.newInputStream(file)) {
-            return BlobId.names(id, Files.size(file), content);
+            return GitBlobId.names(id, Files.size(file), content);
           }
         });
   }
 
   /// Maps file names to git's blob IDs. It is empty if git fails, as before the first commit.
   private Map<String, String> readBlobIds() {
-    return Stream.of(Attempt.get(() -> git.text("ls-tree", "-z", "HEAD")).orElse("").split("\0"))
+    return Stream.of(ExceptionTranslator.get(() -> git.text("ls-tree", "-z", "HEAD")).orElse("").split("\0"))
         .map(entry -> entry.split("[ \t]", 4)) // mode, type, ID, name
         .filter(fields -> fields.length == 4)
         .collect(Collectors.toMap(fields -> fields[3], fields -> fields[2], (first, _) -> first));
   }
 
   private static boolean isInRepository(Path file) {
-    return ProjectPython.projectFolders(file).stream()
+    return ProjectPythonFinder.projectFolders(file).stream()
         .anyMatch(folder -> Files.exists(folder.resolve(".git")));
   }
 }

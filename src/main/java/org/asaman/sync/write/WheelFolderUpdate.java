@@ -13,12 +13,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.output.OutputFolder;
 import org.asaman.engine.build.output.WheelFolder;
-import org.asaman.engine.plan.OutputInputs;
-import org.asaman.engine.plan.buildrecord.RecordedWheel;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.plan.OutputFolderGuard;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
@@ -31,7 +31,7 @@ import org.asaman.sync.read.WheelFile;
 /// Copies new wheels into the output folder, and removes the outdated ones. Before it deletes or
 /// replaces a wheel, it saves a copy in the cache.
 record WheelFolderUpdate(
-    Store store, TrackedFiles tracked, SyncProject project, WheelOwnership ownership, SyncLog log) {
+    CacheStore store, TrackedFiles tracked, SyncProject project, WheelOwnership ownership, SyncLog log) {
   /// Copies new wheels into the folder, after checking that each may be written.
   void addWheels(SyncPlan plan, List<WheelFile> outdated) {
     AsamanException.throwIfAny(
@@ -71,7 +71,7 @@ record WheelFolderUpdate(
     OutputFolder folder = new OutputFolder(output(), store);
     for (WheelFile wheel : added) {
       Path file = destination(wheel);
-      if (Files.isRegularFile(file) && !RecordedWheel.digest(file).equals(wheel.digest())) {
+      if (Files.isRegularFile(file) && !WheelWithBuildRecord.digest(file).equals(wheel.digest())) {
         saveCopy(file);
       }
       Path _ =
@@ -118,7 +118,7 @@ record WheelFolderUpdate(
         names.add(wheel.fileName());
       }
     }
-    List<Path> strays = StrayFiles.in(new OutputInputs(output(), project.buildableLines()), names);
+    List<Path> strays = StrayFiles.in(new OutputFolderGuard(output(), project.buildableLines()), names);
     if (!strays.isEmpty()) {
       log.on(StrayFiles.warning(strays));
     }
@@ -196,7 +196,7 @@ record WheelFolderUpdate(
   }
 
   private Optional<BuildRecord> existingRecord(WheelFile wheel) {
-    return Attempt.get(() -> BuildRecord.read(WheelFolder.record(destination(wheel))));
+    return ExceptionTranslator.get(() -> BuildRecord.read(WheelFolder.record(destination(wheel))));
   }
 
   /// Whether the JSON file beside the existing wheel lists the same hash and build inputs. It is

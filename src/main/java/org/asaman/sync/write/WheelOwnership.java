@@ -12,13 +12,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.Hashes;
+import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.plan.LockStatus;
-import org.asaman.engine.plan.OutputInputs;
+import org.asaman.engine.plan.OutputFolderGuard;
 import org.asaman.engine.service.BuildService;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.project.ProjectFiles;
@@ -38,8 +38,8 @@ public final class WheelOwnership {
   private final SyncRequest request;
   private final VerifiedFileIndex listed;
   private final List<BuildLock> locks;
-  private final OutputInputs folder;
-  private final Store store;
+  private final OutputFolderGuard folder;
+  private final CacheStore store;
   private final ProjectGit git;
   private final Map<String, Boolean> inHistory = new HashMap<>();
   private final Digest key;
@@ -58,7 +58,7 @@ public final class WheelOwnership {
                     .flatMap(target -> target.status().stream())
                     .map(LockStatus::lock))
             .toList();
-    this.folder = new OutputInputs(request.output(), project.buildableLines());
+    this.folder = new OutputFolderGuard(request.output(), project.buildableLines());
     this.store = engine.store();
     this.git = new ProjectGit(request.root(), engine.environment());
     this.key =
@@ -88,7 +88,7 @@ public final class WheelOwnership {
     boolean published =
         old.record().isEmpty()
             && !isSupplied(old)
-            && Hashes.hasAny(old.file(), planned.line().wheelHashes())
+            && FileHasher.hasAny(old.file(), planned.line().wheelHashes())
             && planned.entry().filter(entry -> !folder.holds(entry.sdist().url())).isPresent();
     boolean changed =
         old.record().isPresent() && old.inputs().equals(planned.chosenWheel().inputs());
@@ -172,7 +172,7 @@ public final class WheelOwnership {
                   .map(file ->
                       Files.isRegularFile(file)
                           && !folder.holds(file)
-                          && Hashes.hasAny(file, List.of(wheel.hash())))
+                          && FileHasher.hasAny(file, List.of(wheel.hash())))
                   .orElse(true));
     }
     // If the verified file has another hash for the same build inputs, somebody edited this wheel.

@@ -5,15 +5,15 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.asaman.engine.service.event.Event;
-import org.asaman.engine.service.event.Listener;
-import org.asaman.engine.build.output.MissingDependencies;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.build.output.MissingDependencyCheck;
 import org.asaman.engine.service.BuildService;
-import org.asaman.engine.host.files.LeftoverFiles;
+import org.asaman.engine.host.files.StaleTempFileCleaner;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.applock.InputReader;
+import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.ProjectName;
@@ -56,7 +56,7 @@ public record WriteStep(BuildService engine, SyncLog log) {
     SyncRequest request = plan.request();
     VerifiedFileIndex listed = plan.project().listed();
     List<WheelFile> wheels = plan.files();
-    log.on(new Event.Stage("writing " + request.output()));
+    log.on(new ProgressEvent.Stage("writing " + request.output()));
     requireUniqueNames(wheels);
     boolean rewrites = needsRewrite(plan, verified, log);
     WheelOwnership ownership = new WheelOwnership(plan.project(), engine);
@@ -89,16 +89,16 @@ public record WriteStep(BuildService engine, SyncLog log) {
   private void removeLeftovers(SyncRequest request) throws InterruptedException {
     Path settings = RealPath.of(Path.of(request.layout().rootSettings().file()));
     for (Path file : List.of(settings, request.lockFile())) {
-      boolean _ = LeftoverFiles.removeAll(file.toAbsolutePath().resolveSibling(""));
+      boolean _ = StaleTempFileCleaner.removeAll(file.toAbsolutePath().resolveSibling(""));
     }
-    if (LeftoverFiles.removeAll(request.output())) {
+    if (StaleTempFileCleaner.removeAll(request.output())) {
       log.memory().wrote(request.output());
     }
   }
 
   /// Whether the verified file must be rewritten. With `--locked`, this instead throws if its
   /// requirements or hashes are out of date.
-  public static boolean needsRewrite(SyncPlan plan, GeneratedFile verified, Listener listener) {
+  public static boolean needsRewrite(SyncPlan plan, GeneratedFile verified, ProgressListener listener) {
     SyncRequest request = plan.request();
     VerifiedFileIndex listed = plan.project().listed();
     List<WheelNote> notes = VerifiedNotes.wheels(verified.text());
@@ -154,20 +154,20 @@ public record WriteStep(BuildService engine, SyncLog log) {
           (inGit
                   ? "%s: more than 50 MiB is much for git, and GitHub refuses 100 MiB; keep your wheels elsewhere, and set wheels-from"
                   : "%s: a new wheel has the name of an old one, and a wheelhouse holds only one of them; set build-tag = \"auto\" for the whole project")
-              .formatted(Wording.some(names, 8)));
+              .formatted(ProblemFormatter.some(names, 8)));
     }
   }
 
   /// Warns if a hand-written requirements file omits transitive dependencies.
   private void warnOfMissingDependencies(SyncPlan plan) {
     Path input = plan.request().input();
-    if (InputReader.isLock(input)) {
+    if (DependencyFileReader.isLock(input)) {
       return;
     }
     List<String> names =
         plan.project().targets().stream()
             .flatMap(target ->
-                MissingDependencies.of(
+                MissingDependencyCheck.of(
                     plan.wheels(target).stream()
                         .map(planned -> planned.chosenWheel().file())
                         .toList(),
@@ -182,7 +182,7 @@ public record WriteStep(BuildService engine, SyncLog log) {
     if (!names.isEmpty()) {
       log.warn(
           "%s lacks %s, which its packages need, so your application may not start; list all dependencies, as uv pip compile does"
-              .formatted(input, Wording.some(names, 8)));
+              .formatted(input, ProblemFormatter.some(names, 8)));
     }
   }
 }

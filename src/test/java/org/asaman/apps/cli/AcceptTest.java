@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.commands.AcceptedFiles;
 import org.asaman.engine.source.git.Repositories;
-import org.asaman.formats.config.Accepted;
-import org.asaman.formats.config.AcceptedFile;
+import org.asaman.formats.config.AcceptedFinding;
+import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.testing.Commands;
@@ -80,8 +80,8 @@ final class AcceptTest {
   }
 
   private List<String> decisions() {
-    return AcceptedFile.read(AcceptedFile.beside(pins)).decisions().stream()
-        .map(Accepted::what)
+    return AcceptedFindingsFile.read(AcceptedFindingsFile.beside(pins)).decisions().stream()
+        .map(AcceptedFinding::what)
         .toList();
   }
 
@@ -258,7 +258,7 @@ final class AcceptTest {
     verify(1, "--quick", "--since", "HEAD", "--strict");
     verify(0, "--quick", "--since", "HEAD", "--strict", "--accept", "--reason", "read");
     commit();
-    Files.delete(AcceptedFile.beside(pins));
+    Files.delete(AcceptedFindingsFile.beside(pins));
     verify(1, "--quick", "--since", "HEAD");
   }
 
@@ -312,7 +312,7 @@ final class AcceptTest {
     release("1.1", Map.of("other.py", EXTRA));
     verify(0, worker.toString(), "--quick", "--accept", "--reason", "read");
     assertThat(decisions()).containsExactly("other.py");
-    assertThat(AcceptedFile.beside(worker))
+    assertThat(AcceptedFindingsFile.beside(worker))
         .content()
         .contains("extra.py")
         .doesNotContain("other.py");
@@ -325,25 +325,25 @@ final class AcceptTest {
   void aLinkedFileStaysLinkedAndKeepsWhatOthersNeed() throws IOException {
     release("1.0", Map.of("extra.py", EXTRA));
     Path shared = folder.resolve("shared.toml");
-    Files.createSymbolicLink(AcceptedFile.beside(pins), shared);
+    Files.createSymbolicLink(AcceptedFindingsFile.beside(pins), shared);
     verify(2, "--quick", "--accept", "--reason", "read");
     assertThat(shared).doesNotExist();
     Files.writeString(shared, "version = 1\n");
     accept();
     release("1.1", Map.of());
     accept();
-    assertThat(AcceptedFile.beside(pins)).isSymbolicLink();
+    assertThat(AcceptedFindingsFile.beside(pins)).isSymbolicLink();
     assertThat(shared).content().contains("extra.py");
   }
 
   private void commitDecision(String name) throws Exception {
     AcceptedFiles.write(
-        AcceptedFile.beside(pins),
+        AcceptedFindingsFile.beside(pins),
         List.of(
-            new Accepted(
+            new AcceptedFinding(
                 ProjectName.of(name),
-                Accepted.Check.QUICK,
-                new Accepted.File(name + ".py", "a".repeat(64), ""),
+                AcceptedFinding.Check.QUICK,
+                new AcceptedFinding.File(name + ".py", "a".repeat(64), ""),
                 name + "-1.0.tar.gz",
                 "read")),
         Set.of());
@@ -364,7 +364,7 @@ final class AcceptTest {
     commitDecision("psi");
     assertThatThrownBy(() -> git("merge", "--no-edit", "main")).isNotNull();
     assertThatThrownBy(this::decisions).hasMessageContaining("merge conflict");
-    Path file = AcceptedFile.beside(pins);
+    Path file = AcceptedFindingsFile.beside(pins);
     Files.writeString(file, Files.readString(file).replaceAll("(?m)^[<=>]{7}.*\n", ""));
     assertThat(decisions()).hasSize(5);
   }

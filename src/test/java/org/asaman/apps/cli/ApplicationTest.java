@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
-import org.asaman.engine.service.request.Settings;
-import org.asaman.formats.archive.CanonicalZip;
+import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.formats.archive.CanonicalZipWriter;
 import org.asaman.sync.verified.TestWheels;
 import org.asaman.testing.Commands;
 import org.asaman.testing.SdistBuilder;
@@ -39,12 +39,12 @@ final class ApplicationTest {
     byte[] content = new byte[100_000];
     new Random(1).nextBytes(content);
     Path wheel = folder.resolve("published.zip");
-    CanonicalZip.write(
+    CanonicalZipWriter.write(
         wheel,
         Stream.of(paths)
-            .map(path -> new CanonicalZip.Item(path, CanonicalZip.Content.of(content)))
+            .map(path -> new CanonicalZipWriter.Item(path, CanonicalZipWriter.Content.of(content)))
             .toList(),
-        Settings.DEFAULT_EPOCH);
+        BuildSettings.DEFAULT_EPOCH);
     world.index.add("demo", DEMO, Files.readAllBytes(wheel));
   }
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.Progress;
-import org.asaman.engine.service.event.Event;
+import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.formats.problem.Problem;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,10 +40,10 @@ class ConsoleTest {
     console.note("error: " + hostile);
     console.problem(new Problem.BadFile(hostile, hostile, hostile));
     try (Progress progress = Progress.plain(console, true)) {
-      progress.on(new Event.Note(hostile));
-      progress.on(new Event.Warning(hostile));
-      progress.on(new Event.Phase(hostile, "build"));
-      progress.on(new Event.Finished(hostile, Event.Outcome.BUILT, hostile));
+      progress.on(new ProgressEvent.Note(hostile));
+      progress.on(new ProgressEvent.Warning(hostile));
+      progress.on(new ProgressEvent.Phase(hostile, "build"));
+      progress.on(new ProgressEvent.Finished(hostile, ProgressEvent.Outcome.BUILT, hostile));
     }
     String shown = "a" + String.format("\\u%04x", character) + "b";
     assertThat(out.toString(UTF_8).lines())

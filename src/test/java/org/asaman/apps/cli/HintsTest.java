@@ -37,31 +37,31 @@ class HintsTest {
   private static final List<Map.Entry<String, String>> READERS =
       List.of(
           entry(
-              "InstallText|LineOption|OwnProcessor|UnifiedDiff|BuildPin|VerifiedFile|ZstdFrames|GitFolder|git/History|Clone|Fetcher|Unshare|Unprivileged|Restrictions|Legacy\\w*|Program",
+              "InstallText|RequirementsOption|CpuSpecificCodeDetector|UnifiedDiff|PinnedBuildRequirement|VerifiedFile|ZstdSkippableFrameFilter|SandboxGitDirectory|git/CommitHistory|CachedClone|GitFetcher|UnshareSandbox|UnprivilegedSandbox|SandboxDiagnostics|Legacy\\w*|Program",
               ""),
           entry("sync/(generate|verified)/\\w+|GenerateCommand", "generate"),
-          entry("apps/serve/\\w+|Serve(Run|Command)", "serve"),
+          entry("apps/serve/\\w+|Serve(Run|ActionCommand)", "serve"),
           entry("sync/verify/\\w+", "verify"),
-          entry("asaman/sync/.+|InstallPart", "sync"),
-          entry("LockChoice|UpgradeOption", "sync lock"),
+          entry("asaman/sync/.+|InstallFilter", "sync"),
+          entry("LockUpdateOptions|UpgradeOption", "sync lock"),
           entry("SdistFinder", "sync build stress lock bundle"),
           entry("CanonicaliseCommand", "canonicalize"),
-          entry("ReleaseText|RepairOptions|RecordedWheel|BuildService", "build"),
+          entry("ReleaseText|RepairOptions|WheelWithBuildRecord|BuildService", "build"),
           entry(
-              "SourceOptions|RepairTools|Advisor|SystemPackages|PackagePlanner|ProjectPlanner",
+              "SourceOptions|RepairTools|BuildFixAdvisor|DistroPackageNames|PackagePlanner|ProjectPlanner",
               "build stress"),
-          entry("ToolchainPlanner|Systems|ToolchainOption", "build stress lock"),
-          entry("LockRun|LockPlan|Wording", "lock"),
+          entry("ToolchainPlanner|TargetSystemFactory|ToolchainOption", "build stress lock"),
+          entry("RequirementsLocker|LockPlan|ProblemFormatter", "lock"),
           entry(
-              "RequirementsInput|RequirementLine|InputFiles|Planner|plan/packagemanager/\\w+",
+              "RequirementsInput|RequirementLine|InputFileCache|BuildPlanner|plan/packagemanager/\\w+",
               "build stress lock bundle"),
-          entry("execution/remote/\\w+|ServerChoice|ActionRunner", "build stress lock serve"),
-          entry("SelectionOptions|Omissions", "build stress lock bundle verify generate"),
+          entry("execution/remote/\\w+|RemoteServerOptions|ActionRunner", "build stress lock serve"),
+          entry("SelectionOptions|OmittedPackages", "build stress lock bundle verify generate"),
           entry("EvidenceOptions", "build stress verify"),
           entry("ResultFiles", "stress verify evidence diff"),
           entry("Verifier|InstalledCheck|WheelGroup|Cause|ResultText|AcceptOptions", "verify"),
           entry(
-              "SinceOption|Baseline|InputReader|VerifyOutput|apps/report/\\w+", "verify evidence"),
+              "SinceOption|Baseline|DependencyFileReader|VerifyOutput|apps/report/\\w+", "verify evidence"),
           entry("MachineCodeOption|InputCoverage", "verify evidence serve"));
 
   private final Map<String, CommandLine> commands = new HashMap<>();
@@ -77,7 +77,7 @@ class HintsTest {
   }
 
   private String readers(Path file) {
-    String own = file.getFileName().toString().replace("Command.java", "").toLowerCase(Locale.ROOT);
+    String own = file.getFileName().toString().replace("ActionCommand.java", "").toLowerCase(Locale.ROOT);
     return READERS.stream()
         .filter(entry -> file.toString().matches(entry.getKey()))
         .map(Map.Entry::getValue)

@@ -9,8 +9,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.asaman.formats.archive.Limits;
-import org.asaman.formats.wheel.Wheel;
+import org.asaman.formats.archive.ArchiveLimits;
+import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.testing.Commands;
 import org.asaman.testing.NativeSdist;
 import org.asaman.testing.SdistBuilder;
@@ -108,8 +108,8 @@ final class LoadingWheelsTest {
       world.requirements(world.sdist(sdist, "demo", "1.0"));
       world.file("asaman.toml", "packages.demo.build-tag = '2_ssl'");
       assertThat(world.build().err()).contains("nobody here compiled it: libcore.so");
-      try (Wheel wheel =
-          Wheel.open(folder.resolve("wheels/demo-1.0-2_ssl-py3-none-any.whl"), Limits.DEFAULT)) {
+      try (ValidatedWheel wheel =
+          ValidatedWheel.open(folder.resolve("wheels/demo-1.0-2_ssl-py3-none-any.whl"), ArchiveLimits.DEFAULT)) {
         assertThat(wheel.info("WHEEL")).asString(UTF_8).endsWith("any\nBuild: 2_ssl\n");
       }
     }

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.apps.cli.terminal.Console;
-import org.asaman.engine.execution.sandbox.FakeTime;
+import org.asaman.engine.execution.sandbox.Libfaketime;
 import org.asaman.engine.source.git.Repositories;
 import org.asaman.testing.Commands;
 import org.asaman.testing.FakeIndex;
@@ -36,7 +36,7 @@ final class StressCommandTest {
   static void useTheUvOfTheCheckout() {
     System.setProperty("asaman.uv", Needed.uv().toString());
     assumeTrue(
-        FakeTime.library().isPresent() || "true".equals(System.getenv("CI")),
+        Libfaketime.library().isPresent() || "true".equals(System.getenv("CI")),
         "install libfaketime");
   }
 

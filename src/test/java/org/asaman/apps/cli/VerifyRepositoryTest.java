@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.asaman.formats.evidence.SigningKey;
-import org.asaman.formats.evidence.Statement;
+import org.asaman.formats.evidence.InTotoStatement;
 import org.asaman.testing.Commands;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
@@ -167,9 +167,9 @@ final class VerifyRepositoryTest {
       assertThat(component.path("properties").toString()).contains(word, commit);
       assertThat(component.has("pedigree")).isEqualTo(honest);
       Path statements = zip.getPath("evidence/tool/1.0/tool-1.0-py3-none-any.whl");
-      String end = key.verifying().name() + Statement.SUFFIX;
+      String end = key.verifying().name() + InTotoStatement.SUFFIX;
       assertThat(
-              Statement.read(
+              InTotoStatement.read(
                       Files.readAllBytes(statements.resolve("rebuild-" + end)), key.verifying())
                   .predicate()
                   .at("/runDetails/byproducts/0/annotations/repository")

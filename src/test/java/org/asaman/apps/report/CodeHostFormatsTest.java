@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.formats.config.ResultWord;
+import org.asaman.formats.config.ResultLabel;
 import org.asaman.formats.config.VerifyConfig;
-import org.asaman.formats.requirements.Origin;
+import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Fact;
@@ -45,7 +45,7 @@ class CodeHostFormatsTest {
 
   private static VerificationResult listed(Path lock, int line, Finding... findings) {
     return Reports.differing("a", List.of(findings))
-        .at(Optional.of(new Origin(lock.toString(), line)));
+        .at(Optional.of(new LineLocation(lock.toString(), line)));
   }
 
   private static JsonNode run(Path from, List<VerificationResult> wheels) {
@@ -140,7 +140,7 @@ class CodeHostFormatsTest {
         new VerifyConfig.Allowed(
             ProjectName.of("a"),
             Optional.empty(),
-            ResultWord.DIFFERS,
+            ResultLabel.DIFFERS,
             Optional.empty(),
             "read",
             List.of());

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import org.asaman.formats.config.ResultWord;
+import org.asaman.formats.config.ResultLabel;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.proof.compare.TextLines;
 import org.asaman.proof.model.Artifact;
@@ -87,7 +87,7 @@ class QuickTextTest {
         wheel(0, "").result().with(new Screening(List.of(), List.of(), false));
     assertThat(
             text(
-                Policy.of(Optional.of(ResultWord.MATCH), VerifyConfig.NONE)
+                Policy.of(Optional.of(ResultLabel.MATCH), VerifyConfig.NONE)
                     .decide(List.of(traced), Coverage.NONE)
                     .entries(),
                 false))

@@ -3,9 +3,9 @@ package org.asaman.apps.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.asaman.formats.config.Accepted;
+import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.VerifyConfig;
-import org.asaman.formats.config.VerifySwitch;
+import org.asaman.formats.config.VerifyFlag;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Artifact;
@@ -35,12 +35,12 @@ final class WayForwardTest {
   private static final RepositoryOutcome.Compared SDIST =
       new RepositoryOutcome.Compared("tool-1.0.tar.gz", "b".repeat(64));
 
-  private static Verification decide(VerificationResult result, List<Accepted> accepted) {
+  private static Verification decide(VerificationResult result, List<AcceptedFinding> accepted) {
     return new Policy(
             Result.COMPILED,
             VerifyConfig.NONE
-                .with(VerifySwitch.REPOSITORY, true)
-                .with(VerifySwitch.STRICT, true)
+                .with(VerifyFlag.REPOSITORY, true)
+                .with(VerifyFlag.STRICT, true)
                 .with(accepted))
         .decide(List.of(result), Coverage.NONE);
   }

@@ -30,9 +30,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.index.UsualIndex;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
@@ -72,7 +72,7 @@ final class IndexServerTest {
   private volatile Instant now = Instant.now();
 
   /// Says of a wheel what its own name says.
-  private record Stated(PackageIndex index) implements Jobs {
+  private record Stated(IndexClient index) implements Jobs {
     @Override
     public Version python() {
       return Version.parse("3.11");
@@ -124,8 +124,8 @@ final class IndexServerTest {
     behind.add("tool", GOOD, CONTENT, Map.of("upload-time", "2024-03-01T00:00:00Z"));
     behind.add("tool", BAD, "other".getBytes(StandardCharsets.US_ASCII));
     behind.add("tool", SDIST, new byte[] {3}, Map.of("requires-python", ">=3.8"));
-    PackageIndex index =
-        new PackageIndex(UsualIndex.OPTIONS, () -> IndexConfiguration.of(behind.index()), Map.of());
+    IndexClient index =
+        new IndexClient(UsualIndex.OPTIONS, () -> IndexConfiguration.of(behind.index()), Map.of());
     wheels = Wheels.open(folder.resolve("asaman.db").toString());
     server =
         new IndexServer(
@@ -135,7 +135,7 @@ final class IndexServerTest {
                 wheels,
                 new Stated(index),
                 index,
-                Store.open(folder.resolve("store")),
+                CacheStore.open(folder.resolve("store")),
                 folder.resolve("evidence"),
                 "asaman 1",
                 2,

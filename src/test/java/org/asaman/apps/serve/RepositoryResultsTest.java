@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.Project;
+import org.asaman.engine.index.IndexProjectListing;
 import org.asaman.formats.config.VerifyConfig;
-import org.asaman.formats.config.VerifySwitch;
+import org.asaman.formats.config.VerifyFlag;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.model.RepositoryOutcome;
@@ -43,10 +43,10 @@ final class RepositoryResultsTest {
             known.isSource() ? Wheels.Built.PLACE : URI.create("file:/tool"),
             List.of(new Hash("sha256", SHA256)));
     return new UnprovenFiles(
-            new Policy(Result.MATCH, VerifyConfig.NONE.with(VerifySwitch.REPOSITORY, required)),
+            new Policy(Result.MATCH, VerifyConfig.NONE.with(VerifyFlag.REPOSITORY, required)),
             _ -> Optional.empty())
         .objections(
-            new Project(ProjectName.of("tool"), "here", List.of(file), Optional.empty()),
+            new IndexProjectListing(ProjectName.of("tool"), "here", List.of(file), Optional.empty()),
             Map.of(SHA256, known))
         .values();
   }

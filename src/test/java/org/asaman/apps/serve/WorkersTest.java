@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.model.Dependency;
 import org.asaman.proof.model.Result;
@@ -42,7 +42,7 @@ final class WorkersTest {
   @Test
   void aFileWhoseNameIsNoWheelsIsUnknownInTheEnd(@TempDir Path folder) throws Exception {
     String sha256 = "%064x".formatted(1);
-    try (Store store = Store.open(folder.resolve("store"));
+    try (CacheStore store = CacheStore.open(folder.resolve("store"));
         Wheels wheels = Wheels.open(folder.resolve("asaman.db").toString())) {
       wheels.ask(sha256, "tool", "1.0", "tool-1.0-none.whl", 0);
       for (int i = 0; i < 5; i++) {

@@ -1,6 +1,6 @@
 package org.asaman.engine.index;
 
-import org.asaman.engine.index.settings.Index;
+import org.asaman.engine.index.settings.IndexUrl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -21,8 +21,8 @@ class HtmlUploadTimeTest {
         "<a href='a-1.tar.gz' data-upload-time='2024-01-02T03:04:05.678Z'>a-1.tar.gz</a>"
             + "<a href='a-2.tar.gz' data-upload-time='soon'>a-2.tar.gz</a>");
     var index =
-        new PackageIndex(
-            UsualIndex.OPTIONS, () -> IndexConfiguration.of(new Index(folder.toUri())), Map.of());
+        new IndexClient(
+            UsualIndex.OPTIONS, () -> IndexConfiguration.of(new IndexUrl(folder.toUri())), Map.of());
     assertThat(index.project(ProjectName.of("a")).orElseThrow().files())
         .extracting(DistributionFile::uploadTime)
         .containsExactly(Optional.of(Instant.parse("2024-01-02T03:04:05.678Z")), Optional.empty());

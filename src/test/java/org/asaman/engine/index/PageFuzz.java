@@ -13,7 +13,7 @@ public final class PageFuzz {
   public static void read(String type, byte[] data) throws IOException {
     Map<String, String> headers = Map.of("Content-Type", type);
     var _ =
-        new SimplePage(ReleaseFilter.ALL, Map.of())
+        new SimpleApiReader(ReleaseFilter.ALL, Map.of())
             .read(
                 new HttpResponse(
                     URI.create("https://index.example/simple/tool/"),

@@ -1,6 +1,6 @@
 package org.asaman.engine.index;
 
-import org.asaman.engine.index.settings.Index;
+import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.IndexOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,8 +15,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.buildenv.resolver.PublicIndex;
-import org.asaman.engine.host.cache.HostFiles;
+import org.asaman.engine.buildenv.resolver.DefaultIndex;
+import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.testing.Needed;
@@ -45,7 +45,7 @@ class PipConfigurationTest {
   private static IndexConfiguration ask(
       Path python, Map<String, String> environment, IndexOptions options) {
     return PipConfiguration.of(python.toString(), environment)
-        .with(options, new PublicIndex(Needed.uv(), HostFiles.read()));
+        .with(options, new DefaultIndex(Needed.uv(), HostFileCache.read()));
   }
 
   private IndexConfiguration askWithFile(String content) throws IOException {
@@ -81,9 +81,9 @@ class PipConfigurationTest {
 
     assertThat(configuration.indexes())
         .containsExactly(
-            Index.of("http://me:p%40ss@one.example/simple/"),
-            Index.of("http://two.example/s/"),
-            Index.of("http://three.example/"));
+            IndexUrl.of("http://me:p%40ss@one.example/simple/"),
+            IndexUrl.of("http://two.example/s/"),
+            IndexUrl.of("http://three.example/"));
     assertThat(configuration.trust().cert()).contains(folder.resolve("authority.pem"));
     assertThat(configuration.clientCert()).contains(Path.of("/client.pem"));
     assertThat(configuration.proxy()).contains(URI.create("http://u:p@proxy.example:3128"));
@@ -113,7 +113,7 @@ class PipConfigurationTest {
             """);
 
     assertThat(configuration.indexes())
-        .map(Index::toString)
+        .map(IndexUrl::toString)
         .containsExactly("http://global.example/simple/", "http://a.example/", "http://b.example/");
     assertThat(configuration.timeout()).isEqualTo(Duration.ofSeconds(62));
     assertThat(configuration.trustedHosts()).containsExactly("install.example");
@@ -123,13 +123,13 @@ class PipConfigurationTest {
   void anIndexForInstallWinsOverThePublicOne() throws IOException {
     String file = "[global]\nindex-url = %s\n[install]\nindex-url = http://own.example/\n";
     assertThat(askWithFile(file.formatted(ask(Map.of()).indexes().getFirst())).indexes())
-        .startsWith(Index.of("http://own.example/"));
+        .startsWith(IndexUrl.of("http://own.example/"));
   }
 
   @Test
   void noBreakSpacesAreSpaces() throws IOException {
     assertThat(askWithFile("[global]\nindex-url\u00A0=\u00A0http://own.example/\n").indexes())
-        .startsWith(Index.of("http://own.example/"));
+        .startsWith(IndexUrl.of("http://own.example/"));
   }
 
   @Test
@@ -159,7 +159,7 @@ class PipConfigurationTest {
         environment(Map.of("PATH", active + "/bin", "PIP_CONFIG_FILE", ""));
     assertThat(ask(debian.resolve("bin/python3"), environment, UsualIndex.OPTIONS).indexes())
         .hasSizeGreaterThan(0)
-        .doesNotContain(Index.of("http://venv.example/"));
+        .doesNotContain(IndexUrl.of("http://venv.example/"));
   }
 
   @Test
@@ -174,7 +174,7 @@ class PipConfigurationTest {
                 "PIP_INDEX_URL",
                 "http://environment.example/"));
 
-    assertThat(configuration.indexes()).containsExactly(Index.of("http://environment.example/"));
+    assertThat(configuration.indexes()).containsExactly(IndexUrl.of("http://environment.example/"));
   }
 
   @Test
@@ -193,8 +193,8 @@ class PipConfigurationTest {
   void whatTheUserSaysWins() {
     IndexOptions options =
         new IndexOptions(
-            Optional.of(Index.of("http://mine.example/")),
-            List.of(Index.of("http://extra.example/")),
+            Optional.of(IndexUrl.of("http://mine.example/")),
+            List.of(IndexUrl.of("http://extra.example/")),
             List.of("mine.example"),
             /* noIndex= */ false,
             List.of(IndexOptions.location(folder.toString())),
@@ -207,7 +207,7 @@ class PipConfigurationTest {
             options);
 
     assertThat(configuration.indexes())
-        .containsExactly(Index.of("http://mine.example/"), Index.of("http://extra.example/"));
+        .containsExactly(IndexUrl.of("http://mine.example/"), IndexUrl.of("http://extra.example/"));
     assertThat(configuration.trustedHosts()).containsExactly("pip.example", "mine.example");
     assertThat(configuration.findLinks()).containsExactly(folder.toUri());
   }
@@ -256,7 +256,7 @@ class PipConfigurationTest {
         environment(Map.of("PATH", venv + "/bin", "PIP_CONFIG_FILE", ""));
     Files.writeString(venv.resolve("pip.conf"), "[global]\nindex-url = http://venv.example/\n");
     assertThat(ask(PYTHON, environment, UsualIndex.OPTIONS).indexes())
-        .startsWith(Index.of("http://venv.example/"));
+        .startsWith(IndexUrl.of("http://venv.example/"));
   }
 
   @Test
@@ -288,8 +288,8 @@ class PipConfigurationTest {
     }
   }
 
-  private static Index indexOfPip(Map<String, String> environment) throws IOException {
-    return Index.of(
+  private static IndexUrl indexOfPip(Map<String, String> environment) throws IOException {
+    return IndexUrl.of(
         output(
             environment,
             "python3",

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -28,8 +28,8 @@ class RealIndexTest {
   @Test
   void fetchesSixAsPipIsConfigured() {
     Map<String, String> environment = System.getenv();
-    PackageIndex index =
-        new PackageIndex(UsualIndex.OPTIONS, () -> Needed.configuredIndex(), environment);
+    IndexClient index =
+        new IndexClient(UsualIndex.OPTIONS, () -> Needed.configuredIndex(), environment);
     SdistFinder finder = new SdistFinder(index);
 
     SdistFinder.Fetched six = fetch(finder);
@@ -40,8 +40,8 @@ class RealIndexTest {
   }
 
   private SdistFinder.Fetched fetch(SdistFinder finder) {
-    try (Store store = Store.open(folder)) {
-      List<Sdist> sdists =
+    try (CacheStore store = CacheStore.open(folder)) {
+      List<SdistCandidate> sdists =
           finder.pinned(ProjectName.of("six"), Version.parse("1.16.0"), List.of(SIX));
       return finder.fetch(sdists, List.of(SIX), store);
     } catch (AsamanException e) {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.host.concurrent.Backoff;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
@@ -38,11 +38,11 @@ class SdistFinderTest {
   @TempDir Path folder;
   private final FakeIndex fake = new FakeIndex();
 
-  private Store store;
+  private CacheStore store;
 
   @BeforeEach
   void open(@TempDir Path place) {
-    store = Store.open(place);
+    store = CacheStore.open(place);
   }
 
   @AfterEach
@@ -61,7 +61,7 @@ class SdistFinderTest {
             List.of(findLinks).stream().map(Path::toUri).toList(),
             List.of());
     return new SdistFinder(
-        new PackageIndex(
+        new IndexClient(
             options,
             () -> IndexConfiguration.of().with(options),
             Map.of(),
@@ -88,7 +88,7 @@ class SdistFinderTest {
     return this;
   }
 
-  private static List<String> names(List<Sdist> sdists) {
+  private static List<String> names(List<SdistCandidate> sdists) {
     return sdists.stream().map(sdist -> sdist.file().filename()).toList();
   }
 
@@ -162,7 +162,7 @@ class SdistFinderTest {
     SdistFinder finder = finder();
     ProjectName project = ProjectName.of("a-b");
 
-    List<Sdist> sdists = finder.pinned(project, Version.parse("1.0.post1"), List.of());
+    List<SdistCandidate> sdists = finder.pinned(project, Version.parse("1.0.post1"), List.of());
 
     assertThat(sdists.getFirst().plainName()).isEqualTo("a_b-1.0.post1.tgz");
   }
@@ -243,7 +243,7 @@ class SdistFinderTest {
         .with("foo-0.1.tar.gz", Map.of("requires-python", "nonsense"));
     fake.serving(FakeIndex.Form.HTML);
 
-    Sdist chosen =
+    SdistCandidate chosen =
         finder().choose(FOO, SpecifierSet.parse(specifier), prereleases, PYTHON, List.of());
 
     assertThat(chosen.file().filename()).isEqualTo(expected);
@@ -261,7 +261,7 @@ class SdistFinderTest {
   void aListedHashLimitsTheChoice() {
     with("foo-1.0.tar.gz", "foo-1.9.tar.gz");
 
-    Sdist chosen =
+    SdistCandidate chosen =
         finder()
             .choose(
                 FOO,

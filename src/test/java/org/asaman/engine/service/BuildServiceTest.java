@@ -18,15 +18,15 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.Event;
-import org.asaman.engine.service.event.Listener;
-import org.asaman.engine.lock.file.PackageChoice;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.build.output.BuildResult;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.service.request.IndexChoice;
-import org.asaman.engine.service.request.ServerChoice;
-import org.asaman.engine.build.scheduler.Outcome;
-import org.asaman.engine.host.cache.HostFiles;
+import org.asaman.engine.service.request.IndexArguments;
+import org.asaman.engine.service.request.RemoteServerOptions;
+import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.Needed;
 import org.asaman.testing.SdistBuilder;
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Programs that use the engine without the command line.
 final class BuildServiceTest {
-  private static final Listener QUIET = _ -> {};
+  private static final ProgressListener QUIET = _ -> {};
 
   @TempDir Path folder;
 
@@ -69,22 +69,22 @@ final class BuildServiceTest {
         Files.writeString(
             folder.resolve("r.txt"), "--no-index\n%s --hash=sha256:%s\n".formatted(sdist, hash));
     BuildRequest request = BuildRequest.of(requirements, folder.resolve("wheels"));
-    List<Event> first = Collections.synchronizedList(new ArrayList<>());
+    List<ProgressEvent> first = Collections.synchronizedList(new ArrayList<>());
     Path wheel = wheel(service.run(request, first::add));
     byte[] bytes = Files.readAllBytes(wheel);
     Files.writeString(wheel, "something else");
-    List<Event> second = Collections.synchronizedList(new ArrayList<>());
+    List<ProgressEvent> second = Collections.synchronizedList(new ArrayList<>());
 
     assertThat(wheel(service.run(request, second::add))).isEqualTo(wheel);
 
     assertThat(wheel).hasBinaryContent(bytes);
-    assertThat(second).noneMatch(Event.Phase.class::isInstance);
-    assertThat(second.stream().filter(Event.Warning.class::isInstance))
-        .containsExactlyElementsOf(first.stream().filter(Event.Warning.class::isInstance).toList());
+    assertThat(second).noneMatch(ProgressEvent.Phase.class::isInstance);
+    assertThat(second.stream().filter(ProgressEvent.Warning.class::isInstance))
+        .containsExactlyElementsOf(first.stream().filter(ProgressEvent.Warning.class::isInstance).toList());
     Files.writeString(requirements, Files.readString(requirements) + "\n");
-    List<Event> third = Collections.synchronizedList(new ArrayList<>());
+    List<ProgressEvent> third = Collections.synchronizedList(new ArrayList<>());
     assertThat(wheel(service.run(request, third::add))).isEqualTo(wheel);
-    assertThat(third).anyMatch(Event.Phase.class::isInstance);
+    assertThat(third).anyMatch(ProgressEvent.Phase.class::isInstance);
   }
 
   @Test
@@ -97,20 +97,20 @@ final class BuildServiceTest {
     FileTime time = Files.getLastModifiedTime(sdist);
     Files.setLastModifiedTime(demo("other"), time);
     Files.writeString(folder.resolve("wheels/demo-1.0-py3-none-any.whl"), "another wheel");
-    Event replaced = new Event.Replaced("demo-1.0-py3-none-any.whl");
-    assertThat(events(request)).anyMatch(Event.Phase.class::isInstance).contains(replaced);
-    assertThat(events(request)).noneMatch(Event.Phase.class::isInstance).doesNotContain(replaced);
+    ProgressEvent replaced = new ProgressEvent.Replaced("demo-1.0-py3-none-any.whl");
+    assertThat(events(request)).anyMatch(ProgressEvent.Phase.class::isInstance).contains(replaced);
+    assertThat(events(request)).noneMatch(ProgressEvent.Phase.class::isInstance).doesNotContain(replaced);
     Files.writeString(folder.resolve("wheels/demo-1.0-py3-none-any.whl"), "another wheel");
-    assertThat(events(request)).noneMatch(Event.Phase.class::isInstance).contains(replaced);
+    assertThat(events(request)).noneMatch(ProgressEvent.Phase.class::isInstance).contains(replaced);
   }
 
   @Test
   void aRunIsNotRememberedIfItsSdistChangesMeanwhile() throws Exception {
     Path sdist = demo("first");
     byte[] first = Files.readAllBytes(sdist);
-    Listener changing =
+    ProgressListener changing =
         event -> {
-          if (event instanceof Event.Planned) {
+          if (event instanceof ProgressEvent.Planned) {
             Path _ = demo("other");
           }
         };
@@ -128,7 +128,7 @@ final class BuildServiceTest {
     for (String content : List.of("added", "other")) {
       Path tool = Files.writeString(links.resolve("tool-1.0.tar.gz"), content);
       Files.setLastModifiedTime(tool, FileTime.fromMillis(0));
-      while (HostFiles.identity(tool).isEmpty()) {
+      while (HostFileCache.identity(tool).isEmpty()) {
         Thread.sleep(100);
       }
       assertThat(isRemembered(request)).isFalse();
@@ -156,8 +156,8 @@ final class BuildServiceTest {
     }
     List<Boolean> cached = new ArrayList<>();
     for (Future<BuildResult> run : runs) {
-      Outcome outcome = run.get().outcomes().getFirst();
-      cached.add(outcome instanceof Outcome.Wheel wheel && wheel.cached());
+      PackageOutcome outcome = run.get().outcomes().getFirst();
+      cached.add(outcome instanceof PackageOutcome.Wheel wheel && wheel.cached());
     }
     assertThat(cached).containsExactlyInAnyOrder(false, true, true);
   }
@@ -167,9 +167,9 @@ final class BuildServiceTest {
     Path endless = requirements("endless", "import time; time.sleep(600)");
     Path other = requirements("other", "import time; time.sleep(2)");
     CountDownLatch builds = new CountDownLatch(1);
-    Listener watching =
+    ProgressListener watching =
         event -> {
-          if (event instanceof Event.Phase phase && phase.phase().equals("build")) {
+          if (event instanceof ProgressEvent.Phase phase && phase.phase().equals("build")) {
             builds.countDown();
           }
         };
@@ -211,7 +211,7 @@ final class BuildServiceTest {
   }
 
   private static Path wheel(BuildResult result) {
-    if (result.outcomes().getFirst() instanceof Outcome.Wheel wheel) {
+    if (result.outcomes().getFirst() instanceof PackageOutcome.Wheel wheel) {
       return wheel.file();
     }
     throw new AssertionError(result.outcomes().toString());
@@ -252,7 +252,7 @@ final class BuildServiceTest {
         /* pythons= */ List.of(),
         usual.sandbox(),
         /* root= */ Optional.empty(),
-        new IndexChoice(
+        new IndexArguments(
             /* index= */ Optional.empty(),
             /* extraIndexes= */ List.of(),
             /* buildRequirements= */ Optional.empty(),
@@ -260,17 +260,17 @@ final class BuildServiceTest {
             /* findLinks= */ List.of(links),
             /* noIndex= */ true,
             /* ownPort= */ OptionalInt.empty()),
-        ServerChoice.NONE,
-        PackageChoice.DEFAULT);
+        RemoteServerOptions.NONE,
+        PackageSelection.DEFAULT);
   }
 
-  private List<Event> events(BuildRequest request) throws InterruptedException {
-    List<Event> events = Collections.synchronizedList(new ArrayList<>());
+  private List<ProgressEvent> events(BuildRequest request) throws InterruptedException {
+    List<ProgressEvent> events = Collections.synchronizedList(new ArrayList<>());
     assertThat(wheel(service.run(request, events::add))).exists();
     return events;
   }
 
   private boolean isRemembered(BuildRequest request) throws InterruptedException {
-    return events(request).stream().noneMatch(Event.Phase.class::isInstance);
+    return events(request).stream().noneMatch(ProgressEvent.Phase.class::isInstance);
   }
 }

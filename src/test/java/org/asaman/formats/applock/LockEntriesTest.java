@@ -17,7 +17,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
 import org.asaman.testing.Requirements;
 import org.junit.jupiter.api.Test;
@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Entries that are no plain release. `./check lockfiles` compares selections with the real tools.
 final class LockEntriesTest {
-  private static final Selection INSTALLED = Selection.toInstall(Set.of(), Set.of());
+  private static final DependencySelection INSTALLED = DependencySelection.toInstall(Set.of(), Set.of());
   private static final Map<String, String> LOCKS =
       Map.of(
           "uv.lock",
@@ -97,8 +97,8 @@ final class LockEntriesTest {
     return Files.writeString(folder.resolve(name), text.replace("HASH", "ab".repeat(32)));
   }
 
-  private List<RequirementLine> read(Path lock, Selection selection) {
-    return new InputReader(Map.of(), () -> Requirements.LINUX, selection)
+  private List<RequirementLine> read(Path lock, DependencySelection selection) {
+    return new DependencyFileReader(Map.of(), () -> Requirements.LINUX, selection)
         .readWithOmissions(lock, problems)
         .file()
         .applying(Requirements.LINUX);
@@ -110,20 +110,20 @@ final class LockEntriesTest {
     Path lock = write(name, LOCKS.get(name));
     List<RequirementLine> lines = read(lock, INSTALLED);
     assertThat(problems).isEmpty();
-    assertThat(lines).map(Omissions::subject).containsExactly("good 1", "odd", "repo 2");
+    assertThat(lines).map(OmittedPackages::subject).containsExactly("good 1", "odd", "repo 2");
     assertThat(lines).map(line -> line.origin().line()).containsExactly(4, 5, 6);
-    assertThat(lines.get(1).target()).isInstanceOf(Target.Odd.class);
-    assertThat(lines.get(2).target()).isInstanceOf(Target.Elsewhere.class);
-    assertThat(ParsedLock.packages(InputReader.allEntries(lock)))
-        .map(Omissions::subject)
+    assertThat(lines.get(1).target()).isInstanceOf(RequirementTarget.Odd.class);
+    assertThat(lines.get(2).target()).isInstanceOf(RequirementTarget.Elsewhere.class);
+    assertThat(ParsedLock.packages(DependencyFileReader.allEntries(lock)))
+        .map(OmittedPackages::subject)
         .containsExactly("good 1", "odd", "repo 2", "win 3");
   }
 
   @ParameterizedTest
   @MethodSource("formats")
   void aBuildRefusesOnlyWhatThisSystemNeeds(String name) throws IOException {
-    assertThat(read(write(name, LOCKS.get(name)), Selection.TO_BUILD))
-        .map(Omissions::subject)
+    assertThat(read(write(name, LOCKS.get(name)), DependencySelection.TO_BUILD))
+        .map(OmittedPackages::subject)
         // In Poetry's lock, repo is a folder.
         .isEqualTo(name.equals("poetry.lock") ? List.of("good 1") : List.of("good 1", "repo 2"));
     assertThat(problems).singleElement().isInstanceOf(Problem.BadPlace.class);
@@ -137,7 +137,7 @@ final class LockEntriesTest {
     "Pipfile.lock,"
   })
   void linesKeepTheIndexAndUploadTime(String name, Instant time) throws IOException {
-    for (Selection selection : List.of(INSTALLED, Selection.TO_BUILD)) {
+    for (DependencySelection selection : List.of(INSTALLED, DependencySelection.TO_BUILD)) {
       RequirementLine line = read(write(name, LOCKS.get(name)), selection).getFirst();
       assertThat(line.index().orElseThrow()).hasToString("https://i.example");
       assertThat(line.files().stream().findFirst().flatMap(LockedFile::uploaded))
@@ -148,7 +148,7 @@ final class LockEntriesTest {
   @Test
   void aPipfileLockNamesItsPythonAndMustBeWhole() throws IOException {
     String whole = LOCKS.get("Pipfile.lock").strip();
-    assertThat(InputReader.preferredPython(write("Pipfile.lock", whole))).contains("3.9");
+    assertThat(DependencyFileReader.preferredPython(write("Pipfile.lock", whole))).contains("3.9");
     for (int end = 0; end < whole.length(); end += 7) {
       Path cut = write("Pipfile.lock", whole.substring(0, end));
       assertThatThrownBy(() -> read(cut, INSTALLED)).isInstanceOf(AsamanException.class);
@@ -166,7 +166,7 @@ final class LockEntriesTest {
             lock-version = '1.1'
             files.a = [{file='A-1.tar.gz', hash='sha256:HASH'}, {file='A-2.tar.gz', hash='sha256:HASH'}]
             """);
-    assertThat(read(lock, INSTALLED)).map(Omissions::subject).containsExactly("a 1", "a 2");
+    assertThat(read(lock, INSTALLED)).map(OmittedPackages::subject).containsExactly("a 1", "a 2");
     write(
         "pyproject.toml",
         "[tool.poetry.dependencies]\na = [{version='^1', platform='!=win32'}, {version='^2', platform='win32'}]");

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Requirement;
-import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.RequirementTarget;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Prints what asaman selects from locks, for `./check lockfiles` and `bench/locks.py`. Each line
@@ -52,25 +52,25 @@ public final class LockSelection {
   }
 
   private static List<String> select(Query query) {
-    Selection selection =
-        Selection.toInstall(query.groups(), query.extras()).withAll(query.all(), query.all());
+    DependencySelection selection =
+        DependencySelection.toInstall(query.groups(), query.extras()).withAll(query.all(), query.all());
     try {
-      return new InputReader(Map.of(), query::markers, selection)
+      return new DependencyFileReader(Map.of(), query::markers, selection)
               .readWithOmissions(Path.of(query.lock()), new ArrayList<>())
               .file()
               .applying(query.markers())
               .stream()
-              .filter(line -> !(line.target() instanceof Target.OwnProject))
+              .filter(line -> !(line.target() instanceof RequirementTarget.OwnProject))
               .map(line ->
                   switch (line.target()) {
-                    case Target.Named(Requirement named) ->
+                    case RequirementTarget.Named(Requirement named) ->
                         named.name().value() + named.specifier();
-                    case Target.Odd odd -> Wording.oneLine(odd.problem());
+                    case RequirementTarget.Odd odd -> ProblemFormatter.oneLine(odd.problem());
                     default -> line.target().toString().replace(" ", "==");
                   })
               .toList();
     } catch (AsamanException e) {
-      return List.of(Wording.oneLine(e.problem()));
+      return List.of(ProblemFormatter.oneLine(e.problem()));
     }
   }
 }

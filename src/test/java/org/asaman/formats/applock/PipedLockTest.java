@@ -21,16 +21,16 @@ class PipedLockTest {
         "lock-version = '1.0'\n[[packages]]\nname = 'six'\nversion = '1'"
       })
   void aLockIsKnownByItsContent(String text) {
-    assertThat(ParsedLock.packages(InputReader.allEntries(pipe(text))))
+    assertThat(ParsedLock.packages(DependencyFileReader.allEntries(pipe(text))))
         .extracting(line -> line.target().name().orElseThrow().value())
         .containsExactly("six");
-    assertThat(InputReader.isLock(pipe(text))).isTrue();
-    assertThat(InputReader.withUsualName(pipe(text)).toString()).contains("lock");
+    assertThat(DependencyFileReader.isLock(pipe(text))).isTrue();
+    assertThat(DependencyFileReader.withUsualName(pipe(text)).toString()).contains("lock");
   }
 
   @Test
   void requirementsWithSimilarNamesAreNoLock() {
-    assertThat(InputReader.isLock(pipe("version==1\ncontent-hash==2\nlock-version==1\n")))
+    assertThat(DependencyFileReader.isLock(pipe("version==1\ncontent-hash==2\nlock-version==1\n")))
         .isFalse();
   }
 

@@ -18,21 +18,21 @@ import tools.jackson.databind.json.JsonMapper;
 /// Archives are read as Python reads them, and zips also as those do that take one member after the
 /// other; or they are refused.
 public final class ArchiveFuzz {
-  private static final Limits LIMITS = new Limits(1 << 24, 1000, 1000);
+  private static final ArchiveLimits LIMITS = new ArchiveLimits(1 << 24, 1000, 1000);
 
   private ArchiveFuzz() {}
 
   public static void tar(byte[] data, Path folder) throws IOException {
     Path file = Files.write(folder.resolve("tool-1.0.tar"), data);
     Members members = new Members();
-    SourceArchive.readTar(file, LIMITS, members);
+    SourceArchiveReader.readTar(file, LIMITS, members);
     requireSame(file, members.found);
   }
 
   public static void zip(byte[] data, Path folder) throws IOException {
     Path file = Files.write(folder.resolve("tool-1.0.zip"), data);
     Members members = new Members();
-    SourceArchive.read(file, LIMITS, members);
+    SourceArchiveReader.read(file, LIMITS, members);
     requireSame(file, members.found);
     Map<String, String> streamed = streamed(data);
     members.found.forEach((name, what) -> {

@@ -63,7 +63,7 @@ class DifferentialTest {
       Files.write(file, wrapping.apply(Mutation.of(valid, new Random(seed))));
       try {
         Members members = new Members();
-        SourceArchive.read(file, Limits.DEFAULT, members);
+        SourceArchiveReader.read(file, ArchiveLimits.DEFAULT, members);
         members.found.forEach((path, what) -> lines.add(name + " " + hex(path) + " " + what));
       } catch (AsamanException _) {
         Files.delete(file);

@@ -12,14 +12,14 @@ import org.tukaani.xz.XZOutputStream;
 /// An archive that must be refused, for a reason that names the member (empty: the whole archive)
 /// and holds the given words.
 record Hostile(
-    String attack, String fileName, byte[] bytes, Limits limits, String member, String what) {
+    String attack, String fileName, byte[] bytes, ArchiveLimits limits, String member, String what) {
 
   static Hostile zip(String attack, ZipBuilder zip, String member, String what) {
     return zip(attack, zip.build(), member, what);
   }
 
   static Hostile zip(String attack, byte[] bytes, String member, String what) {
-    return new Hostile(attack, "p-1.zip", bytes, Limits.DEFAULT, member, what);
+    return new Hostile(attack, "p-1.zip", bytes, ArchiveLimits.DEFAULT, member, what);
   }
 
   static Hostile tar(String attack, TarBuilder tar, String member, String what) {
@@ -31,10 +31,10 @@ record Hostile(
   }
 
   static Hostile file(String attack, String fileName, byte[] bytes, String member, String what) {
-    return new Hostile(attack, fileName, bytes, Limits.DEFAULT, member, what);
+    return new Hostile(attack, fileName, bytes, ArchiveLimits.DEFAULT, member, what);
   }
 
-  Hostile within(Limits other) {
+  Hostile within(ArchiveLimits other) {
     return new Hostile(attack, fileName, bytes, other, member, what);
   }
 

@@ -42,7 +42,7 @@ class HostileArchivesTest {
     long before = THREADS.getCurrentThreadAllocatedBytes();
 
     Throwable thrown =
-        catchThrowable(() -> SourceArchive.read(file, hostile.limits(), new IgnoringSink()));
+        catchThrowable(() -> SourceArchiveReader.read(file, hostile.limits(), new IgnoringSink()));
 
     assertThat(THREADS.getCurrentThreadAllocatedBytes() - before).isLessThan(ALLOCATED);
     assertThat(thrown).isInstanceOf(AsamanException.class);
@@ -65,7 +65,7 @@ class HostileArchivesTest {
   }
 
   /// Leaves most of every content unread.
-  private static final class IgnoringSink implements MemberSink {
+  private static final class IgnoringSink implements ArchiveMemberSink {
     @Override
     public void directory(String path) {}
 

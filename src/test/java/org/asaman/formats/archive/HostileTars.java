@@ -577,7 +577,7 @@ final class HostileTars {
         tar("too many bytes", many, "", "expands past the limit").within(limits(5000, 100)));
   }
 
-  static Limits limits(long bytes, int members) {
-    return new Limits(bytes, members, Limits.DEFAULT.ratio());
+  static ArchiveLimits limits(long bytes, int members) {
+    return new ArchiveLimits(bytes, members, ArchiveLimits.DEFAULT.ratio());
   }
 }

@@ -6,7 +6,7 @@ import java.util.TreeMap;
 import org.asaman.formats.digest.Digest;
 
 /// What an archive holds, by path, in the words of `archive_oracle.py`.
-final class Members implements MemberSink {
+final class Members implements ArchiveMemberSink {
   final TreeMap<String, String> found = new TreeMap<>();
 
   @Override

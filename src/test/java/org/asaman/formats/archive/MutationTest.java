@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import org.asaman.formats.archive.CanonicalZip.Content;
-import org.asaman.formats.archive.CanonicalZip.Item;
+import org.asaman.formats.archive.CanonicalZipWriter.Content;
+import org.asaman.formats.archive.CanonicalZipWriter.Item;
 import org.asaman.formats.problem.AsamanException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,15 +80,15 @@ class MutationTest {
                 + "/"
                 + Integer.toString(i, 36)
                 + "\u00e9\ud83d\udc0d".substring(random.nextInt(3) == 0 ? 0 : 3);
-        files.put(name, CanonicalZipTest.mixed(random, random.nextInt(50_000)));
+        files.put(name, CanonicalZipWriterTest.mixed(random, random.nextInt(50_000)));
       }
       List<Item> items = new ArrayList<>();
       files.forEach(
           (name, bytes) -> items.add(new Item(name, name.hashCode() % 2 == 0, Content.of(bytes))));
       Path file = folder.resolve("r.zip");
-      CanonicalZip.write(file, items, random.nextInt());
+      CanonicalZipWriter.write(file, items, random.nextInt());
 
-      try (ZipArchive archive = ZipArchive.open(file, Limits.DEFAULT)) {
+      try (ZipArchive archive = ZipArchive.open(file, ArchiveLimits.DEFAULT)) {
         assertThat(archive.members())
             .as("seed %d", seed)
             .extracting(ZipMember::name)

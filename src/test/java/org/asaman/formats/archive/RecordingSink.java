@@ -8,12 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Writes down what it is given, a line for each member.
-final class RecordingSink implements MemberSink {
+final class RecordingSink implements ArchiveMemberSink {
   private final List<String> lines = new ArrayList<>();
 
   static List<String> read(Path archive) {
     RecordingSink sink = new RecordingSink();
-    SourceArchive.read(archive, Limits.DEFAULT, sink);
+    SourceArchiveReader.read(archive, ArchiveLimits.DEFAULT, sink);
     return sink.lines;
   }
 

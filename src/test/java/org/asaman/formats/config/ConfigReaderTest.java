@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.asaman.engine.host.files.Owners;
+import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.testing.OtherUser;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,7 +27,7 @@ final class ConfigReaderTest {
   }
 
   private Config settings() {
-    return ConfigReader.beside(requirements, file -> Owners.require(file, requirements));
+    return ConfigReader.beside(requirements, file -> FileOwnership.require(file, requirements));
   }
 
   @ParameterizedTest

@@ -16,7 +16,7 @@ final class PinFileTest {
     "a.json, RECORD_OR_RECIPE, make this file again"
   })
   void theKindDecidesTheAdvice(Path path, PinFile.Kind kind, String advice) {
-    assertThat(Wording.oneLine(new Problem.StaleLock(new PinFile(path, kind), "why", "a")))
+    assertThat(ProblemFormatter.oneLine(new Problem.StaleLock(new PinFile(path, kind), "why", "a")))
         .isEqualTo(path + ": is out of date: why; check what changed, then " + advice);
   }
 }

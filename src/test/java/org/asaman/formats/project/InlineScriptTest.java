@@ -9,8 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.config.VerifyConfig;
-import org.asaman.formats.config.VerifySwitch;
-import org.asaman.formats.applock.InputReader;
+import org.asaman.formats.config.VerifyFlag;
+import org.asaman.formats.applock.DependencyFileReader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,9 +34,9 @@ class InlineScriptTest {
     Path lock = Files.createFile(folder.resolve(name + ".lock"));
     Files.writeString(folder.resolve("asaman.toml"), "[verify]\nall-groups = true\n");
     assertThat(ProjectFiles.toRead(script)).isEqualTo(lock);
-    assertThat(InputReader.isLock(lock)).isTrue();
+    assertThat(DependencyFileReader.isLock(lock)).isTrue();
     assertThat(ConfigReader.beside(lock, _ -> {}).verify())
-        .isEqualTo(VerifyConfig.NONE.with(VerifySwitch.STRICT, true));
+        .isEqualTo(VerifyConfig.NONE.with(VerifyFlag.STRICT, true));
   }
 
   @Test

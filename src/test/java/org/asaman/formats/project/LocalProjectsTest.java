@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.asaman.formats.requirements.RequirementsReader;
-import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.RequirementTarget;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,7 +47,7 @@ final class LocalProjectsTest {
     write(".git/HEAD", "ref: refs/heads/main\n");
     write(".git/packed-refs", HEAD + " refs/heads/main\n");
     Path file = folder.resolve("r.txt");
-    Target target =
+    RequirementTarget target =
         RequirementsReader.forInstalled(folder, new LocalProjects(folder, file)::identify)
             .lines(file, line.replace("HEAD", HEAD).replace("ROOT", folder.toUri().toString()))
             .getFirst()

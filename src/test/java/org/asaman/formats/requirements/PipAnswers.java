@@ -33,7 +33,7 @@ record PipAnswers(Path folder) {
     Stream.of(file.lines().stream(), file.constraints().stream())
         .flatMap(s -> s)
         .forEach(line -> lines.add(described(line, file.constraints().contains(line))));
-    GlobalOptions options = file.options();
+    RequirementsFileOptions options = file.options();
     List<String> indexes = new ArrayList<>();
     if (!options.noIndex()) {
       indexes.add(options.indexUrl().orElse("CONFIGURED"));
@@ -56,7 +56,7 @@ record PipAnswers(Path folder) {
   }
 
   private ObjectNode described(RequirementLine line, boolean constraint) {
-    Target target = line.target();
+    RequirementTarget target = line.target();
     ObjectNode out = JSON.createObjectNode();
     out.put("file", folder.relativize(Path.of(line.origin().file()).normalize()).toString());
     out.put("line", line.origin().line());
@@ -64,15 +64,15 @@ record PipAnswers(Path folder) {
     out.put("name", target.name().map(ProjectName::value).orElse(null));
     texts(out.putArray("extras"), target.extras());
     out.put(
-        "specifier", target instanceof Target.Named(Requirement r) ? r.specifier().toString() : "");
+        "specifier", target instanceof RequirementTarget.Named(Requirement r) ? r.specifier().toString() : "");
     out.put("marker", target.marker().map(Marker::toString).orElse(null));
     out.put(
         "place",
         switch (target) {
-          case Target.Git git -> throw new AssertionError(git);
-          case Target.Named _, Target.NoArchive _ -> null;
-          case Target.Url url -> url.uri().toString();
-          case Target.ArchivePath archive -> folder.relativize(archive.path()).toString();
+          case RequirementTarget.Git git -> throw new AssertionError(git);
+          case RequirementTarget.Named _, RequirementTarget.NoArchive _ -> null;
+          case RequirementTarget.Url url -> url.uri().toString();
+          case RequirementTarget.ArchivePath archive -> folder.relativize(archive.path()).toString();
         });
     texts(out.putArray("hashes"), line.hashes().stream().map(Hash::toString).sorted().toList());
     ObjectNode settings = out.putObject("settings");

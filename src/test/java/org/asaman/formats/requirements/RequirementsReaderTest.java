@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.testing.PathStyle;
 import org.asaman.testing.Requirements;
 import org.junit.jupiter.api.Test;
@@ -140,7 +140,7 @@ class RequirementsReaderTest {
     assertThat(file.optionLines().getFirst().text())
         .isEqualTo("--index-url https://${USER}:${PASS}@h.example/simple");
     assertThat(file.lines().getFirst().target()).hasToString("foo-1.0.tar.gz");
-    assertThat(Wording.oneLine(unbuildable(file.lines(), /* hashesRequired= */ true).getFirst()))
+    assertThat(ProblemFormatter.oneLine(unbuildable(file.lines(), /* hashesRequired= */ true).getFirst()))
         .doesNotContain("secret");
   }
 
@@ -207,7 +207,7 @@ class RequirementsReaderTest {
             .formatted(A));
     List<RequirementLine> lines = read().lines();
     assertThat(unbuildable(lines, /* hashesRequired= */ true))
-        .extracting(p -> Wording.oneLine(p).replaceFirst(";.*", "").replace(folder + "/", ""))
+        .extracting(p -> ProblemFormatter.oneLine(p).replaceFirst(";.*", "").replace(folder + "/", ""))
         .containsExactly(
             "r.txt:2: 'foo==1.0' has no hash",
             "r.txt:3: 'foo' has no single version",
@@ -221,7 +221,7 @@ class RequirementsReaderTest {
   void laterIndexOptionsReplaceEarlierOnesAcrossFiles() throws IOException {
     write("r.txt", "--extra-index-url https://lost.example\n-r s.txt\n--pre\n--only-final foo\n");
     write("s.txt", "-i https://one.example\n--extra-index-url https://two.example\n");
-    GlobalOptions options = read().options();
+    RequirementsFileOptions options = read().options();
     assertThat(options.indexUrl()).contains("https://one.example");
     assertThat(options.extraIndexUrls()).containsExactly("https://two.example");
     assertThat(options.prereleases(ProjectName.of("bar"))).isEqualTo(Prereleases.ALLOW);
@@ -238,7 +238,7 @@ class RequirementsReaderTest {
 
   private List<String> problems() {
     AsamanException thrown = catchThrowableOfType(AsamanException.class, this::read);
-    return Wording.lines(thrown.problem()).stream().map(l -> l.replace(folder + "/", "")).toList();
+    return ProblemFormatter.lines(thrown.problem()).stream().map(l -> l.replace(folder + "/", "")).toList();
   }
 
   private void write(String name, String content) throws IOException {

@@ -215,7 +215,7 @@ final class TomlEditTest {
     }
 
     void checkEdit() {
-      Map<List<String>, Object> expected = new HashMap<>(Table.parse("", text, "").leaves());
+      Map<List<String>, Object> expected = new HashMap<>(TomlTableReader.parse("", text, "").leaves());
       List<String> key = new ArrayList<>(List.of("t", "key"));
       List<String> names = names();
       Object value = random.nextInt(4) == 0 ? "# no comment" : names;
@@ -234,7 +234,7 @@ final class TomlEditTest {
 
       String after = with(value, text);
 
-      assertThat(Table.parse("", after, "").leaves()).as(after).isEqualTo(expected);
+      assertThat(TomlTableReader.parse("", after, "").leaves()).as(after).isEqualTo(expected);
       assertThat(comments(after)).as(after).containsExactlyInAnyOrderElementsOf(comments(text));
       if (!Toml.parse(text, TomlVersion.V1_0_0).hasErrors()) {
         assertThat(Toml.parse(after, TomlVersion.V1_0_0).errors()).as(after).isEmpty();

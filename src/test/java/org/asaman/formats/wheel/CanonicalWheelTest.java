@@ -1,10 +1,10 @@
 package org.asaman.formats.wheel;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.asaman.formats.wheel.WheelBuilder.INFO;
-import static org.asaman.formats.wheel.WheelBuilder.METADATA;
-import static org.asaman.formats.wheel.WheelBuilder.WHEEL;
-import static org.asaman.formats.wheel.WheelBuilder.recordLine;
+import static org.asaman.formats.wheel.TestWheelBuilder.INFO;
+import static org.asaman.formats.wheel.TestWheelBuilder.METADATA;
+import static org.asaman.formats.wheel.TestWheelBuilder.WHEEL;
+import static org.asaman.formats.wheel.TestWheelBuilder.recordLine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,7 +19,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
-import org.asaman.formats.archive.Limits;
+import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -36,24 +36,24 @@ class CanonicalWheelTest {
   @TempDir Path folder;
 
   private CanonicalWheel canonical(Path wheel, String outFolder, long epochSecond) {
-    try (Wheel in = Wheel.open(wheel, Limits.DEFAULT)) {
+    try (ValidatedWheel in = ValidatedWheel.open(wheel, ArchiveLimits.DEFAULT)) {
       return CanonicalWheel.write(in, folder.resolve(outFolder), epochSecond);
     }
   }
 
-  private CanonicalWheel canonical(WheelBuilder wheel) {
+  private CanonicalWheel canonical(TestWheelBuilder wheel) {
     return canonical(wheel.in(folder), "out", EPOCH);
   }
 
   private List<ZipMember> members(CanonicalWheel wheel) {
-    try (Wheel in = Wheel.open(wheel.file(), Limits.DEFAULT)) {
+    try (ValidatedWheel in = ValidatedWheel.open(wheel.file(), ArchiveLimits.DEFAULT)) {
       return in.members();
     }
   }
 
   /// A wheel with all that a wheel can hold.
-  private static WheelBuilder rich() {
-    return new WheelBuilder()
+  private static TestWheelBuilder rich() {
+    return new TestWheelBuilder()
         .file("demo/z.py", "z = '" + "z".repeat(5000) + "'\n")
         .file("demo-1.0.data/scripts/tool", "#!python\n".getBytes(UTF_8), 0100755)
         .file("demo/\ud83d\ude00.txt", "a supplementary character")
@@ -66,7 +66,7 @@ class CanonicalWheelTest {
 
   @Test
   void writesTheSameBytesEverywhere() throws IOException {
-    CanonicalWheel wheel = canonical(new WheelBuilder());
+    CanonicalWheel wheel = canonical(new TestWheelBuilder());
 
     assertThat(wheel.digest()).isEqualTo(Digest.of(Files.readAllBytes(wheel.file())));
     assertThat(wheel.digest().toString())
@@ -78,13 +78,13 @@ class CanonicalWheelTest {
   void writesTheSameBytesWithThePathsOfEverySystem(PathStyle style) throws IOException {
     Path other = style.newFolder();
     CanonicalWheel wheel;
-    try (Wheel in = Wheel.open(rich().in(other), Limits.DEFAULT)) {
+    try (ValidatedWheel in = ValidatedWheel.open(rich().in(other), ArchiveLimits.DEFAULT)) {
       wheel = CanonicalWheel.write(in, other.resolve("out"), EPOCH);
     }
 
     assertThat(wheel.digest()).isEqualTo(canonical(rich()).digest());
     assertThat(Digest.of(Files.readAllBytes(wheel.file()))).isEqualTo(wheel.digest());
-    try (Wheel in = Wheel.open(wheel.file(), Limits.DEFAULT)) {
+    try (ValidatedWheel in = ValidatedWheel.open(wheel.file(), ArchiveLimits.DEFAULT)) {
       assertThat(CanonicalWheel.write(in, other.resolve("out"), EPOCH).changes()).isEmpty();
     }
   }
@@ -110,9 +110,9 @@ class CanonicalWheelTest {
 
   @Test
   void writesRecordAnewAndSorted() throws IOException {
-    CanonicalWheel wheel = canonical(new WheelBuilder().file("demo/a,b.txt", "x"));
+    CanonicalWheel wheel = canonical(new TestWheelBuilder().file("demo/a,b.txt", "x"));
 
-    try (Wheel in = Wheel.open(wheel.file(), Limits.DEFAULT)) {
+    try (ValidatedWheel in = ValidatedWheel.open(wheel.file(), ArchiveLimits.DEFAULT)) {
       assertThat(new String(in.read(in.members().getLast()).readAllBytes(), UTF_8))
           .isEqualTo(
               recordLine(INFO + "METADATA", METADATA)
@@ -126,7 +126,7 @@ class CanonicalWheelTest {
 
   @Test
   void writesTheSameWhetherFilesWereKeptInMemoryOrNot() {
-    WheelBuilder builder = rich().file("demo/program", "\177ELF".getBytes(UTF_8), 0100755);
+    TestWheelBuilder builder = rich().file("demo/program", "\177ELF".getBytes(UTF_8), 0100755);
     for (int i = 0; i < 4; i++) {
       byte[] content = new byte[3 << 20]; // only two of these are kept
       new Random(i).nextBytes(content);
@@ -136,7 +136,7 @@ class CanonicalWheelTest {
     Path file = builder.in(folder);
     CanonicalWheel read = canonical(file, "read", EPOCH);
 
-    try (Wheel wheel = Wheel.openToRewrite(file, Limits.DEFAULT)) {
+    try (ValidatedWheel wheel = ValidatedWheel.openToRewrite(file, ArchiveLimits.DEFAULT)) {
       CanonicalWheel kept = CanonicalWheel.write(wheel, folder.resolve("kept"), EPOCH);
       assertThat(kept.digest()).isEqualTo(read.digest());
       assertThat(kept.changes()).isEqualTo(read.changes());
@@ -187,7 +187,7 @@ class CanonicalWheelTest {
 
   @Test
   void writesWhatAnIndexTakes() throws Exception {
-    Path plain = canonical(new WheelBuilder()).file();
+    Path plain = canonical(new TestWheelBuilder()).file();
     Path rich = canonical(rich().folder("demo").in(folder), "rich", EPOCH).file();
 
     assertThat(Python.run(Resources.text("upload_rules.py"), new byte[0], plain, rich)).isEmpty();
@@ -195,7 +195,7 @@ class CanonicalWheelTest {
 
   @Test
   void hasAJudgeThatRefusesDataDescriptors() throws Exception {
-    Path wheel = folder.resolve(WheelBuilder.FILE_NAME);
+    Path wheel = folder.resolve(TestWheelBuilder.FILE_NAME);
     try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(wheel))) {
       out.putNextEntry(new ZipEntry("demo/__init__.py"));
       out.write('x');
@@ -221,8 +221,8 @@ class CanonicalWheelTest {
 
   @Test
   void keepsExecutableFilesExecutable() {
-    WheelBuilder wheel =
-        new WheelBuilder()
+    TestWheelBuilder wheel =
+        new TestWheelBuilder()
             .file("demo/by-owner", new byte[0], 0100700)
             .file("demo/by-others", new byte[0], 0100645)
             .file("demo/setuid", new byte[0], 0104755)
@@ -241,11 +241,11 @@ class CanonicalWheelTest {
 
   @Test
   void leavesOutSignaturesOfTheOldRecord() {
-    CanonicalWheel wheel = canonical(new WheelBuilder().file(INFO + "RECORD.jws", "{}"));
+    CanonicalWheel wheel = canonical(new TestWheelBuilder().file(INFO + "RECORD.jws", "{}"));
 
     assertThat(wheel.changes())
         .contains(
-            new Change(
+            new CanonicalizationChange(
                 "signatures",
                 "left out 1 signature of the old RECORD: demo-1.0.dist-info/RECORD.jws"));
     assertThat(members(wheel)).extracting(ZipMember::name).doesNotContain(INFO + "RECORD.jws");
@@ -264,8 +264,8 @@ class CanonicalWheelTest {
 
   @Test
   void leavesNothingBehindWhenTheWheelCannotBeReadToItsEnd() throws IOException {
-    Path wheel = new WheelBuilder().uncompressed().in(folder);
-    try (Wheel in = Wheel.open(wheel, Limits.DEFAULT)) {
+    Path wheel = new TestWheelBuilder().uncompressed().in(folder);
+    try (ValidatedWheel in = ValidatedWheel.open(wheel, ArchiveLimits.DEFAULT)) {
       byte[] bytes = Files.readAllBytes(wheel);
       Files.write(
           wheel,
@@ -281,8 +281,8 @@ class CanonicalWheelTest {
   @Test
   void saysSoWhenTheFolderCannotBeWritten() throws IOException {
     Path notAFolder = Files.writeString(folder.resolve("file"), "");
-    Path wheel = new WheelBuilder().in(folder);
-    try (Wheel in = Wheel.open(wheel, Limits.DEFAULT)) {
+    Path wheel = new TestWheelBuilder().in(folder);
+    try (ValidatedWheel in = ValidatedWheel.open(wheel, ArchiveLimits.DEFAULT)) {
       assertThatThrownBy(() -> CanonicalWheel.write(in, notAFolder, EPOCH))
           .isInstanceOfSatisfying(
               AsamanException.class,

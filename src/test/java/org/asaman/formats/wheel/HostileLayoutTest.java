@@ -1,6 +1,6 @@
 package org.asaman.formats.wheel;
 
-import static org.asaman.formats.wheel.WheelBuilder.INFO;
+import static org.asaman.formats.wheel.TestWheelBuilder.INFO;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CancellationException;
-import org.asaman.formats.archive.Limits;
+import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.junit.jupiter.api.Test;
@@ -20,41 +20,41 @@ import org.junit.jupiter.api.io.TempDir;
 class HostileLayoutTest {
   @TempDir Path folder;
 
-  private List<String> refusals(WheelBuilder wheel) {
+  private List<String> refusals(TestWheelBuilder wheel) {
     return Refusals.of(wheel.in(folder));
   }
 
   @Test
   void refusesAWheelWithoutDistInfo() {
-    WheelBuilder wheel =
-        new WheelBuilder().without(INFO + "METADATA").without(INFO + "WHEEL").editRecord(_ -> "");
+    TestWheelBuilder wheel =
+        new TestWheelBuilder().without(INFO + "METADATA").without(INFO + "WHEEL").editRecord(_ -> "");
     assertThat(refusals(wheel)).containsExactly("has no .dist-info folder");
   }
 
   @Test
   void refusesASecondDistInfo() {
-    assertThat(refusals(new WheelBuilder().file("evil-1.0.dist-info/METADATA", "")))
+    assertThat(refusals(new TestWheelBuilder().file("evil-1.0.dist-info/METADATA", "")))
         .containsExactly(
             "has more than one .dist-info folder: demo-1.0.dist-info, evil-1.0.dist-info");
   }
 
   @Test
   void refusesASecondDistInfoOfTheSameProject() {
-    assertThat(refusals(new WheelBuilder().file("demo-1.0.0.dist-info/METADATA", "")))
+    assertThat(refusals(new TestWheelBuilder().file("demo-1.0.0.dist-info/METADATA", "")))
         .containsExactly(
             "has more than one .dist-info folder: demo-1.0.0.dist-info, demo-1.0.dist-info");
   }
 
   @Test
   void refusesASecondDistInfoThatIsAnEmptyFolder() {
-    assertThat(refusals(new WheelBuilder().folder("evil-1.0.dist-info")))
+    assertThat(refusals(new TestWheelBuilder().folder("evil-1.0.dist-info")))
         .containsExactly(
             "has more than one .dist-info folder: demo-1.0.dist-info, evil-1.0.dist-info");
   }
 
   @Test
   void refusesASecondDistInfoInCapitals() {
-    assertThat(refusals(new WheelBuilder().file("evil-1.0.DIST-INFO/METADATA", "")))
+    assertThat(refusals(new TestWheelBuilder().file("evil-1.0.DIST-INFO/METADATA", "")))
         .containsExactly(
             "has more than one .dist-info folder: demo-1.0.dist-info, evil-1.0.DIST-INFO");
   }
@@ -62,7 +62,7 @@ class HostileLayoutTest {
   @Test
   void refusesASecondDistInfoHiddenInData() {
     assertThat(
-            refusals(new WheelBuilder().file("demo-1.0.data/purelib/evil-1.dist-info/RECORD", "")))
+            refusals(new TestWheelBuilder().file("demo-1.0.data/purelib/evil-1.dist-info/RECORD", "")))
         .containsExactly(
             "demo-1.0.data/purelib/evil-1.dist-info/RECORD:"
                 + " would be installed as a second .dist-info");
@@ -70,48 +70,48 @@ class HostileLayoutTest {
 
   @Test
   void refusesTheDistInfoOfAnotherProject() {
-    assertThat(refusals(new WheelBuilder().named("other-1.0-py3-none-any.whl")))
+    assertThat(refusals(new TestWheelBuilder().named("other-1.0-py3-none-any.whl")))
         .startsWith("demo-1.0.dist-info: is not the .dist-info of other 1.0");
   }
 
   @Test
   void refusesTheDistInfoOfAnotherVersion() {
-    assertThat(refusals(new WheelBuilder().named("demo-1.0.1-py3-none-any.whl")))
+    assertThat(refusals(new TestWheelBuilder().named("demo-1.0.1-py3-none-any.whl")))
         .startsWith("demo-1.0.dist-info: is not the .dist-info of demo 1.0.1");
   }
 
   @Test
   void refusesAWheelWithoutMetadata() {
-    assertThat(refusals(new WheelBuilder().without(INFO + "METADATA")))
+    assertThat(refusals(new TestWheelBuilder().without(INFO + "METADATA")))
         .containsExactly(INFO + "METADATA: is missing");
   }
 
   @Test
   void refusesAWheelWithoutWheelFile() {
-    assertThat(refusals(new WheelBuilder().without(INFO + "WHEEL")))
+    assertThat(refusals(new TestWheelBuilder().without(INFO + "WHEEL")))
         .containsExactly(INFO + "WHEEL: is missing");
   }
 
   @Test
   void refusesMetadataThatIsAFolder() {
-    assertThat(refusals(new WheelBuilder().without(INFO + "METADATA").folder(INFO + "METADATA")))
+    assertThat(refusals(new TestWheelBuilder().without(INFO + "METADATA").folder(INFO + "METADATA")))
         .containsExactly(INFO + "METADATA: is missing");
   }
 
   @Test
   void refusesASymbolicLink() {
-    assertThat(refusals(new WheelBuilder().link("demo/link", "__init__.py")))
+    assertThat(refusals(new TestWheelBuilder().link("demo/link", "__init__.py")))
         .startsWith("demo/link: is a symbolic link; a wheel holds none");
   }
 
   @Test
   void refusesASymbolicLinkThatLeavesTheWheel() {
-    assertThat(refusals(new WheelBuilder().link("demo/link", "/etc/passwd"))).isNotEmpty();
+    assertThat(refusals(new TestWheelBuilder().link("demo/link", "/etc/passwd"))).isNotEmpty();
   }
 
   @Test
   void refusesAMemberThatClimbsOut() {
-    assertThat(refusals(new WheelBuilder().file("demo/../../evil.py", "")))
+    assertThat(refusals(new TestWheelBuilder().file("demo/../../evil.py", "")))
         .singleElement()
         .asString()
         .startsWith("demo/../../evil.py: ");
@@ -119,7 +119,7 @@ class HostileLayoutTest {
 
   @Test
   void refusesAnAbsoluteMember() {
-    assertThat(refusals(new WheelBuilder().file("/evil.py", "")))
+    assertThat(refusals(new TestWheelBuilder().file("/evil.py", "")))
         .singleElement()
         .asString()
         .startsWith("/evil.py: ");
@@ -127,10 +127,10 @@ class HostileLayoutTest {
 
   @Test
   void twoMembersMayDifferInCaseOnlyOnLinux() {
-    Path wheel = new WheelBuilder().file("demo/__INIT__.py", "").in(folder);
+    Path wheel = new TestWheelBuilder().file("demo/__INIT__.py", "").in(folder);
     assertThat(Refusals.of(wheel)).singleElement().asString().contains("only in case");
     try (ZipArchive forLinux =
-        ZipArchive.open("demo-1.0-py3-none-linux_x86_64.whl", wheel, Limits.DEFAULT)) {
+        ZipArchive.open("demo-1.0-py3-none-linux_x86_64.whl", wheel, ArchiveLimits.DEFAULT)) {
       assertThat(forLinux.members())
           .map(ZipMember::name)
           .contains("demo/__init__.py", "demo/__INIT__.py");
@@ -139,21 +139,21 @@ class HostileLayoutTest {
 
   @Test
   void refusesDataOfAnotherProject() {
-    assertThat(refusals(new WheelBuilder().file("evil-1.0.data/purelib/x.py", "")))
+    assertThat(refusals(new TestWheelBuilder().file("evil-1.0.data/purelib/x.py", "")))
         .containsExactly(
             "evil-1.0.data/purelib/x.py: lies in a .data folder that is not this wheel's");
   }
 
   @Test
   void refusesDataOfAnotherVersion() {
-    assertThat(refusals(new WheelBuilder().file("demo-2.0.data/purelib/x.py", "")))
+    assertThat(refusals(new TestWheelBuilder().file("demo-2.0.data/purelib/x.py", "")))
         .containsExactly(
             "demo-2.0.data/purelib/x.py: lies in a .data folder that is not this wheel's");
   }
 
   @Test
   void refusesDataOfAnUnknownKind() {
-    assertThat(refusals(new WheelBuilder().file("demo-1.0.data/stdlib/os.py", "")))
+    assertThat(refusals(new TestWheelBuilder().file("demo-1.0.data/stdlib/os.py", "")))
         .containsExactly(
             "demo-1.0.data/stdlib/os.py: lies in no known part of .data:"
                 + " [data, headers, platlib, purelib, scripts]");
@@ -161,19 +161,19 @@ class HostileLayoutTest {
 
   @Test
   void refusesAFileInPlaceOfAPartOfData() {
-    assertThat(refusals(new WheelBuilder().file("demo-1.0.data/scripts", "")))
+    assertThat(refusals(new TestWheelBuilder().file("demo-1.0.data/scripts", "")))
         .containsExactly("demo-1.0.data/scripts: takes the place of a folder of .data");
   }
 
   @Test
   void refusesAFileInPlaceOfData() {
-    assertThat(refusals(new WheelBuilder().file("demo-1.0.data", "")))
+    assertThat(refusals(new TestWheelBuilder().file("demo-1.0.data", "")))
         .containsExactly("demo-1.0.data: takes the place of a folder of .data");
   }
 
   @Test
   void takesAllKindsOfData() {
-    WheelBuilder wheel = new WheelBuilder();
+    TestWheelBuilder wheel = new TestWheelBuilder();
     for (String key : List.of("purelib", "platlib", "scripts", "headers", "data")) {
       wheel.folder("demo-1.0.data/" + key).file("demo-1.0.data/" + key + "/a/b", key);
     }
@@ -182,12 +182,12 @@ class HostileLayoutTest {
 
   @Test
   void takesFoldersThatRecordDoesNotList() {
-    assertThat(refusals(new WheelBuilder().folder("demo").folder("demo-1.0.dist-info"))).isEmpty();
+    assertThat(refusals(new TestWheelBuilder().folder("demo").folder("demo-1.0.dist-info"))).isEmpty();
   }
 
   @Test
   void takesADistInfoSpelledInAnotherWay() {
-    WheelBuilder wheel = new WheelBuilder().named("Demo-1.0.0-py3-none-any.whl");
+    TestWheelBuilder wheel = new TestWheelBuilder().named("Demo-1.0.0-py3-none-any.whl");
     assertThat(refusals(wheel)).isEmpty();
   }
 
@@ -199,7 +199,7 @@ class HostileLayoutTest {
 
   @Test
   void refusesAContentThatDoesNotFitItsChecksum() throws IOException {
-    Path wheel = new WheelBuilder().uncompressed().in(folder);
+    Path wheel = new TestWheelBuilder().uncompressed().in(folder);
     byte[] bytes = Files.readAllBytes(wheel);
     int at = new String(bytes, java.nio.charset.StandardCharsets.ISO_8859_1).indexOf("answer");
     bytes[at] = 'A';
@@ -210,7 +210,7 @@ class HostileLayoutTest {
 
   @Test
   void refusesATruncatedWheel() throws IOException {
-    Path wheel = new WheelBuilder().in(folder);
+    Path wheel = new TestWheelBuilder().in(folder);
     byte[] bytes = Files.readAllBytes(wheel);
     Files.write(wheel, Arrays.copyOf(bytes, bytes.length - 30));
     assertThat(Refusals.of(wheel)).hasSize(1);
@@ -218,7 +218,7 @@ class HostileLayoutTest {
 
   @Test
   void refusesAnExecutableBeforeTheArchive() throws IOException {
-    Path wheel = new WheelBuilder().in(folder);
+    Path wheel = new TestWheelBuilder().in(folder);
     byte[] bytes = Files.readAllBytes(wheel);
     byte[] shifted = new byte[bytes.length + 16];
     System.arraycopy(bytes, 0, shifted, 16, bytes.length);
@@ -229,7 +229,7 @@ class HostileLayoutTest {
   @Test
   void anInterruptedReadIsNoDamage() {
     try (ZipArchive wheel =
-        ZipArchive.open("demo", new WheelBuilder().in(folder), Limits.DEFAULT)) {
+        ZipArchive.open("demo", new TestWheelBuilder().in(folder), ArchiveLimits.DEFAULT)) {
       Thread.currentThread().interrupt();
       assertThatThrownBy(() -> wheel.read(wheel.members().getFirst()).readAllBytes())
           .isInstanceOf(CancellationException.class);

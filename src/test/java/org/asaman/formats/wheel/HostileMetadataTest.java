@@ -1,9 +1,9 @@
 package org.asaman.formats.wheel;
 
 import static java.util.stream.Collectors.joining;
-import static org.asaman.formats.wheel.WheelBuilder.INFO;
-import static org.asaman.formats.wheel.WheelBuilder.METADATA;
-import static org.asaman.formats.wheel.WheelBuilder.WHEEL;
+import static org.asaman.formats.wheel.TestWheelBuilder.INFO;
+import static org.asaman.formats.wheel.TestWheelBuilder.METADATA;
+import static org.asaman.formats.wheel.TestWheelBuilder.WHEEL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
@@ -23,25 +23,25 @@ class HostileMetadataTest {
 
   @TempDir Path folder;
 
-  private List<String> refusals(WheelBuilder wheel) {
+  private List<String> refusals(TestWheelBuilder wheel) {
     return Refusals.of(wheel.in(folder));
   }
 
   private List<String> refusalsOfMetadata(String content) {
-    return refusals(new WheelBuilder().file(METADATA_PATH, content));
+    return refusals(new TestWheelBuilder().file(METADATA_PATH, content));
   }
 
   private List<String> refusalsOfWheel(String content) {
-    return refusals(new WheelBuilder().file(WHEEL_PATH, content));
+    return refusals(new TestWheelBuilder().file(WHEEL_PATH, content));
   }
 
   private List<String> refusalsOfEntryPoints(String content) {
-    return refusals(new WheelBuilder().file(ENTRY_POINTS, content));
+    return refusals(new TestWheelBuilder().file(ENTRY_POINTS, content));
   }
 
   @Test
   void refusesAFileNameThatIsNone() {
-    assertThat(refusals(new WheelBuilder().named("demo-py3-none-any.whl")))
+    assertThat(refusals(new TestWheelBuilder().named("demo-py3-none-any.whl")))
         .containsExactly(
             "'demo-py3-none-any.whl' is not NAME-VERSION[-BUILD]-PYTHON-ABI-PLATFORM.whl");
   }
@@ -129,7 +129,7 @@ class HostileMetadataTest {
   void refusesHugeMetadataUnread() {
     byte[] huge = new byte[(16 << 20) + 1];
     Arrays.fill(huge, (byte) 'a');
-    WheelBuilder wheel = new WheelBuilder().uncompressed().file(METADATA_PATH, huge, 0100644);
+    TestWheelBuilder wheel = new TestWheelBuilder().uncompressed().file(METADATA_PATH, huge, 0100644);
     assertThat(refusals(wheel))
         .containsExactly(METADATA_PATH + ": is of 16777217 bytes; more than 16777216 are not read");
   }
@@ -143,7 +143,7 @@ class HostileMetadataTest {
 
   @Test
   void refusesFewerTags() {
-    WheelBuilder wheel = new WheelBuilder().named("demo-1.0-py2.py3-none-any.whl");
+    TestWheelBuilder wheel = new TestWheelBuilder().named("demo-1.0-py2.py3-none-any.whl");
     assertThat(refusals(wheel))
         .containsExactly(
             WHEEL_PATH
@@ -163,8 +163,8 @@ class HostileMetadataTest {
   @Test
   void takesTagsExpandedOrCompressed() {
     for (String tags : List.of("Tag: py2-none-any\nTag: py3-none-any", "Tag: py2.py3-none-any")) {
-      WheelBuilder wheel =
-          new WheelBuilder()
+      TestWheelBuilder wheel =
+          new TestWheelBuilder()
               .named("demo-1.0-py2.py3-none-any.whl")
               .file(WHEEL_PATH, WHEEL.replace("Tag: py3-none-any", tags));
       assertThat(refusals(wheel)).isEmpty();
@@ -201,14 +201,14 @@ class HostileMetadataTest {
 
   @Test
   void refusesABuildNumberThatTheWheelFileLacks() {
-    assertThat(refusals(new WheelBuilder().named("demo-1.0-1a-py3-none-any.whl")))
+    assertThat(refusals(new TestWheelBuilder().named("demo-1.0-1a-py3-none-any.whl")))
         .containsExactly(WHEEL_PATH + ": gives as build number none, but the file name says 1a");
   }
 
   @Test
   void takesABuildNumberThatBothGive() {
-    WheelBuilder wheel =
-        new WheelBuilder()
+    TestWheelBuilder wheel =
+        new TestWheelBuilder()
             .named("demo-1.0-1a-py3-none-any.whl")
             .file(WHEEL_PATH, WHEEL + "Build: 1a\n");
     assertThat(refusals(wheel)).isEmpty();
@@ -328,8 +328,8 @@ class HostileMetadataTest {
 
   @Test
   void reportsAllProblemsTogether() {
-    WheelBuilder wheel =
-        new WheelBuilder()
+    TestWheelBuilder wheel =
+        new TestWheelBuilder()
             .file(METADATA_PATH, METADATA.replace("demo", "evil").replace("1.0", "2.0"))
             .file(WHEEL_PATH, WHEEL.replace("1.0", "9.9"))
             .file(ENTRY_POINTS, "[console_scripts]\na/b = demo:main\n")

@@ -1,8 +1,8 @@
 package org.asaman.formats.wheel;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.asaman.formats.wheel.WheelBuilder.INFO;
-import static org.asaman.formats.wheel.WheelBuilder.recordLine;
+import static org.asaman.formats.wheel.TestWheelBuilder.INFO;
+import static org.asaman.formats.wheel.TestWheelBuilder.recordLine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -23,22 +23,22 @@ class HostileRecordTest {
 
   @TempDir Path folder;
 
-  private List<String> refusals(WheelBuilder wheel) {
+  private List<String> refusals(TestWheelBuilder wheel) {
     return Refusals.of(wheel.in(folder));
   }
 
-  private WheelBuilder replacing(String old, String replacement) {
-    return new WheelBuilder().replaceInRecord(old, replacement);
+  private TestWheelBuilder replacing(String old, String replacement) {
+    return new TestWheelBuilder().replaceInRecord(old, replacement);
   }
 
   @Test
   void takesARecordThatIsRight() {
-    assertThat(refusals(new WheelBuilder())).isEmpty();
+    assertThat(refusals(new TestWheelBuilder())).isEmpty();
   }
 
   @Test
   void refusesAWheelWithoutRecord() {
-    assertThat(refusals(new WheelBuilder().editRecord(_ -> "")))
+    assertThat(refusals(new TestWheelBuilder().editRecord(_ -> "")))
         .containsExactly(RECORD + ": is missing");
   }
 
@@ -62,7 +62,7 @@ class HostileRecordTest {
 
   @Test
   void refusesALineForAFolder() {
-    WheelBuilder wheel = replacing(MODULE_LINE, MODULE_LINE + "demo/,,\n").folder("demo");
+    TestWheelBuilder wheel = replacing(MODULE_LINE, MODULE_LINE + "demo/,,\n").folder("demo");
     assertThat(refusals(wheel))
         .containsExactly(RECORD + ": line 2 lists 'demo/', which is not a file of the wheel");
   }
@@ -254,13 +254,13 @@ class HostileRecordTest {
   @Test
   void refusesBytesThatAreNotUtf8() {
     byte[] latin1 = {'d', (byte) 0xe9, ',', ',', '\n'};
-    WheelBuilder wheel = new WheelBuilder().editRecord(_ -> "").file(RECORD, latin1, 0100644);
+    TestWheelBuilder wheel = new TestWheelBuilder().editRecord(_ -> "").file(RECORD, latin1, 0100644);
     assertThat(refusals(wheel)).containsExactly(RECORD + ": is not UTF-8");
   }
 
   @Test
   void refusesAnEmptyRecord() {
-    WheelBuilder wheel = new WheelBuilder().editRecord(_ -> "").file(RECORD, "");
+    TestWheelBuilder wheel = new TestWheelBuilder().editRecord(_ -> "").file(RECORD, "");
     assertThat(refusals(wheel))
         .containsExactly(
             INFO + "METADATA: is not listed in RECORD",
@@ -278,7 +278,7 @@ class HostileRecordTest {
 
   @Test
   void refusesAHashOfASignature() {
-    WheelBuilder wheel =
+    TestWheelBuilder wheel =
         replacing(MODULE_LINE, MODULE_LINE + recordLine(RECORD + ".jws", "{}"))
             .file(RECORD + ".jws", "{}");
     assertThat(refusals(wheel))
@@ -288,7 +288,7 @@ class HostileRecordTest {
 
   @Test
   void takesSignaturesListedOrNot() {
-    WheelBuilder wheel =
+    TestWheelBuilder wheel =
         replacing(MODULE_LINE, MODULE_LINE + RECORD + ".jws,,\n")
             .file(RECORD + ".jws", "{}")
             .file(RECORD + ".p7s", "x");
@@ -297,8 +297,8 @@ class HostileRecordTest {
 
   @Test
   void takesNamesWithCommasQuotesAndOtherScripts() {
-    WheelBuilder wheel =
-        new WheelBuilder()
+    TestWheelBuilder wheel =
+        new TestWheelBuilder()
             .file("demo/a,b.txt", "1")
             .file("demo/say \"hi\".txt", "2")
             .file("demo/\u00fcn\u00efcode \ud83d\ude00.txt", "3");
@@ -307,13 +307,13 @@ class HostileRecordTest {
 
   @Test
   void takesCarriageReturnsBeforeLineFeedsAndNoLastLineEnd() {
-    WheelBuilder wheel = new WheelBuilder().editRecord(text -> text.strip().replace("\n", "\r\n"));
+    TestWheelBuilder wheel = new TestWheelBuilder().editRecord(text -> text.strip().replace("\n", "\r\n"));
     assertThat(refusals(wheel)).isEmpty();
   }
 
   @Test
   void tellsAFewOfVeryManyProblems() {
-    WheelBuilder wheel = new WheelBuilder().editRecord(_ -> INFO + "RECORD,,\n");
+    TestWheelBuilder wheel = new TestWheelBuilder().editRecord(_ -> INFO + "RECORD,,\n");
     for (int i = 0; i < 1000; i++) {
       wheel.file("demo/" + i + ".py", "");
     }
@@ -323,7 +323,7 @@ class HostileRecordTest {
   @ParameterizedTest
   @ValueSource(strings = {"\n", "a,,\n"})
   void readsNoMoreLinesThanAWheelOfItsFilesMayHave(String line) {
-    WheelBuilder wheel = new WheelBuilder().editRecord(text -> text + line.repeat(5000));
+    TestWheelBuilder wheel = new TestWheelBuilder().editRecord(text -> text + line.repeat(5000));
     assertThat(refusals(wheel)).containsExactly(RECORD + ": has more than 1008 lines");
   }
 

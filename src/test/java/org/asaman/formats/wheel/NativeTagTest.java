@@ -1,13 +1,13 @@
 package org.asaman.formats.wheel;
 
-import static org.asaman.formats.wheel.WheelBuilder.INFO;
+import static org.asaman.formats.wheel.TestWheelBuilder.INFO;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.asaman.formats.archive.Limits;
+import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.problem.AsamanException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,13 +22,13 @@ final class NativeTagTest {
     return "Wheel-Version: 1.0\nGenerator: test\nRoot-Is-Purelib: false\n" + more;
   }
 
-  private Wheel open(String tags, String build, String more) {
-    return Wheel.open(
-        new WheelBuilder()
+  private ValidatedWheel open(String tags, String build, String more) {
+    return ValidatedWheel.open(
+        new TestWheelBuilder()
             .named("demo-1.0-" + build + tags + ".whl")
             .file(INFO + "WHEEL", wheelFile(more))
             .in(folder),
-        Limits.DEFAULT);
+        ArchiveLimits.DEFAULT);
   }
 
   @ParameterizedTest
@@ -41,9 +41,9 @@ final class NativeTagTest {
     "cp310-abi3-musllinux_1_2_x86_64"
   })
   void aWheelOfEachKindIsTaken(String tag) {
-    try (Wheel wheel = open(tag, "", "Tag: " + tag + "\n")) {
+    try (ValidatedWheel wheel = open(tag, "", "Tag: " + tag + "\n")) {
       assertThat(wheel.isPure()).isFalse();
-      assertThat(wheel.name().tags()).extracting(Tag::toString).containsExactly(tag);
+      assertThat(wheel.name().tags()).extracting(WheelTag::toString).containsExactly(tag);
     }
   }
 
@@ -57,7 +57,7 @@ final class NativeTagTest {
   @Test
   void aBuildTagMustStandInBothPlaces() {
     String tag = "cp39-abi3-linux_x86_64";
-    try (Wheel wheel = open(tag, "1build-", "Build: 1build\nTag: " + tag + "\n")) {
+    try (ValidatedWheel wheel = open(tag, "1build-", "Build: 1build\nTag: " + tag + "\n")) {
       assertThat(wheel.name().build()).contains(BuildTag.parse("1build"));
     }
     for (String build : List.of("", "Build: 2build\n")) {
@@ -79,13 +79,13 @@ final class NativeTagTest {
   @Test
   void aModuleForOnePythonInAWheelForManyIsOdd() {
     Path wheel =
-        new WheelBuilder()
+        new TestWheelBuilder()
             .named("demo-1.0-cp39-abi3-linux_x86_64.whl")
             .file(INFO + "WHEEL", wheelFile("Tag: cp39-abi3-linux_x86_64\n"))
             .file("demo/a.abi3.so", "x")
             .file("demo/b.cpython-311-x86_64-linux-gnu.so", "x")
             .in(folder);
-    try (Wheel opened = Wheel.open(wheel, Limits.DEFAULT)) {
+    try (ValidatedWheel opened = ValidatedWheel.open(wheel, ArchiveLimits.DEFAULT)) {
       assertThat(opened.remarks())
           .containsExactly(
               "is tagged abi3, but contains a module for one Python version only:"

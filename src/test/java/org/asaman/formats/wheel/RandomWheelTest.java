@@ -1,9 +1,9 @@
 package org.asaman.formats.wheel;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.asaman.formats.wheel.WheelBuilder.INFO;
-import static org.asaman.formats.wheel.WheelBuilder.METADATA;
-import static org.asaman.formats.wheel.WheelBuilder.WHEEL;
+import static org.asaman.formats.wheel.TestWheelBuilder.INFO;
+import static org.asaman.formats.wheel.TestWheelBuilder.METADATA;
+import static org.asaman.formats.wheel.TestWheelBuilder.WHEEL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -45,7 +45,7 @@ class RandomWheelTest {
     Random random = new Random(SEED);
     int refused = 0;
     for (int round = 0; round < ROUNDS; round++) {
-      WheelBuilder wheel = new WheelBuilder().file(INFO + "entry_points.txt", ENTRY_POINTS);
+      TestWheelBuilder wheel = new TestWheelBuilder().file(INFO + "entry_points.txt", ENTRY_POINTS);
       switch (random.nextInt(4)) {
         case 0 -> wheel.file(INFO + "METADATA", bytes(mutated(METADATA, random)), 0100644);
         case 1 -> wheel.file(INFO + "WHEEL", bytes(mutated(WHEEL, random)), 0100644);

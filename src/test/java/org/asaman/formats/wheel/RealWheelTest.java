@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.asaman.formats.archive.Limits;
+import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.requirements.ProjectName;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,14 +18,14 @@ class RealWheelTest {
   @ParameterizedTest
   @ValueSource(strings = {"setuptools", "flit", "hatchling", "poetry", "pdm", "uv"})
   void takesTheWheelsOfTheCommonBackends(String backend) throws Exception {
-    try (Wheel wheel = Wheel.open(made(backend), Limits.DEFAULT)) {
+    try (ValidatedWheel wheel = ValidatedWheel.open(made(backend), ArchiveLimits.DEFAULT)) {
       assertThat(wheel.name().name()).isEqualTo(ProjectName.of("by-" + backend));
       assertThat(wheel.isPure()).isTrue();
       assertThat(wheel.remarks()).isEmpty();
 
       CanonicalWheel canonical = CanonicalWheel.write(wheel, folder.resolve("out"), 1309379017);
 
-      assertThat(canonical.changes()).extracting(Change::id).contains("times");
+      assertThat(canonical.changes()).extracting(CanonicalizationChange::id).contains("times");
       assertThat(Python.run(Resources.text("upload_rules.py"), new byte[0], canonical.file()))
           .isEmpty();
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.nio.file.Path;
 import java.util.List;
-import org.asaman.formats.archive.Limits;
+import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
@@ -15,7 +15,7 @@ final class Refusals {
   static List<String> of(Path wheel) {
     AsamanException refused =
         catchThrowableOfType(
-            AsamanException.class, () -> Wheel.open(wheel, Limits.DEFAULT).close());
+            AsamanException.class, () -> ValidatedWheel.open(wheel, ArchiveLimits.DEFAULT).close());
     if (refused == null) {
       return List.of();
     }

@@ -30,7 +30,7 @@ class WheelNameTest {
               name.name().toString(),
               name.version().toString(),
               name.build().map(BuildTag::toString).orElse(""),
-              name.tags().stream().map(Tag::toString).collect(Collectors.joining(" ")))
+              name.tags().stream().map(WheelTag::toString).collect(Collectors.joining(" ")))
           .collect(Collectors.joining("\t"));
     } catch (IllegalArgumentException e) {
       return fileName;
@@ -57,7 +57,7 @@ class WheelNameTest {
   void refusesATagThatStandsForTooManyTags() {
     String many = "a" + ".a".repeat(99);
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> Tag.parseSet(many + "-" + many + "-" + many))
+        .isThrownBy(() -> WheelTag.parseSet(many + "-" + many + "-" + many))
         .withMessageEndingWith("stands for too many tags");
   }
 

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.evidence.SigningKey;
-import org.asaman.formats.evidence.Statement;
+import org.asaman.formats.evidence.InTotoStatement;
 import org.asaman.proof.evidence.Provenance.Kind;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.Rule;
@@ -60,7 +60,7 @@ final class BadBundles {
                 "switches": []}
                 """
                     .formatted(WHEEL, SHA256, SOURCE)));
-    Statement signed =
+    InTotoStatement signed =
         Provenance.of(
             recipe,
             new Rebuilt(

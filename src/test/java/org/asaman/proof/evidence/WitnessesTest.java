@@ -13,15 +13,15 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.Event;
+import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.index.UsualIndex;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
-import org.asaman.engine.plan.buildrecord.ExpectedInputs;
+import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
 import org.asaman.formats.config.TrustConfig;
 import org.asaman.formats.evidence.SigningKey;
-import org.asaman.formats.evidence.Statement;
+import org.asaman.formats.evidence.InTotoStatement;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
@@ -45,7 +45,7 @@ final class WitnessesTest {
 
   private VerifyingKey key;
   private VerifyingKey other;
-  private final List<Event> events = new java.util.ArrayList<>();
+  private final List<ProgressEvent> events = new java.util.ArrayList<>();
 
   private static Path fixtures() {
     try {
@@ -126,7 +126,7 @@ final class WitnessesTest {
 
   @Test
   void aHugeFileIsNotRead() throws IOException {
-    byte[] huge = Arrays.copyOf(good(Kind.BUILD), Statement.LIMIT + 100);
+    byte[] huge = Arrays.copyOf(good(Kind.BUILD), InTotoStatement.LIMIT + 100);
     assertThat(vote(Kind.BUILD, huge).what()).endsWith("(too-large)");
   }
 
@@ -209,7 +209,7 @@ final class WitnessesTest {
     Path file =
         folder.resolve(
             EvidenceFolder.path(
-                WheelName.parse(BadBundles.WHEEL), kind.word, key.name(), Statement.SUFFIX));
+                WheelName.parse(BadBundles.WHEEL), kind.word, key.name(), InTotoStatement.SUFFIX));
     Files.createDirectories(file.resolveSibling(""));
     Files.write(file, content);
   }
@@ -237,7 +237,7 @@ final class WitnessesTest {
         sha256,
         BadBundles.SOURCE,
         Optional.of(
-            new ExpectedInputs(
+            new ExpectedBuildInputs(
                 WheelName.parse(BadBundles.WHEEL),
                 Path.of("pyproject.toml"),
                 Optional.empty(),
@@ -246,7 +246,7 @@ final class WitnessesTest {
   }
 
   private Witnesses witnesses(int quorum, TrustConfig.Builder... builders) {
-    PackageIndex index = new PackageIndex(UsualIndex.OPTIONS, IndexConfiguration::of, Map.of());
+    IndexClient index = new IndexClient(UsualIndex.OPTIONS, IndexConfiguration::of, Map.of());
     return new Witnesses(
         new TrustConfig(quorum, List.of(builders)), Result.COMPILED, index, _ -> {}, events::add);
   }

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.asaman.engine.host.process.SearchPath;
+import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.proof.machine.CodeComparison.Cause;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,7 +31,7 @@ final class BundleTest {
 
   @BeforeAll
   static void compile() throws Exception {
-    Needed.require(SearchPath.of(System.getenv()).find("patchelf").isPresent(), "patchelf");
+    Needed.require(ExecutableSearchPath.of(System.getenv()).find("patchelf").isPresent(), "patchelf");
     rebuilt = Samples.rebuilt(folder, SOURCE, library(2, "FEE_1"));
   }
 

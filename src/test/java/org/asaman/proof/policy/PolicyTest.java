@@ -7,8 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.host.files.Owners;
-import org.asaman.formats.config.ResultWord;
+import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.formats.config.ResultLabel;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
@@ -37,7 +37,7 @@ class PolicyTest {
         "[verify]\nallow = [{ package = 'tool==1.0', result = '%s', sha256 = '%s', reason = 'read' }]\n"
             .formatted(result, sha256));
     return Policy.of(
-        Optional.empty(), Owners.settings(folder.resolve("requirements.txt")).verify());
+        Optional.empty(), FileOwnership.settings(folder.resolve("requirements.txt")).verify());
   }
 
   @ParameterizedTest
@@ -49,7 +49,7 @@ class PolicyTest {
     ", DIFFERS, true",
     ", UNKNOWN, true"
   })
-  void aResultWorseThanRequiredFails(ResultWord require, Result result, boolean fails) {
+  void aResultWorseThanRequiredFails(ResultLabel require, Result result, boolean fails) {
     assertThat(
             Policy.of(Optional.ofNullable(require), VerifyConfig.NONE)
                 .decide(wheel(result))

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.formats.config.ResultWord;
+import org.asaman.formats.config.ResultLabel;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Artifact;
@@ -41,7 +41,7 @@ class StaleExceptionTest {
     "gone==1, DIFFERS, true, requirements.txt, other, ''"
   })
   void warnsOnlyOnEvidence(
-      String pin, ResultWord result, boolean rebuilt, String input, String leftOut, String why) {
+      String pin, ResultLabel result, boolean rebuilt, String input, String leftOut, String why) {
     Release release = Release.parse(pin);
     VerificationResult wheel = rebuilt ? TRACED.with(WheelOutcome.of(Result.MATCH, "")) : TRACED;
     Verification run =
@@ -80,7 +80,7 @@ class StaleExceptionTest {
         new Verification(
             List.of(Policy.of(Optional.empty(), VerifyConfig.NONE).decide(wheel)), Coverage.NONE);
     Release release = Release.parse("a-b==2");
-    assertThat(List.of(ResultWord.DIFFERS, ResultWord.UNEXPLAINED))
+    assertThat(List.of(ResultLabel.DIFFERS, ResultLabel.UNEXPLAINED))
         .allSatisfy(result ->
             assertThat(
                     StaleException.of(

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.engine.source.git.Repositories;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.rebuild.Chain;
 import org.asaman.proof.model.Finding;
@@ -67,7 +67,7 @@ class BackendPropertyTest {
         "" + CASES,
         folder.toString());
     SoftAssertions softly = new SoftAssertions();
-    try (Store store = Store.open(folder.resolve("store"))) {
+    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       for (int i = 0; i < CASES; i++) {
         check(
             softly,
@@ -82,7 +82,7 @@ class BackendPropertyTest {
     softly.assertAll();
   }
 
-  private void check(SoftAssertions softly, Store store, Path project, Random random, String label)
+  private void check(SoftAssertions softly, CacheStore store, Path project, Random random, String label)
       throws Exception {
     Path repository = project.resolve("repository");
     run("git", "init", "-q", repository.toString());

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
-import org.asaman.engine.service.event.Event;
+import org.asaman.engine.service.event.ProgressEvent;
 import org.junit.jupiter.api.Test;
 
 final class DownloadNoticeTest {
@@ -14,8 +14,8 @@ final class DownloadNoticeTest {
     OptionalLong some = OptionalLong.of(60_000_000);
     assertThat(DownloadNotice.of(List.of(some))).isEmpty();
     assertThat(DownloadNotice.of(List.of(some, some, OptionalLong.empty())))
-        .contains(new Event.Note("files to download: 3 (at least 120 MB)"));
+        .contains(new ProgressEvent.Note("files to download: 3 (at least 120 MB)"));
     assertThat(DownloadNotice.of(Collections.nCopies(200, OptionalLong.empty())))
-        .contains(new Event.Note("files to download: 200 (the index states no sizes)"));
+        .contains(new ProgressEvent.Note("files to download: 200 (the index states no sizes)"));
   }
 }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.config.VerifyConfig;
-import org.asaman.formats.config.VerifySwitch;
+import org.asaman.formats.config.VerifyFlag;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
@@ -63,7 +63,7 @@ class NotesTest {
   private static boolean passes(VerificationResult wheel, Result require, boolean strict) {
     return new Policy(
             require,
-            VerifyConfig.NONE.with(VerifySwitch.REPOSITORY, true).with(VerifySwitch.STRICT, strict))
+            VerifyConfig.NONE.with(VerifyFlag.REPOSITORY, true).with(VerifyFlag.STRICT, strict))
         .decide(List.of(wheel), Coverage.NONE)
         .passes();
   }

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import org.asaman.formats.archive.CanonicalZip;
+import org.asaman.formats.archive.CanonicalZipWriter;
 import org.asaman.formats.digest.Digest;
 
 /// Puts small but complete wheels into a folder.
@@ -60,18 +60,18 @@ public final class TestWheels {
               + "\n"
         });
     StringBuilder listed = new StringBuilder();
-    List<CanonicalZip.Item> items = new ArrayList<>();
+    List<CanonicalZipWriter.Item> items = new ArrayList<>();
     for (String[] file : files) {
       byte[] content = file[1].getBytes(UTF_8);
       listed.append(file[0]).append(",sha256=").append(hash(content)).append(',');
       listed.append(content.length).append('\n');
-      items.add(new CanonicalZip.Item(file[0], CanonicalZip.Content.of(content)));
+      items.add(new CanonicalZipWriter.Item(file[0], CanonicalZipWriter.Content.of(content)));
     }
     byte[] recorded = (listed + info + "RECORD,,\n").getBytes(UTF_8);
-    items.add(new CanonicalZip.Item(info + "RECORD", CanonicalZip.Content.of(recorded)));
+    items.add(new CanonicalZipWriter.Item(info + "RECORD", CanonicalZipWriter.Content.of(recorded)));
     Files.createDirectories(folder);
     Path wheel = folder.resolve(fileName);
-    CanonicalZip.write(wheel, items, 1_309_379_017);
+    CanonicalZipWriter.write(wheel, items, 1_309_379_017);
     return wheel;
   }
 

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import org.asaman.engine.build.output.WheelFolder;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.testing.Requirements;
 import org.junit.jupiter.api.BeforeEach;
@@ -198,7 +198,7 @@ class VerifiedFileCheckTest {
   }
 
   private List<String> lines(AsamanException thrown) {
-    return Wording.lines(thrown.problem()).stream()
+    return ProblemFormatter.lines(thrown.problem()).stream()
         .map(line -> line.replace(folder + "/", ""))
         .toList();
   }

@@ -11,10 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.asaman.engine.service.event.Event;
+import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.build.output.WheelFolder;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.testing.OtherUser;
 import org.asaman.testing.PathStyle;
@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class VerifiedFileGeneratorTest {
   @TempDir private Path folder;
   private TestWheels wheels;
-  private final List<Event> events = new ArrayList<>();
+  private final List<ProgressEvent> events = new ArrayList<>();
 
   @BeforeEach
   void makeWheelFolder() {
@@ -160,7 +160,7 @@ class VerifiedFileGeneratorTest {
     assertThat(pins()).containsExactly("bar==1.0; os_name == \"nt\"");
     assertThat(events)
         .containsExactly(
-            new Event.Note(
+            new ProgressEvent.Note(
                 folder
                     + "/r.txt:1: 'foo==1.0' is left out: there is no wheel, and its marker is false"
                     + " here"));
@@ -335,7 +335,7 @@ class VerifiedFileGeneratorTest {
 
   private List<String> problems() {
     AsamanException thrown = catchThrowableOfType(AsamanException.class, this::generate);
-    return Wording.lines(thrown.problem()).stream()
+    return ProblemFormatter.lines(thrown.problem()).stream()
         .map(line -> line.replace(folder + "/", ""))
         .toList();
   }

@@ -13,10 +13,10 @@ import java.util.stream.Collectors;
 import org.asaman.apps.cli.terminal.AcceptDialog;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.report.Report;
-import org.asaman.formats.config.Accepted;
-import org.asaman.formats.config.AcceptedFile;
+import org.asaman.formats.config.AcceptedFinding;
+import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.config.VerifyConfig;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.policy.Acceptance;
 import org.asaman.proof.policy.Projects;
@@ -28,7 +28,7 @@ final class AcceptOptions {
   @Option(
       names = "--accept",
       description =
-          "Accept findings, and write them to " + AcceptedFile.NAME + ". Asks about each package.")
+          "Accept findings, and write them to " + AcceptedFindingsFile.NAME + ". Asks about each package.")
   boolean enabled;
 
   @Option(
@@ -71,7 +71,7 @@ final class AcceptOptions {
             .flatMap(Optional::stream)
             .toList();
     // An answer is kept even if the user stops at the next question.
-    List<Accepted> added =
+    List<AcceptedFinding> added =
         reason
             .map(text -> questions.stream().flatMap(one -> one.accept(text).stream()).toList())
             .orElseGet(() ->
@@ -83,7 +83,7 @@ final class AcceptOptions {
             .map(AcceptDialog.Question::name)
             .collect(Collectors.toCollection(HashSet::new));
     added.forEach(one -> undecided.remove(one.name()));
-    Set<Accepted> dropped =
+    Set<AcceptedFinding> dropped =
         dialog.hasEnded()
             ? Set.of()
             : acceptance.obsolete(project.elsewhere().or(undecided::contains));
@@ -97,6 +97,6 @@ final class AcceptOptions {
             ? "no decision was added or dropped"
             : "wrote %s: added %s, dropped %s; commit it"
                 .formatted(
-                    project.file(), Wording.count(added.size(), "decision"), dropped.size()));
+                    project.file(), ProblemFormatter.count(added.size(), "decision"), dropped.size()));
   }
 }

@@ -9,10 +9,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.asaman.engine.host.files.WholeFile;
-import org.asaman.formats.config.Accepted;
-import org.asaman.formats.config.AcceptedFile;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.engine.host.files.AtomicFile;
+import org.asaman.formats.config.AcceptedFinding;
+import org.asaman.formats.config.AcceptedFindingsFile;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.RealPath;
 import org.asaman.proof.input.VerifyTargets;
@@ -37,7 +37,7 @@ public final class AcceptedFiles {
             .map(own ->
                 new Projects.Own(
                     of(own.getFirst()),
-                    AcceptedFile.read(of(own.getFirst())).decisions(),
+                    AcceptedFindingsFile.read(of(own.getFirst())).decisions(),
                     wheel ->
                         inputs.size() == 1
                             || own.stream().anyMatch(input -> targets.lists(input, wheel)),
@@ -52,16 +52,16 @@ public final class AcceptedFiles {
   }
 
   private static Path of(Path input) {
-    return AcceptedFile.beside(ProjectFiles.besideSettings(input));
+    return AcceptedFindingsFile.beside(ProjectFiles.besideSettings(input));
   }
 
   /// A link stays a link. Its target was read as such a file, so no other file is overwritten.
-  public static void write(Path file, List<Accepted> added, Set<Accepted> dropped) {
+  public static void write(Path file, List<AcceptedFinding> added, Set<AcceptedFinding> dropped) {
     if (added.isEmpty() && dropped.isEmpty()) {
       return;
     }
-    byte[] text = AcceptedFile.read(file).changed(added, dropped).getBytes(UTF_8);
-    Attempt.write(
-        file, "check its folder's permissions", () -> WholeFile.save(file, out -> out.write(text)));
+    byte[] text = AcceptedFindingsFile.read(file).changed(added, dropped).getBytes(UTF_8);
+    ExceptionTranslator.write(
+        file, "check its folder's permissions", () -> AtomicFile.save(file, out -> out.write(text)));
   }
 }

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.Progress;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.proof.evidence.BuildTools;
 import org.asaman.sync.describe.BuildInventory;
@@ -48,7 +48,7 @@ public final class AffectedCommand extends ProgramCommand {
   @Override
   public Integer call() throws InterruptedException {
     Requirement wanted =
-        Attempt.parseArgument(
+        ExceptionTranslator.parseArgument(
             () -> Requirement.parse(requirement), "", "write it like setuptools==80.9.0");
     List<Path> places = folders.isEmpty() ? BuildInventory.defaultFolders() : folders;
     refuseIf(

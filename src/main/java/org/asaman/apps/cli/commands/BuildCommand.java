@@ -15,7 +15,7 @@ import org.asaman.apps.cli.terminal.VerdictReport;
 import org.asaman.engine.build.output.BuildResult;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.OutputLayout;
-import org.asaman.engine.build.scheduler.Outcome;
+import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.evidence.SigningKey;
@@ -140,7 +140,7 @@ public final class BuildCommand extends ProgramCommand {
 
   /// Beside each wheel, unless there is a folder for it.
   private void sign(BuildResult result, Author author) {
-    for (Outcome.Wheel wheel : Outcome.wheels(result.outcomes())) {
+    for (PackageOutcome.Wheel wheel : PackageOutcome.wheels(result.outcomes())) {
       BuildRecord record = record(wheel);
       if (evidence.folder.isPresent()) {
         new EvidenceFolder(evidence.folder(), author).add(record, wheel.file());
@@ -173,17 +173,17 @@ public final class BuildCommand extends ProgramCommand {
         : keepSources ? OutputLayout.WITH_SOURCES : OutputLayout.WHEELS;
   }
 
-  private Path amongRecords(Outcome.Wheel wheel) {
+  private Path amongRecords(PackageOutcome.Wheel wheel) {
     return layout().records(output()).resolve(String.valueOf(wheel.file().getFileName()));
   }
 
-  private BuildRecord record(Outcome.Wheel wheel) {
+  private BuildRecord record(PackageOutcome.Wheel wheel) {
     return BuildRecord.read(Path.of(amongRecords(wheel) + BuildRecord.SUFFIX));
   }
 
   private List<String> howToUpload(BuildResult result) {
     return ReleaseText.of(
         output(),
-        result.outcomes().stream().map(Outcome.Wheel.class::cast).map(this::record).toList());
+        result.outcomes().stream().map(PackageOutcome.Wheel.class::cast).map(this::record).toList());
   }
 }

@@ -6,12 +6,12 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 import org.asaman.apps.cli.terminal.ExitCode;
-import org.asaman.engine.service.request.BuildDeps;
+import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.service.request.ServerChoice;
-import org.asaman.engine.toolchain.Repair;
+import org.asaman.engine.service.request.RemoteServerOptions;
+import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,7 +40,7 @@ public final class BundleCommand extends ProgramCommand {
       description =
           "binary (the default): pack the wheels of all build tools. source: pack their sources, and"
               + " wheels only of those that are not built.")
-  BuildDeps buildDeps = BuildDeps.BINARY;
+  BuildDepsMode buildDeps = BuildDepsMode.BINARY;
 
   @Mixin PackageOptions packages = new PackageOptions();
 
@@ -61,7 +61,7 @@ public final class BundleCommand extends ProgramCommand {
     what.requirements = List.of(requirement.file());
     what.buildDeps = buildDeps;
     what.lockedBy = Optional.of("asaman bundle");
-    BuildRequest request = common.request(what, Repair.NONE, ServerChoice.NONE);
+    BuildRequest request = common.request(what, WheelRepairSettings.NONE, RemoteServerOptions.NONE);
     SortedMap<String, Digest> files =
         engine(common, (service, progress) -> service.bundle(request, output, progress));
     if (!common.quiet) {
@@ -71,7 +71,7 @@ public final class BundleCommand extends ProgramCommand {
               Locale.ROOT,
               "%s: %s, %.1f MB",
               output,
-              Wording.count(files.size(), "file"),
+              ProblemFormatter.count(files.size(), "file"),
               megabytes));
     }
     return ExitCode.OK;

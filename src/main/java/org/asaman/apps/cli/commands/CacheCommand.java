@@ -13,10 +13,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.host.cache.Cleaning;
-import org.asaman.engine.host.cache.Cleaning.Repaired;
-import org.asaman.engine.host.cache.Cleaning.Size;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheCleaner;
+import org.asaman.engine.host.cache.CacheCleaner.Repaired;
+import org.asaman.engine.host.cache.CacheCleaner.Size;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.problem.AsamanException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -96,7 +96,7 @@ public final class CacheCommand extends ProgramCommand {
       console.line(root + " is not there yet");
       return ExitCode.OK;
     }
-    try (Store store = Store.open(root)) {
+    try (CacheStore store = CacheStore.open(root)) {
       run(store.root(), store.cleaning());
       return ExitCode.OK;
     } catch (IOException e) {
@@ -105,7 +105,7 @@ public final class CacheCommand extends ProgramCommand {
     }
   }
 
-  private void run(Path root, Cleaning cleaning) throws IOException {
+  private void run(Path root, CacheCleaner cleaning) throws IOException {
     if (limit.isPresent()) {
       cleaning.limit(limit.get());
     }

@@ -13,18 +13,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.apps.cli.terminal.ExitCode;
-import org.asaman.engine.service.request.Settings;
+import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.source.sdist.CanonicalSdist;
-import org.asaman.engine.host.files.Deletion;
-import org.asaman.engine.host.files.WholeFile;
-import org.asaman.formats.archive.Limits;
+import org.asaman.engine.host.files.RecursiveDeleter;
+import org.asaman.engine.host.files.AtomicFile;
+import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.CanonicalWheel;
-import org.asaman.formats.wheel.Change;
-import org.asaman.formats.wheel.Wheel;
+import org.asaman.formats.wheel.CanonicalizationChange;
+import org.asaman.formats.wheel.ValidatedWheel;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -63,7 +63,7 @@ public final class CanonicaliseCommand extends ProgramCommand {
       converter = EpochConverter.class,
       description =
           "Set the time of all files: seconds, or an ISO date (default: $SOURCE_DATE_EPOCH or "
-              + Settings.DEFAULT_EPOCH
+              + BuildSettings.DEFAULT_EPOCH
               + ").")
   Optional<Long> epoch = Optional.empty();
 
@@ -103,7 +103,7 @@ public final class CanonicaliseCommand extends ProgramCommand {
   private long environmentsEpoch() {
     String text = console.environment().getOrDefault("SOURCE_DATE_EPOCH", "");
     if (text.isEmpty()) {
-      return Settings.DEFAULT_EPOCH;
+      return BuildSettings.DEFAULT_EPOCH;
     }
     refuseIf(
         !text.matches("[0-9]{1,10}"),
@@ -137,7 +137,7 @@ public final class CanonicaliseCommand extends ProgramCommand {
         }
         return changed;
       } finally {
-        Deletion.of(work);
+        RecursiveDeleter.of(work);
       }
     } catch (IOException e) {
       throw AsamanException.unreadable(file, e);
@@ -173,12 +173,12 @@ public final class CanonicaliseCommand extends ProgramCommand {
       throw AsamanException.badFile(
           file, "is neither a wheel nor an sdist", "name a .whl or .tar.gz file");
     }
-    try (Wheel wheel = Wheel.openToRewrite(file, Limits.DEFAULT)) {
+    try (ValidatedWheel wheel = ValidatedWheel.openToRewrite(file, ArchiveLimits.DEFAULT)) {
       CanonicalWheel written = CanonicalWheel.write(wheel, work, seconds);
       return new Form(
           written.file(),
           written.digest(),
-          written.changes().stream().map(Change::sentence).toList());
+          written.changes().stream().map(CanonicalizationChange::sentence).toList());
     }
   }
 
@@ -203,10 +203,10 @@ public final class CanonicaliseCommand extends ProgramCommand {
     try {
       if (output.isPresent()) {
         Files.createDirectories(output.get());
-        WholeFile.write(target, out -> Files.copy(made, out));
+        AtomicFile.write(target, out -> Files.copy(made, out));
         return;
       }
-      WholeFile.replace(target, out -> Files.copy(made, out));
+      AtomicFile.replace(target, out -> Files.copy(made, out));
     } catch (IOException e) {
       throw AsamanException.badFile(target, "cannot be written", e, "name another folder with -o");
     }

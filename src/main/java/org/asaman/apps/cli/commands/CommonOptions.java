@@ -13,19 +13,19 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.apps.cli.terminal.Help;
-import org.asaman.engine.buildenv.resolver.AsOf;
-import org.asaman.engine.execution.sandbox.SandboxChoice;
-import org.asaman.engine.execution.action.TimeLimit;
+import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.execution.sandbox.SandboxKind;
+import org.asaman.engine.execution.action.ActionTimeout;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.service.request.IndexChoice;
+import org.asaman.engine.service.request.IndexArguments;
 import org.asaman.engine.service.request.OutputLayout;
-import org.asaman.engine.service.request.ServerChoice;
-import org.asaman.engine.service.request.Settings;
+import org.asaman.engine.service.request.RemoteServerOptions;
+import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.service.request.ToolchainOptions;
-import org.asaman.engine.toolchain.Repair;
+import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.ProjectName;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
@@ -42,9 +42,9 @@ public final class CommonOptions {
       order = Help.BUILD,
       description =
           "Set SOURCE_DATE_EPOCH: seconds, or an ISO date (default: "
-              + Settings.DEFAULT_EPOCH
+              + BuildSettings.DEFAULT_EPOCH
               + ").")
-  long epoch = Settings.DEFAULT_EPOCH;
+  long epoch = BuildSettings.DEFAULT_EPOCH;
 
   @Option(
       names = "--no-hash",
@@ -103,7 +103,7 @@ public final class CommonOptions {
       order = Help.BUILD,
       description =
           "Use build tools released before this date (default: the day each package was uploaded).")
-  Optional<AsOf> asOf = Optional.empty();
+  Optional<ResolutionCutoff> asOf = Optional.empty();
 
   @Option(
       names = "--sandbox",
@@ -111,7 +111,7 @@ public final class CommonOptions {
       order = Help.RARE,
       description =
           "Choose the sandbox: ${COMPLETION-CANDIDATES}; none gives no protection (default: auto).")
-  SandboxChoice sandbox = SandboxChoice.AUTO;
+  SandboxKind sandbox = SandboxKind.AUTO;
 
   @Option(
       names = "--root",
@@ -187,7 +187,7 @@ public final class CommonOptions {
         "--timeout " + seconds + " is too long",
         "use " + LONGEST_TIMEOUT + " or less");
     refuseIf(
-        root.isPresent() && sandbox == SandboxChoice.NONE,
+        root.isPresent() && sandbox == SandboxKind.NONE,
         "--root and --sandbox none cannot be combined",
         "use one");
     refuseIf(verbose && quiet, "--verbose and --quiet cannot be combined", "use one");
@@ -203,7 +203,7 @@ public final class CommonOptions {
   }
 
   static ProjectName project(String name) {
-    return Attempt.parseArgument(() -> ProjectName.of(name), "", "name one project");
+    return ExceptionTranslator.parseArgument(() -> ProjectName.of(name), "", "name one project");
   }
 
   static Set<ProjectName> projects(List<String> names) {
@@ -236,25 +236,25 @@ public final class CommonOptions {
   }
 
   /// What is asked of a run that only reads these requirements files.
-  public BuildRequest request(List<Path> requirements, ServerChoice servers) {
+  public BuildRequest request(List<Path> requirements, RemoteServerOptions servers) {
     SourceOptions what = new SourceOptions();
     what.requirements = requirements;
-    return request(what, Repair.NONE, servers);
+    return request(what, WheelRepairSettings.NONE, servers);
   }
 
   /// What is asked of a run that brings no wheels to the user.
-  public BuildRequest request(SourceOptions what, Repair repair, ServerChoice servers) {
+  public BuildRequest request(SourceOptions what, WheelRepairSettings repair, RemoteServerOptions servers) {
     return request(what, Path.of("wheels"), false, OutputLayout.WHEELS, repair, servers);
   }
 
-  /// What is asked of a run; `output`, `raw` and `layout` are as in [Settings].
+  /// What is asked of a run; `output`, `raw` and `layout` are as in [BuildSettings].
   public BuildRequest request(
       SourceOptions what,
       Path output,
       boolean raw,
       OutputLayout layout,
-      Repair repair,
-      ServerChoice servers) {
+      WheelRepairSettings repair,
+      RemoteServerOptions servers) {
     return new BuildRequest(
         what.requirements,
         what.sdists(),
@@ -262,12 +262,12 @@ public final class CommonOptions {
         noHash,
         what.lockOption(),
         what.bundle,
-        new Settings(
+        new BuildSettings(
             epoch,
             output,
             jobs,
             asOf,
-            timeout.map(Duration::ofSeconds).map(TimeLimit::of).orElse(TimeLimit.DEFAULT),
+            timeout.map(Duration::ofSeconds).map(ActionTimeout::of).orElse(ActionTimeout.DEFAULT),
             raw,
             !what.noIsolation,
             what.buildDeps,
@@ -281,7 +281,7 @@ public final class CommonOptions {
         pythons,
         sandbox,
         root,
-        new IndexChoice(
+        new IndexArguments(
             indexUrl, extraIndexUrls, withIndex, trustedHosts, findLinks, noIndex, ownPort),
         servers,
         what.packages.of(what.requirements));

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.ResultFiles;
-import org.asaman.apps.cli.terminal.Version;
+import org.asaman.apps.cli.terminal.ProgramVersion;
 import org.asaman.apps.report.ReportJson;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.proof.compare.Comparer;
@@ -47,7 +47,7 @@ public final class DiffCommand extends ProgramCommand {
     Comparison comparison = Comparer.ofFunctions().compare(left, right);
     List<InputDifference> inputs = inputs();
     print(comparison, inputs);
-    files.write(console, ReportJson.comparison(Version.text(), comparison, inputs));
+    files.write(console, ReportJson.comparison(ProgramVersion.text(), comparison, inputs));
     return comparison.grade() == Likeness.IDENTICAL ? ExitCode.OK : ExitCode.FAILED;
   }
 

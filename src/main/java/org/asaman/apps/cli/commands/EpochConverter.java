@@ -1,14 +1,14 @@
 package org.asaman.apps.cli.commands;
 
-import org.asaman.engine.buildenv.resolver.AsOf;
-import org.asaman.engine.service.request.Settings;
+import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.service.request.BuildSettings;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /// Reads `--sde`: seconds since 1970, an ISO date (its beginning in UTC), or an ISO date and time
 /// with its offset.
 public final class EpochConverter implements ITypeConverter<Long> {
-  private static final long LATEST = AsOf.parse("2107-12-31").instant().getEpochSecond();
+  private static final long LATEST = ResolutionCutoff.parse("2107-12-31").instant().getEpochSecond();
 
   @Override
   public Long convert(String text) {
@@ -21,7 +21,7 @@ public final class EpochConverter implements ITypeConverter<Long> {
 
   private static long seconds(String text) {
     try {
-      return Settings.parseEpoch(text);
+      return BuildSettings.parseEpoch(text);
     } catch (IllegalArgumentException _) {
       throw new TypeConversionException(
           "'" + text + "' is neither seconds nor a date like 2024-01-31 or 2024-01-31T12:00:00Z");

@@ -8,17 +8,17 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.Progress;
-import org.asaman.apps.cli.terminal.Version;
+import org.asaman.apps.cli.terminal.ProgramVersion;
 import org.asaman.apps.report.Report;
 import org.asaman.apps.report.VerifyJson;
 import org.asaman.engine.source.crates.Crate;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.plan.buildrecord.RecordedWheel;
-import org.asaman.engine.service.request.ServerChoice;
-import org.asaman.engine.service.request.Settings;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.engine.service.request.RemoteServerOptions;
+import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.service.BuildService;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.WrapFile;
@@ -83,7 +83,7 @@ public final class EvidenceCommand extends VerifyCommand {
       SignedResults results,
       Optional<SigningKey> key)
       throws InterruptedException {
-    PackageIndex index = service.index(common.request(List.of(), ServerChoice.NONE), progress);
+    IndexClient index = service.index(common.request(List.of(), RemoteServerOptions.NONE), progress);
     Download download = new Download(index, service.store(), new TreeSet<>());
     EvidenceArchive archive =
         new EvidenceArchive(service.store(), download, EvidenceOptions.author(key));
@@ -92,7 +92,7 @@ public final class EvidenceCommand extends VerifyCommand {
         .filter(wheel -> wheel.artifact().release().isPresent()) // a folder is no package
         .forEach(
             wheel -> archive.add(shipped(wheel, results, download), wheel.artifact().filename()));
-    archive.add("verification.json", VerifyJson.of(Version.text(), Report.of(verification)));
+    archive.add("verification.json", VerifyJson.of(ProgramVersion.text(), Report.of(verification)));
     List<String> lines =
         results.wheels().stream()
             .map(wheel ->
@@ -108,7 +108,7 @@ public final class EvidenceCommand extends VerifyCommand {
                         : "")
                     + wheel.repository().map(outcome -> " (" + outcome.word() + ")").orElse(""))
             .toList();
-    archive.write(output, lines, Settings.DEFAULT_EPOCH);
+    archive.write(output, lines, BuildSettings.DEFAULT_EPOCH);
     if (!download.missing().isEmpty()) {
       console.note(
           "not in the archive, because they could not be downloaded: " + download.missing());
@@ -117,7 +117,7 @@ public final class EvidenceCommand extends VerifyCommand {
   }
 
   /// Gets files by their hashes, from wherever the index lists them now.
-  private record Download(PackageIndex index, Store store, SortedSet<String> missing)
+  private record Download(IndexClient index, CacheStore store, SortedSet<String> missing)
       implements EvidenceArchive.Source {
     Part tool(String name, String version, String fileName, String sha256) {
       return new Part(
@@ -130,7 +130,7 @@ public final class EvidenceCommand extends VerifyCommand {
         return Optional.empty();
       }
       DistributionFile file =
-          new DistributionFile(name, PackageIndex.stated(url), List.of(Hash.sha256(sha256)));
+          new DistributionFile(name, IndexClient.stated(url), List.of(Hash.sha256(sha256)));
       try {
         return Optional.of(store.path(index.downloadKnown(ProjectName.of(project), file, store)));
       } catch (AsamanException _) {
@@ -153,7 +153,7 @@ public final class EvidenceCommand extends VerifyCommand {
             sha256,
             results
                 .built(wheel)
-                .map(RecordedWheel::wheel)
+                .map(WheelWithBuildRecord::wheel)
                 .or(() -> download.file(name, filename, sha256, Optional.empty())),
             wheel.repository());
     boolean isPublished = results.isForeign(wheel);

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.asaman.apps.cli.terminal.Console;
-import org.asaman.apps.cli.terminal.Version;
+import org.asaman.apps.cli.terminal.ProgramVersion;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.proof.evidence.Author;
 import picocli.CommandLine.Option;
@@ -40,7 +40,7 @@ final class EvidenceOptions {
 
   /// Who signs now, when the work is done.
   static Author author(Optional<SigningKey> key) {
-    return Author.now(key, Version.text());
+    return Author.now(key, ProgramVersion.text());
   }
 
   /// A folder that came with a project may be a link to anywhere.

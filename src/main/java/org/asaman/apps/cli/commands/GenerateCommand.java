@@ -11,16 +11,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.Progress;
-import org.asaman.engine.service.event.Listener;
-import org.asaman.engine.plan.InputFiles;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.service.BuildService;
-import org.asaman.engine.host.files.Owners;
-import org.asaman.formats.applock.InstallPart;
-import org.asaman.formats.applock.Selection;
+import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.formats.applock.InstallFilter;
+import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.requirements.ShellWords;
+import org.asaman.formats.requirements.ShellTokenizer;
 import org.asaman.sync.generate.VerifiedFileWriter;
 import org.asaman.sync.verified.OutputFormat;
 import org.asaman.sync.verified.VerifiedFile;
@@ -50,7 +50,7 @@ public final class GenerateCommand extends ProgramCommand {
   private static final String NAME = "asaman-generate";
   private static final String CHECK = "--check";
 
-  private final Listener listener =
+  private final ProgressListener listener =
       BuildService.once(event -> console.note(Progress.line(event, false)));
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -140,7 +140,7 @@ public final class GenerateCommand extends ProgramCommand {
         inputs.size() > 1 && output.isPresent(),
         "-o names one file, and several are checked",
         "leave it out");
-    Path usual = Owners.settings(inputs.getFirst()).forInput(inputs.getFirst()).output();
+    Path usual = FileOwnership.settings(inputs.getFirst()).forInput(inputs.getFirst()).output();
     // A pylock.toml is of no use without the wheels that it names by their paths.
     boolean withoutWheels =
         wheels.isEmpty() && format == OutputFormat.REQUIREMENTS && Files.notExists(usual);
@@ -168,11 +168,11 @@ public final class GenerateCommand extends ProgramCommand {
     AsamanException.throwIfAny(problems);
   }
 
-  private Selection selection(Path input, Selection stored) {
-    Selection named = selection.over(stored, requirements);
+  private DependencySelection selection(Path input, DependencySelection stored) {
+    DependencySelection named = selection.over(stored, requirements);
     return noDev
-        ? InstallPart.WITHOUT_DEV.selection(
-            new InputFiles(console.environment(), named).parsed(input), named)
+        ? InstallFilter.WITHOUT_DEV.selection(
+            new InputFileCache(console.environment(), named).parsed(input), named)
         : named;
   }
 
@@ -215,7 +215,7 @@ public final class GenerateCommand extends ProgramCommand {
                         .flatMap(value -> Stream.of(option.shortestName(), value)));
     return Stream.of(Stream.of(NAME), options, Stream.of(requirement.toString()))
         .flatMap(words -> words)
-        .map(ShellWords::quote)
+        .map(ShellTokenizer::quote)
         .collect(Collectors.joining(" "));
   }
 }

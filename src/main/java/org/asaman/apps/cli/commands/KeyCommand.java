@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Optional;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
-import org.asaman.engine.host.files.Permissions;
+import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.problem.AsamanException;
@@ -78,7 +78,7 @@ public final class KeyCommand extends ProgramCommand {
   static void write(Path file, SigningKey key, char[] passphrase) {
     byte[] text = key.pem(passphrase).getBytes(StandardCharsets.US_ASCII);
     try {
-      Permissions.privateFile(file);
+      FilePermissions.privateFile(file);
     } catch (FileAlreadyExistsException _) {
       throw AsamanException.usage(file + " is there already", "name a new file");
     } catch (IOException e) {

@@ -8,19 +8,19 @@ import java.util.stream.Collectors;
 import org.asaman.apps.cli.terminal.ChangeText;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.GraphFormat;
-import org.asaman.engine.lock.file.LockFile;
-import org.asaman.engine.lock.file.LockTargets;
+import org.asaman.engine.lock.file.DependencyGraphFormat;
+import org.asaman.engine.lock.file.BuildLockFile;
+import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.engine.toolchain.platform.PythonTarget;
-import org.asaman.engine.service.request.BuildDeps;
+import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.service.request.LockChoice;
+import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.engine.service.BuildService;
-import org.asaman.engine.host.files.Owners;
-import org.asaman.engine.toolchain.Repair;
+import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.read.ProjectReader;
@@ -50,7 +50,7 @@ public final class LockCommand extends ProgramCommand {
       description =
           "binary: pin the wheels of build tools. source: pin how to build them, too. Default: as in"
               + " the lock file, else binary.")
-  Optional<BuildDeps> buildDeps = Optional.empty();
+  Optional<BuildDepsMode> buildDeps = Optional.empty();
 
   @Option(
       names = "--seed",
@@ -75,7 +75,7 @@ public final class LockCommand extends ProgramCommand {
       arity = "0..1",
       fallbackValue = "text",
       description = "Print the lock file as a graph: text, json or dot.")
-  Optional<GraphFormat> graph = Optional.empty();
+  Optional<DependencyGraphFormat> graph = Optional.empty();
 
   @Option(
       names = "--why",
@@ -102,7 +102,7 @@ public final class LockCommand extends ProgramCommand {
     upgrade.moveFilesTo(named);
     Path requirement = named.project().orElseGet(named::file);
     boolean project = named.project().isPresent();
-    Path file = project ? LockFile.ofProject(requirement) : LockFile.of(requirement);
+    Path file = project ? BuildLockFile.ofProject(requirement) : BuildLockFile.of(requirement);
     if (graph.isPresent() || why.isPresent()) {
       return print(requirement, file);
     }
@@ -114,17 +114,17 @@ public final class LockCommand extends ProgramCommand {
     } else {
       what.requirements = List.of(requirement);
     }
-    BuildRequest request = common.request(what, Repair.NONE, remote.choice(console.environment()));
-    LockChoice choice =
+    BuildRequest request = common.request(what, WheelRepairSettings.NONE, remote.choice(console.environment()));
+    LockUpdateOptions choice =
         upgrade
             .choice(buildDeps, seeds, binaries)
             .withWheels(
                 project
                     ? List.of()
                     : ProjectFiles.matching(
-                        Owners.settings(requirement).forInput(requirement).output(), "*.whl"));
+                        FileOwnership.settings(requirement).forInput(requirement).output(), "*.whl"));
     List<String> dropped =
-        LockFile.choice(file).options().stream()
+        BuildLockFile.choice(file).options().stream()
             .filter(option -> !request.packages().options().contains(option))
             .toList();
     List<SyncChange> changes = new ArrayList<>();
@@ -167,7 +167,7 @@ public final class LockCommand extends ProgramCommand {
         : request;
   }
 
-  private void report(LockTargets lock, String start) {
+  private void report(MultiTargetLock lock, String start) {
     console.line(
         start
             + lock.all().stream()
@@ -180,19 +180,19 @@ public final class LockCommand extends ProgramCommand {
     int requested = lock.requested().size();
     int more = lock.packages().size() - requested;
     String chain = " (" + more + " built from source)";
-    return (named.project().isPresent() ? "" : Wording.count(requested, "package") + ", ")
-        + Wording.count(lock.requirements().size(), "build tool")
+    return (named.project().isPresent() ? "" : ProblemFormatter.count(requested, "package") + ", ")
+        + ProblemFormatter.count(lock.requirements().size(), "build tool")
         + (lock.fromSource() || more > 0 ? chain : "")
         + (lock.published().isEmpty()
             ? ""
-            : ", " + Wording.count(lock.published().size(), "published wheel"));
+            : ", " + ProblemFormatter.count(lock.published().size(), "published wheel"));
   }
 
   private Integer print(Path requirement, Path file) {
     BuildLock lock =
         (named.project().isPresent()
-                ? LockFile.readProject(requirement)
-                : LockFile.read(requirement))
+                ? BuildLockFile.readProject(requirement)
+                : BuildLockFile.read(requirement))
             .map(all ->
                 all.nearest(
                     new PythonTarget(
@@ -202,7 +202,7 @@ public final class LockCommand extends ProgramCommand {
                 AsamanException.badFile(
                     file, "not found", "make it with asaman lock " + requirement));
     graph.ifPresent(format -> console.lines(format.print(lock)));
-    why.ifPresent(name -> console.lines(GraphFormat.why(lock, CommonOptions.project(name), file)));
+    why.ifPresent(name -> console.lines(DependencyGraphFormat.why(lock, CommonOptions.project(name), file)));
     return ExitCode.OK;
   }
 }

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import org.asaman.engine.lock.file.PackageChoice;
+import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.formats.config.OnlyBinary;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -26,16 +26,16 @@ final class PackageOptions {
   List<String> onlyBinary = List.of();
 
   /// Set by `asaman sync`, which also takes over the choice of `asaman lock`.
-  Optional<PackageChoice> stored = Optional.empty();
+  Optional<PackageSelection> stored = Optional.empty();
 
   /// The options, over the choice of a synced project.
-  PackageChoice of(List<Path> files) {
-    PackageChoice before =
+  PackageSelection of(List<Path> files) {
+    PackageSelection before =
         stored.orElseGet(
-            () -> files.size() == 1 ? PackageChoice.of(files.getFirst()) : PackageChoice.DEFAULT);
+            () -> files.size() == 1 ? PackageSelection.of(files.getFirst()) : PackageSelection.DEFAULT);
     Set<OnlyBinary> published = new TreeSet<>();
     for (String text : SelectionOptions.names(onlyBinary)) {
-      published.add(Attempt.parseArgument(() -> parse(text), "--only-binary: ", ""));
+      published.add(ExceptionTranslator.parseArgument(() -> parse(text), "--only-binary: ", ""));
     }
     if (!onlyBinary.contains(SelectionOptions.NONE)) {
       published.addAll(before.onlyBinary());

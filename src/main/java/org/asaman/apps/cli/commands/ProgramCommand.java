@@ -8,9 +8,9 @@ import java.util.concurrent.Callable;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.Interruption;
 import org.asaman.apps.cli.terminal.Progress;
-import org.asaman.apps.cli.terminal.Version;
+import org.asaman.apps.cli.terminal.ProgramVersion;
 import org.asaman.engine.service.BuildService;
-import org.asaman.engine.host.files.Owners;
+import org.asaman.engine.host.files.FileOwnership;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -40,7 +40,7 @@ public abstract class ProgramCommand implements Callable<Integer> {
 
   /// The options that those settings give.
   public List<String> defaults() {
-    return project().map(file -> Owners.settings(file).forInput(file).options()).orElse(List.of());
+    return project().map(file -> FileOwnership.settings(file).forInput(file).options()).orElse(List.of());
   }
 
   /// What a command has the engine do.
@@ -54,7 +54,7 @@ public abstract class ProgramCommand implements Callable<Integer> {
     Map<String, String> environment = console.environment();
     Path store = common.store(environment);
     Path uv = Path.of(System.getProperty("asaman.uv", "uv"));
-    try (BuildService service = new BuildService(store, Version.text(), uv, environment);
+    try (BuildService service = new BuildService(store, ProgramVersion.text(), uv, environment);
         Interruption _ = new Interruption(console);
         Progress progress = Progress.of(console, common.quiet, common.verbose)) {
       return work.with(service, progress);

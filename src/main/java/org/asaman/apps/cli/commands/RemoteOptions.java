@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.asaman.apps.cli.terminal.Help;
-import org.asaman.engine.service.request.ServerChoice;
+import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.formats.config.RemoteConfig;
 import picocli.CommandLine.Option;
 
@@ -74,11 +74,11 @@ final class RemoteOptions {
       paramLabel = "N",
       order = Help.SERVER,
       description =
-          "Send up to N builds to the server at once (default: " + ServerChoice.USUAL_JOBS + ").")
+          "Send up to N builds to the server at once (default: " + RemoteServerOptions.USUAL_JOBS + ").")
   Optional<Integer> jobs = Optional.empty();
 
-  ServerChoice choice(Map<String, String> environment) {
-    return new ServerChoice(
+  RemoteServerOptions choice(Map<String, String> environment) {
+    return new RemoteServerOptions(
         addresses,
         cache,
         new RemoteConfig(

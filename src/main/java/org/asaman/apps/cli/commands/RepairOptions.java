@@ -5,7 +5,7 @@ import static org.asaman.formats.problem.AsamanException.refuseIf;
 import java.util.Optional;
 import org.asaman.apps.cli.terminal.Help;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.toolchain.Repair;
+import org.asaman.engine.toolchain.WheelRepairSettings;
 import picocli.CommandLine.Option;
 
 /// What is done to platform wheels after their build: the options of `asaman build` and `asaman
@@ -32,14 +32,14 @@ final class RepairOptions {
       description = "Strip debug information from machine code.")
   boolean strip;
 
-  Repair repair() {
-    return new Repair(repair ? Optional.of(platform.orElse(Repair.AUTO)) : Optional.empty(), strip);
+  WheelRepairSettings repair() {
+    return new WheelRepairSettings(repair ? Optional.of(platform.orElse(WheelRepairSettings.AUTO)) : Optional.empty(), strip);
   }
 
   void checkUsage(boolean raw) {
     String tag = platform.orElse("");
     OperatingSystem system = OperatingSystem.current();
-    boolean none = repair().equals(Repair.NONE);
+    boolean none = repair().equals(WheelRepairSettings.NONE);
     refuseIf(platform.isPresent() && !repair, "--plat is for --repair", "add --repair");
     refuseIf(
         platform.isPresent() && !tag.matches("(many|musl)linux[a-z0-9_]+"),

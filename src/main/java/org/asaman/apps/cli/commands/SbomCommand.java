@@ -6,18 +6,18 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
-import org.asaman.apps.cli.terminal.Version;
+import org.asaman.apps.cli.terminal.ProgramVersion;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.lock.file.LockKind;
+import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.service.request.LockChoice;
+import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.engine.service.request.OutputLayout;
-import org.asaman.engine.service.request.ServerChoice;
+import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.engine.service.BuildService;
-import org.asaman.engine.toolchain.Repair;
+import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.config.PythonName;
-import org.asaman.formats.applock.InstallPart;
+import org.asaman.formats.applock.InstallFilter;
 import org.asaman.proof.evidence.BillOfMaterials;
 import org.asaman.proof.evidence.Part;
 import org.asaman.sync.ProjectSbom;
@@ -101,11 +101,11 @@ public final class SbomCommand extends ProgramCommand {
                 new ProjectSbom(
                         service,
                         BuildService.once(progress),
-                        noDev ? InstallPart.WITHOUT_DEV : InstallPart.ALL,
+                        noDev ? InstallFilter.WITHOUT_DEV : InstallFilter.ALL,
                         pythons,
                         platforms)
                     .describe(request(project.get())));
-    String text = bill.text(Version.number(), Optional.empty());
+    String text = bill.text(ProgramVersion.number(), Optional.empty());
     output.ifPresentOrElse(file -> OutputFormat.write(file, text), () -> console.lines(text));
     if (!common.quiet) {
       note(
@@ -134,14 +134,14 @@ public final class SbomCommand extends ProgramCommand {
                 layout.output(),
                 false,
                 OutputLayout.WHEELS,
-                Repair.NONE,
-                ServerChoice.NONE)
+                WheelRepairSettings.NONE,
+                RemoteServerOptions.NONE)
             .withPythons(List.of());
     return new SyncRequest(
         layout,
         build.with(build.requirements(), build.settings().with(layout.settings())),
-        LockChoice.USUAL,
-        LockKind.PLAIN,
+        LockUpdateOptions.USUAL,
+        LockOptions.PLAIN,
         SyncRequest.Mode.DESCRIBE,
         Optional.empty(),
         new WheelSources(wheelhouses.stream().map(SyncCommand::wheelhouse).toList(), false));

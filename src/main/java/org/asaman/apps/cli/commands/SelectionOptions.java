@@ -4,7 +4,7 @@ import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import java.nio.file.Path;
 import java.util.List;
-import org.asaman.formats.applock.Selection;
+import org.asaman.formats.applock.DependencySelection;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -28,8 +28,8 @@ final class SelectionOptions {
   @Mixin LockScopeOptions scope = new LockScopeOptions();
 
   /// @param files the locks and requirements files of the run
-  Selection of(List<Path> files, boolean installed) {
-    Selection selection = scope.selection(installed, names(groups), names(extras));
+  DependencySelection of(List<Path> files, boolean installed) {
+    DependencySelection selection = scope.selection(installed, names(groups), names(extras));
     refuseIf(
         files.isEmpty() && selection.hasNames(),
         "--group and --extra are for lock files, and none is named",
@@ -38,11 +38,11 @@ final class SelectionOptions {
   }
 
   /// Named groups replace the recorded groups, and named extras the recorded extras.
-  Selection over(Selection recorded, List<Path> files) {
-    Selection named = of(files, false);
-    Selection ofGroups = groups.isEmpty() && !scope.allGroups ? recorded : named;
-    Selection ofExtras = extras.isEmpty() && !scope.allExtras ? recorded : named;
-    return Selection.toBuild(ofGroups.groups(), ofExtras.extras())
+  DependencySelection over(DependencySelection recorded, List<Path> files) {
+    DependencySelection named = of(files, false);
+    DependencySelection ofGroups = groups.isEmpty() && !scope.allGroups ? recorded : named;
+    DependencySelection ofExtras = extras.isEmpty() && !scope.allExtras ? recorded : named;
+    return DependencySelection.toBuild(ofGroups.groups(), ofExtras.extras())
         .withAll(ofGroups.allGroups(), ofExtras.allExtras());
   }
 

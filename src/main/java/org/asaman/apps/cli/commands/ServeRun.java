@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.Progress;
-import org.asaman.apps.cli.terminal.Version;
+import org.asaman.apps.cli.terminal.ProgramVersion;
 import org.asaman.apps.report.Report;
 import org.asaman.apps.report.VerifyText;
 import org.asaman.apps.serve.IndexServer;
@@ -19,33 +19,33 @@ import org.asaman.apps.serve.Jobs;
 import org.asaman.apps.serve.ServePolicy;
 import org.asaman.apps.serve.Wheel;
 import org.asaman.apps.serve.Wheels;
-import org.asaman.engine.buildenv.resolver.AsOf;
-import org.asaman.engine.service.event.Event;
-import org.asaman.engine.service.event.Listener;
-import org.asaman.engine.execution.action.TimeLimit;
+import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.execution.action.ActionTimeout;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.OutputLayout;
-import org.asaman.engine.service.request.ServerChoice;
-import org.asaman.engine.build.scheduler.Outcome;
+import org.asaman.engine.service.request.RemoteServerOptions;
+import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.service.BuildService;
-import org.asaman.engine.host.files.Owners;
-import org.asaman.engine.host.cache.Store;
-import org.asaman.engine.toolchain.Repair;
-import org.asaman.formats.config.VerifySwitch;
+import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.toolchain.WheelRepairSettings;
+import org.asaman.formats.config.VerifyFlag;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.SigningKey;
-import org.asaman.formats.applock.InputReader;
+import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Attempt;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.evidence.EvidenceFolder;
 import org.asaman.proof.input.HostedWheels;
@@ -72,10 +72,10 @@ final class ServeRun implements Jobs {
   private final SigningKey key;
   private final BuildService service;
   private final Progress progress;
-  private volatile Listener shown;
-  private final ServerChoice servers;
+  private volatile ProgressListener shown;
+  private final RemoteServerOptions servers;
   private final Policy policy;
-  private final Set<Event> notes = ConcurrentHashMap.newKeySet();
+  private final Set<ProgressEvent> notes = ConcurrentHashMap.newKeySet();
 
   /// What installers take; nothing is built with it.
   private final BuildService.HostedBuilds listed;
@@ -102,34 +102,34 @@ final class ServeRun implements Jobs {
     this.policy =
         Policy.of(
             Optional.empty(),
-            Owners.settingsToVerify(ProjectFiles.besideSettings(options.settings()))
+            FileOwnership.settingsToVerify(ProjectFiles.besideSettings(options.settings()))
                 .verify()
-                .with(VerifySwitch.REPOSITORY, options.repository)
-                .with(VerifySwitch.STRICT, options.policy == ServePolicy.STRICT));
+                .with(VerifyFlag.REPOSITORY, options.repository)
+                .with(VerifyFlag.STRICT, options.policy == ServePolicy.STRICT));
     options.machineCode.check(policy);
     // A server builds what strangers ask for, so output earns a build no more time.
     options.common.timeout =
-        options.common.timeout.or(() -> Optional.of(TimeLimit.DEFAULT.silent().toSeconds()));
-    this.listed = verifier(ServerChoice.NONE).builds();
+        options.common.timeout.or(() -> Optional.of(ActionTimeout.DEFAULT.silent().toSeconds()));
+    this.listed = verifier(RemoteServerOptions.NONE).builds();
 
     this.selector =
         new WheelSelector(service.store(), listed.index(), listed.python(), HostedWheels.Kind.BEST);
     BuildRequest request = options.common.request(List.of(), servers);
     BuildPlan plan = listed.builds().getFirst().plan();
-    if (servers.equals(ServerChoice.NONE)
+    if (servers.equals(RemoteServerOptions.NONE)
         || servers
             .one(request, plan.system(), plan.configs())
-            .filter(ServerChoice.Server::executes)
+            .filter(RemoteServerOptions.Server::executes)
             .isEmpty()) {
       service.requireSandbox(request);
     }
   }
 
-  private Verifier verifier(ServerChoice where) {
+  private Verifier verifier(RemoteServerOptions where) {
     return new Verifier(
         service,
         VerifyOptions.ofServer(
-            Version.text(),
+            ProgramVersion.text(),
             options.common.request(options.requirements, where),
             options.scope.selection(true, List.of(), List.of()),
             options.machineCode.enabled,
@@ -138,9 +138,9 @@ final class ServeRun implements Jobs {
   }
 
   /// Every wheel is verified as if it was the only one: what is true of all is said once.
-  private Listener once() {
+  private ProgressListener once() {
     return event -> {
-      if (!(event instanceof Event.Note || event instanceof Event.Warning) || notes.add(event)) {
+      if (!(event instanceof ProgressEvent.Note || event instanceof ProgressEvent.Warning) || notes.add(event)) {
         shown.on(event);
       }
     };
@@ -160,7 +160,7 @@ final class ServeRun implements Jobs {
                     listed.index(),
                     service.store(),
                     evidence,
-                    Version.text(),
+                    ProgramVersion.text(),
                     jobs(),
                     InstantSource.system(),
                     log))) {
@@ -176,7 +176,7 @@ final class ServeRun implements Jobs {
                 + address
                 + "simple/ "
                 + (options.requirements.isEmpty()
-                        || InputReader.isLock(options.requirements.getFirst())
+                        || DependencyFileReader.isLock(options.requirements.getFirst())
                     ? "PACKAGE"
                     : "-r " + options.requirements.getFirst()));
       }
@@ -202,14 +202,14 @@ final class ServeRun implements Jobs {
   private int jobs() {
     return options.remote.addresses.isEmpty()
         ? options.common.jobs
-        : Math.max(options.common.jobs, options.remote.jobs.orElse(ServerChoice.USUAL_JOBS));
+        : Math.max(options.common.jobs, options.remote.jobs.orElse(RemoteServerOptions.USUAL_JOBS));
   }
 
   /// Waits until all that the files list is verified, by whatever server, and reports it.
   private void verifyListed(IndexServer server) throws InterruptedException {
     List<RequirementLine> lines =
         listed.inputs().stream().flatMap(input -> input.lines().stream()).toList();
-    shown.on(new Event.Planned(lines.size()));
+    shown.on(new ProgressEvent.Planned(lines.size()));
     List<String> hashes =
         lines.stream().flatMap(line -> ask(server, line).stream()).distinct().toList();
     while (hashes.stream().anyMatch(wheels::isWaiting)) {
@@ -270,13 +270,13 @@ final class ServeRun implements Jobs {
 
   /// Nothing is asked of what no index has.
   private List<String> ask(IndexServer server, RequirementLine line) {
-    if (line.target() instanceof Target.NoArchive other) {
+    if (line.target() instanceof RequirementTarget.NoArchive other) {
       shown.warn(
-          other instanceof Target.Odd odd
-              ? Wording.oneLine(odd.problem())
+          other instanceof RequirementTarget.Odd odd
+              ? ProblemFormatter.oneLine(odd.problem())
               : line.origin() + ": " + other + " does not come from an index, and is not served");
     }
-    if (!(line.target() instanceof Target.Named(Requirement named)) || named.url().isPresent()) {
+    if (!(line.target() instanceof RequirementTarget.Named(Requirement named)) || named.url().isPresent()) {
       return List.of();
     }
     try {
@@ -293,7 +293,7 @@ final class ServeRun implements Jobs {
       }
       return queued;
     } catch (AsamanException e) {
-      shown.warn(named + ": " + Wording.oneLine(e.problem()));
+      shown.warn(named + ": " + ProblemFormatter.oneLine(e.problem()));
       return List.of();
     }
   }
@@ -311,7 +311,7 @@ final class ServeRun implements Jobs {
   /// With new builds each time: what they remember is right for minutes, not for months.
   @Override
   public VerificationResult verify(Wheel wheel) throws InterruptedException {
-    try (Store _ = inUse()) {
+    try (CacheStore _ = inUse()) {
       boolean onlyRepository =
           policy.requiresRepository()
               && wheel.repository().map(RepositoryOutcome::isTemporary).orElse(true);
@@ -327,15 +327,15 @@ final class ServeRun implements Jobs {
       }
       return result;
     } catch (AsamanException e) {
-      String why = Wording.oneLine(e.problem());
+      String why = ProblemFormatter.oneLine(e.problem());
       shown.warn(wheel.filename() + " was not verified: " + why);
       throw e;
     }
   }
 
   /// What is used from now on stays in the store until this is closed.
-  private Store inUse() {
-    return Store.open(service.store().root());
+  private CacheStore inUse() {
+    return CacheStore.open(service.store().root());
   }
 
   private DistributionFile file(Wheel wheel) {
@@ -348,31 +348,31 @@ final class ServeRun implements Jobs {
 
   @Override
   public Path build(Wheel source, Path folder) throws InterruptedException {
-    try (Store _ = inUse()) {
+    try (CacheStore _ = inUse()) {
       DistributionFile file = file(source);
       Digest content =
           listed.index().downloadKnown(ProjectName.of(source.project()), file, service.store());
       Path sdist = folder.resolve(file.filename());
-      Attempt.write(sdist, "", () -> service.store().place(content, sdist));
+      ExceptionTranslator.write(sdist, "", () -> service.store().place(content, sdist));
       SourceOptions what = new SourceOptions();
       what.sources = List.of(sdist);
       BuildRequest request =
           options
               .common
               .request(
-                  what, folder.resolve("wheels"), false, OutputLayout.WHEELS, Repair.NONE, servers)
+                  what, folder.resolve("wheels"), false, OutputLayout.WHEELS, WheelRepairSettings.NONE, servers)
               .withPython(listed.python().executable())
               .asOf(
-                  AsOf.choices(file.uploadTime(), Optional.empty(), listed.python(), Instant.now())
+                  ResolutionCutoff.choices(file.uploadTime(), Optional.empty(), listed.python(), Instant.now())
                       .getFirst());
       return switch (service.run(request, _ -> {}).outcomes().getFirst()) {
-        case Outcome.Published _ -> throw new IllegalStateException("only a source was asked for");
-        case Outcome.Wheel wheel -> {
+        case PackageOutcome.Published _ -> throw new IllegalStateException("only a source was asked for");
+        case PackageOutcome.Wheel wheel -> {
           String subject = source.project() + " " + source.version();
-          shown.on(new Event.Finished(subject, Event.Outcome.BUILT, "from source"));
+          shown.on(new ProgressEvent.Finished(subject, ProgressEvent.Outcome.BUILT, "from source"));
           yield wheel.file();
         }
-        case Outcome.Failed failed -> throw new AsamanException(failed.problem());
+        case PackageOutcome.Failed failed -> throw new AsamanException(failed.problem());
       };
     }
   }
@@ -382,7 +382,7 @@ final class ServeRun implements Jobs {
     if (!policy.requiresRepository()) {
       return Optional.empty();
     }
-    try (Store _ = inUse()) {
+    try (CacheStore _ = inUse()) {
       return Optional.of(
           verifier(servers)
               .compareSource(

@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.Help;
-import org.asaman.engine.service.request.BuildDeps;
-import org.asaman.engine.host.files.NamedFiles;
-import org.asaman.engine.host.files.Owners;
+import org.asaman.engine.service.request.BuildDepsMode;
+import org.asaman.engine.host.files.FileArguments;
+import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.applock.InputDiscovery;
 import org.asaman.formats.problem.AsamanException;
@@ -80,7 +80,7 @@ public final class SourceOptions {
       description =
           "Install build tools from wheels (binary, the default), or build them too (source, needs"
               + " asaman lock).")
-  BuildDeps buildDeps = BuildDeps.BINARY;
+  BuildDepsMode buildDeps = BuildDepsMode.BINARY;
 
   @Option(
       names = {"--no-isolation", "--no-build-isolation"},
@@ -101,7 +101,7 @@ public final class SourceOptions {
         .or(() -> locked ? Optional.of("--locked") : Optional.empty())
         .or(() -> bundle.map(_ -> "--bundle"))
         .or(() ->
-            buildDeps == BuildDeps.SOURCE ? Optional.of("--build-deps=source") : Optional.empty());
+            buildDeps == BuildDepsMode.SOURCE ? Optional.of("--build-deps=source") : Optional.empty());
   }
 
   /// All source distributions that are named, by themselves or by their folder.
@@ -109,7 +109,7 @@ public final class SourceOptions {
     Stream<Path> inside =
         directories.stream()
             .flatMap(folder ->
-                NamedFiles.inside(folder, SDIST, "holds no source distribution").stream());
+                FileArguments.inside(folder, SDIST, "holds no source distribution").stream());
     return Stream.concat(sources.stream(), inside).toList();
   }
 
@@ -129,7 +129,7 @@ public final class SourceOptions {
   List<String> defaults(boolean project) {
     int named = Stream.of(targets, requirements, sources, directories).mapToInt(List::size).sum();
     Path file = named == 0 && !project ? preferredInput().orElse(first()) : first();
-    Config settings = Owners.settings(file);
+    Config settings = FileOwnership.settings(file);
     return (named > 1 ? settings : settings.forInput(file)).options();
   }
 
@@ -210,7 +210,7 @@ public final class SourceOptions {
         option + " needs a lock file, and a source distribution has none",
         "name a requirements file");
     refuseIf(
-        !projects.isEmpty() && (bundle.isPresent() || buildDeps == BuildDeps.SOURCE),
+        !projects.isEmpty() && (bundle.isPresent() || buildDeps == BuildDepsMode.SOURCE),
         "--bundle and --build-deps=source are not for project folders",
         "name a requirements file");
     refuseIf(
@@ -218,7 +218,7 @@ public final class SourceOptions {
         option + " and --no-isolation cannot be combined",
         "use one of them");
     refuseIf(
-        buildDeps == BuildDeps.SOURCE && skipBuildDeps,
+        buildDeps == BuildDepsMode.SOURCE && skipBuildDeps,
         "--build-deps=source and --skip-build-deps cannot be combined",
         "use one of them");
     refuseIf(

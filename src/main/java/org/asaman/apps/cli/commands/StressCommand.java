@@ -12,17 +12,17 @@ import java.util.stream.Collectors;
 import org.asaman.apps.cli.terminal.Help;
 import org.asaman.apps.cli.terminal.ResultFiles;
 import org.asaman.apps.cli.terminal.VerdictReport;
-import org.asaman.engine.execution.sandbox.SandboxChoice;
+import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.OutputLayout;
-import org.asaman.engine.service.request.ServerChoice;
-import org.asaman.engine.source.sdist.BuildSystem;
+import org.asaman.engine.service.request.RemoteServerOptions;
+import org.asaman.engine.source.sdist.BuildSystemTable;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.evidence.EvidenceFolder;
 import org.asaman.proof.stress.Stress;
 import org.asaman.proof.stress.Variation;
@@ -87,12 +87,12 @@ public final class StressCommand extends ProgramCommand {
   public Integer call() throws InterruptedException {
     files.prepare(console);
     what.resolve(true);
-    boolean here = common.sandbox != SandboxChoice.NONE && remote.addresses.isEmpty();
+    boolean here = common.sandbox != SandboxKind.NONE && remote.addresses.isEmpty();
     naked |=
         here && vary.isEmpty() && !what.projects.stream().allMatch(StressCommand::isBuiltByAsaman);
     repair.checkUsage(false);
     refuseIf(
-        naked && common.sandbox == SandboxChoice.NONE,
+        naked && common.sandbox == SandboxKind.NONE,
         "--without-asaman needs a sandbox",
         "leave out --sandbox none");
     refuseIf(
@@ -120,14 +120,14 @@ public final class StressCommand extends ProgramCommand {
   /// A project is built as `asaman build --release` builds it, so the verdicts are about the files
   /// that get uploaded.
   private BuildRequest request() {
-    ServerChoice servers = remote.choice(console.environment());
+    RemoteServerOptions servers = remote.choice(console.environment());
     return what.isOneProject() && !what.noIsolation
         ? common.request(
             what, what.releaseFolder(), false, OutputLayout.RELEASE, repair.repair(), servers)
         : common.request(what, repair.repair(), servers);
   }
 
-  private static void sign(List<Verdict> verdicts, EvidenceFolder folder, Store store) {
+  private static void sign(List<Verdict> verdicts, EvidenceFolder folder, CacheStore store) {
     verdicts.stream()
         .filter(Verdict::isReproducible)
         .flatMap(verdict -> verdict.record().stream())
@@ -140,10 +140,10 @@ public final class StressCommand extends ProgramCommand {
   private static boolean isBuiltByAsaman(Path project) {
     Path file = project.resolve("pyproject.toml");
     return Files.isRegularFile(file)
-        && Table.read(file, 1L << 20, "")
+        && TomlTableReader.read(file, 1L << 20, "")
             .tableOrEmpty("build-system")
             .textIfAny("build-backend")
-            .filter(BuildSystem.OWN_BACKEND::equals)
+            .filter(BuildSystemTable.OWN_BACKEND::equals)
             .isPresent();
   }
 

@@ -15,16 +15,16 @@ import org.asaman.apps.cli.terminal.ChangeText;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.Help;
 import org.asaman.apps.cli.terminal.Progress;
-import org.asaman.engine.service.event.Event;
+import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.lock.file.LockKind;
-import org.asaman.engine.service.request.BuildDeps;
+import org.asaman.engine.lock.file.LockOptions;
+import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.engine.service.request.OutputLayout;
-import org.asaman.formats.applock.InstallPart;
-import org.asaman.formats.problem.Attempt;
-import org.asaman.formats.problem.Secrets;
-import org.asaman.formats.requirements.ShellWords;
+import org.asaman.formats.applock.InstallFilter;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.SecretRedactor;
+import org.asaman.formats.requirements.ShellTokenizer;
 import org.asaman.sync.Sync;
 import org.asaman.sync.SyncPreview;
 import org.asaman.sync.log.SyncChange;
@@ -122,7 +122,7 @@ public final class SyncCommand extends ProgramCommand {
       order = Help.RARE,
       description =
           "Install build tools from wheels (binary), or build them too (source). Default: as in your settings, else binary.")
-  Optional<BuildDeps> buildDeps = Optional.empty();
+  Optional<BuildDepsMode> buildDeps = Optional.empty();
 
   @Mixin PackageOptions packages = new PackageOptions();
   @Mixin ToolchainOption toolchain = new ToolchainOption();
@@ -152,7 +152,7 @@ public final class SyncCommand extends ProgramCommand {
         "--no-build cannot be combined with --fix or --upgrade",
         "leave it out");
     refuseIf(
-        noInstall && !part().equals(InstallPart.ALL),
+        noInstall && !part().equals(InstallFilter.ALL),
         "--no-dev, --no-install-project and --package choose what is installed, not what is built",
         "leave them out, or --no-install");
     if (dryRun) {
@@ -199,8 +199,8 @@ public final class SyncCommand extends ProgramCommand {
     return ExitCode.OK;
   }
 
-  private InstallPart part() {
-    return InstallPart.of(noDev, noProject, Set.copyOf(CommonOptions.projects(members)));
+  private InstallFilter part() {
+    return InstallFilter.of(noDev, noProject, Set.copyOf(CommonOptions.projects(members)));
   }
 
   private ProjectLayout find() {
@@ -225,7 +225,7 @@ public final class SyncCommand extends ProgramCommand {
                 repair.repair(),
                 remote.choice(console.environment())),
             upgrade.choice(buildDeps, List.of(), List.of()),
-            LockKind.PLAIN,
+            LockOptions.PLAIN,
             locked
                 ? SyncRequest.Mode.LOCKED
                 : fix ? SyncRequest.Mode.FIX : SyncRequest.Mode.DEFAULT,
@@ -244,13 +244,13 @@ public final class SyncCommand extends ProgramCommand {
             Stream.of("asaman"),
             spec.commandLine().getParseResult().originalArgs().stream()
                 .filter(word -> !defaults().contains(word))
-                .map(word -> ShellWords.quote(Secrets.hide(word))))
+                .map(word -> ShellTokenizer.quote(SecretRedactor.hide(word))))
         .toList();
   }
 
   static URI wheelhouse(String text) {
     URI address =
-        Attempt.parseArgument(
+        ExceptionTranslator.parseArgument(
             () -> IndexOptions.location(text),
             "--wheels-from: ",
             "name an index, a folder or an address");
@@ -258,25 +258,25 @@ public final class SyncCommand extends ProgramCommand {
     refuseIf(
         IndexOptions.path(address)
             .filter(path ->
-                !Secrets.hide(text).equals(text) || (text.contains("?") && Files.notExists(path)))
+                !SecretRedactor.hide(text).equals(text) || (text.contains("?") && Files.notExists(path)))
             .isPresent(),
         "--wheels-from: '"
-            + Secrets.hide(text).replaceFirst("\\?.*", "?TOKEN")
+            + SecretRedactor.hide(text).replaceFirst("\\?.*", "?TOKEN")
             + "' has a login or a query, but is no web address",
         "start it with https://");
     return address;
   }
 
   /// Hides the line of each finished wheel, as the list of changes names them at the end.
-  private void show(Event event, Progress progress) {
+  private void show(ProgressEvent event, Progress progress) {
     switch (event) {
-      case Event.Finished done
-          when (done.outcome() == Event.Outcome.FAILED && !fix)
-              || (common.verbose && done.outcome() != Event.Outcome.LOCKED) ->
-          progress.on(new Event.Finished(done.subject(), done.outcome(), ""));
-      case Event.Finished done -> progress.count(done);
-      case Event.Download _ when !common.verbose -> progress.count(event);
-      case Event.Remark _ when !common.verbose -> {}
+      case ProgressEvent.Finished done
+          when (done.outcome() == ProgressEvent.Outcome.FAILED && !fix)
+              || (common.verbose && done.outcome() != ProgressEvent.Outcome.LOCKED) ->
+          progress.on(new ProgressEvent.Finished(done.subject(), done.outcome(), ""));
+      case ProgressEvent.Finished done -> progress.count(done);
+      case ProgressEvent.Download _ when !common.verbose -> progress.count(event);
+      case ProgressEvent.Remark _ when !common.verbose -> {}
       default -> progress.on(event);
     }
   }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.lock.file.BundledLibraries;
-import org.asaman.engine.service.request.BuildDeps;
-import org.asaman.engine.service.request.LockChoice;
+import org.asaman.engine.service.request.BuildDepsMode;
+import org.asaman.engine.service.request.LockUpdateOptions;
 import picocli.CommandLine.Option;
 
 /// `--upgrade [NAME]`, for `asaman lock` and `asaman sync`.
@@ -44,9 +44,9 @@ final class UpgradeOption {
     }
   }
 
-  LockChoice choice(Optional<BuildDeps> from, List<String> seeds, List<String> binaries) {
+  LockUpdateOptions choice(Optional<BuildDepsMode> from, List<String> seeds, List<String> binaries) {
     boolean all = names.contains(ALL);
-    return new LockChoice(
+    return new LockUpdateOptions(
         from,
         CommonOptions.projects(seeds),
         CommonOptions.projects(binaries),

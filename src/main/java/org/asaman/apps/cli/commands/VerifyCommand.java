@@ -19,24 +19,24 @@ import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.Help;
 import org.asaman.apps.cli.terminal.Progress;
 import org.asaman.apps.cli.terminal.ResultFiles;
-import org.asaman.apps.cli.terminal.Version;
+import org.asaman.apps.cli.terminal.ProgramVersion;
 import org.asaman.apps.report.Report;
 import org.asaman.apps.report.WayForward;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.build.output.WheelFolder;
-import org.asaman.engine.service.request.ServerChoice;
+import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.engine.service.BuildService;
-import org.asaman.engine.host.files.Owners;
+import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.formats.config.Config;
-import org.asaman.formats.config.ResultWord;
+import org.asaman.formats.config.ResultLabel;
 import org.asaman.formats.config.TrustConfig;
-import org.asaman.formats.config.VerifySwitch;
+import org.asaman.formats.config.VerifyFlag;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PipedInput;
-import org.asaman.formats.requirements.ShellWords;
+import org.asaman.formats.requirements.ShellTokenizer;
 import org.asaman.proof.evidence.EvidenceFolder;
 import org.asaman.proof.input.Baseline;
 import org.asaman.proof.input.HostedWheels;
@@ -243,7 +243,7 @@ public class VerifyCommand extends ProgramCommand {
   /// Sync's table says nothing of published wheels.
   @Override
   public List<String> defaults() {
-    return Owners.settings(project().orElseThrow()).options();
+    return FileOwnership.settings(project().orElseThrow()).options();
   }
 
   @Override
@@ -283,15 +283,15 @@ public class VerifyCommand extends ProgramCommand {
     report.checkUsage(files);
     files.prepare(console);
     refuseIf(tries < 1, "--tries " + tries + " is too few", "use 1 or more");
-    Optional<ResultWord> required =
-        ResultWord.requirable().stream()
+    Optional<ResultLabel> required =
+        ResultLabel.requirable().stream()
             .filter(word -> require.equals(Optional.of(word.toString())))
             .findFirst();
     refuseIf(
         require.isPresent() && required.isEmpty(),
         "--require " + require.orElse("") + " is not a result",
-        ResultWord.requirable().stream()
-            .map(ResultWord::toString)
+        ResultLabel.requirable().stream()
+            .map(ResultLabel::toString)
             .collect(Collectors.joining(", ", "use ", "")));
     for (String file : requirements) {
       refuseIf(
@@ -318,7 +318,7 @@ public class VerifyCommand extends ProgramCommand {
       baseline.ifPresent(named::since);
     }
     Path project = named.files.isEmpty() ? usualSettings() : named.files.getFirst();
-    Config config = Owners.settingsToVerify(ProjectFiles.besideSettings(project));
+    Config config = FileOwnership.settingsToVerify(ProjectFiles.besideSettings(project));
     refuseIf(rebuild && noRebuild, "--rebuild and --no-rebuild cannot be combined", "use one");
     refuseIf(
         noRebuild && config.trust().isEmpty(),
@@ -329,7 +329,7 @@ public class VerifyCommand extends ProgramCommand {
     refuseIf(
         Stream.concat(named.files.stream(), synced().map(SyncOutputFolder::settings))
             .map(ProjectFiles::besideSettings)
-            .map(Owners::settingsToVerify)
+            .map(FileOwnership::settingsToVerify)
             .anyMatch(other -> !other.judgesLike(config)),
         "the files have different settings of what is good enough",
         "verify them one by one");
@@ -344,12 +344,12 @@ public class VerifyCommand extends ProgramCommand {
                 required,
                 config
                     .verify()
-                    .with(VerifySwitch.REPOSITORY, repository)
-                    .with(VerifySwitch.STRICT, strict)));
+                    .with(VerifyFlag.REPOSITORY, repository)
+                    .with(VerifyFlag.STRICT, strict)));
     VerifyOptions options =
         new VerifyOptions(
-            Version.text(),
-            common.request(named.files, ServerChoice.NONE),
+            ProgramVersion.text(),
+            common.request(named.files, RemoteServerOptions.NONE),
             selection.of(named.files, true),
             kind.orElse(HostedWheels.Kind.BEST),
             quick,
@@ -383,7 +383,7 @@ public class VerifyCommand extends ProgramCommand {
                     .ifPresent(layout ->
                         progress.note(
                             "this checks the published wheels; to check your own, run asaman verify "
-                                + ShellWords.quote(layout.output())));
+                                + ShellTokenizer.quote(layout.output())));
               }
               SyncedResults synced =
                   new ProjectVerifier(service, options, baseline, progress).run(generated(), named);

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ResultFiles;
-import org.asaman.apps.cli.terminal.Version;
+import org.asaman.apps.cli.terminal.ProgramVersion;
 import org.asaman.apps.report.Report;
 import org.asaman.apps.report.VerifyJson;
 import org.asaman.apps.report.VerifyMarkdown;
@@ -51,14 +51,14 @@ final class VerifyOutput {
       case TEXT -> {}
       case JSON -> {
         if (!files.printsJson()) {
-          console.json(VerifyJson.of(Version.text(), report));
+          console.json(VerifyJson.of(ProgramVersion.text(), report));
         }
       }
       case MARKDOWN -> console.document(VerifyMarkdown.of(report));
-      case SARIF -> console.json(VerifySarif.of(Version.text(), report, Path.of("")));
+      case SARIF -> console.json(VerifySarif.of(ProgramVersion.text(), report, Path.of("")));
     }
     if (files.json.isPresent() || files.html.isPresent()) {
-      files.write(console, VerifyJson.of(Version.text(), report));
+      files.write(console, VerifyJson.of(ProgramVersion.text(), report));
     }
   }
 }

@@ -13,7 +13,7 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.BuildTag;
-import org.asaman.formats.wheel.Tag;
+import org.asaman.formats.wheel.WheelTag;
 import org.asaman.formats.wheel.WheelName;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.json.JsonWriteFeature;
@@ -106,7 +106,7 @@ public final class LegacyPep440 {
     out.put("name", wheel.name().value());
     out.put("version", wheel.version().toString());
     out.put("build", wheel.build().map(BuildTag::toString).orElse(""));
-    out.set("tags", json.valueToTree(wheel.tags().stream().map(Tag::toString).toList()));
+    out.set("tags", json.valueToTree(wheel.tags().stream().map(WheelTag::toString).toList()));
     return out;
   }
 }

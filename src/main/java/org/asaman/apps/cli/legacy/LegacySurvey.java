@@ -13,17 +13,17 @@ import java.util.Optional;
 import java.util.Set;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.ResultFiles;
-import org.asaman.apps.cli.terminal.Version;
+import org.asaman.apps.cli.terminal.ProgramVersion;
 import org.asaman.apps.report.Page;
 import org.asaman.apps.report.Report;
 import org.asaman.apps.report.VerifyJson;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.service.request.ServerChoice;
+import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.requirements.Origin;
+import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.input.HostedWheels;
@@ -93,7 +93,7 @@ final class LegacySurvey extends LegacyVerification {
     }
     Report empty = Report.of(new Verification(List.of(), Coverage.NONE));
     ObjectNode report =
-        (ObjectNode) JsonMapper.shared().readTree(VerifyJson.of(Version.text(), empty));
+        (ObjectNode) JsonMapper.shared().readTree(VerifyJson.of(ProgramVersion.text(), empty));
     if (!plan.wheels().isEmpty()) {
       Verified verified = verify(arguments, output.resolve("recipes"));
       if (verified.report().isEmpty()) {
@@ -125,7 +125,7 @@ final class LegacySurvey extends LegacyVerification {
     } catch (IOException e) {
       throw AsamanException.unreadable(list, e);
     } catch (IllegalArgumentException e) {
-      throw new Origin(list.toString(), number)
+      throw new LineLocation(list.toString(), number)
           .refuse(String.valueOf(e.getMessage()), "write one project name on each line");
     }
     refuseIf(names.isEmpty(), list + " names no project", "write one on each line");
@@ -146,14 +146,14 @@ final class LegacySurvey extends LegacyVerification {
     } catch (IOException e) {
       throw AsamanException.badFile(output, "cannot be made", e, "name another --output");
     }
-    BuildRequest request = common.request(List.of(), ServerChoice.NONE);
+    BuildRequest request = common.request(List.of(), RemoteServerOptions.NONE);
     Plan plan =
         engine(common, (service, progress) -> choose(names, key, service.index(request, progress)));
     ResultFiles.write(file, JsonMapper.shared().writeValueAsString(plan) + "\n", "--output");
     return plan;
   }
 
-  private Plan choose(List<ProjectName> names, String key, PackageIndex index) {
+  private Plan choose(List<ProjectName> names, String key, IndexClient index) {
     List<String> wheels = new ArrayList<>();
     List<Skipped> skipped = new ArrayList<>();
     for (ProjectName name : names) {
@@ -170,7 +170,7 @@ final class LegacySurvey extends LegacyVerification {
     return new Plan("asaman/survey-plan/1", key, wheels, skipped);
   }
 
-  private Optional<Release> newest(ProjectName name, PackageIndex index) {
+  private Optional<Release> newest(ProjectName name, IndexClient index) {
     List<DistributionFile> files =
         index.project(name).stream()
             .flatMap(project -> project.files().stream())

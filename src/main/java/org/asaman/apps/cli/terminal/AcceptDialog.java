@@ -13,11 +13,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.report.Report;
 import org.asaman.apps.report.VerifyText;
-import org.asaman.formats.config.Accepted;
+import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.PathPattern;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.policy.Acceptance;
@@ -52,7 +52,7 @@ public final class AcceptDialog {
                   open));
     }
 
-    public List<Accepted> accept(String reason) {
+    public List<AcceptedFinding> accept(String reason) {
       return open.stream().map(one -> one.accept(name, reason)).toList();
     }
 
@@ -70,17 +70,17 @@ public final class AcceptDialog {
   /// Returns all decisions.
   ///
   /// @param keep gets those of each answer at once
-  public List<Accepted> ask(List<Question> questions, Consumer<List<Accepted>> keep) {
-    List<Accepted> all = new ArrayList<>();
+  public List<AcceptedFinding> ask(List<Question> questions, Consumer<List<AcceptedFinding>> keep) {
+    List<AcceptedFinding> all = new ArrayList<>();
     List<Question> left = new ArrayList<>(questions);
     while (!left.isEmpty() && !ended) {
       Question next = left.removeFirst();
-      List<Accepted> answer =
+      List<AcceptedFinding> answer =
           ask(
               next,
               (questions.size() - left.size()) + " of " + questions.size(),
               left.stream().filter(other -> other.kind().equals(next.kind())).toList());
-      Set<ProjectName> answered = answer.stream().map(Accepted::name).collect(Collectors.toSet());
+      Set<ProjectName> answered = answer.stream().map(AcceptedFinding::name).collect(Collectors.toSet());
       left.removeIf(other -> answered.contains(other.name()));
       keep.accept(answer);
       all.addAll(answer);
@@ -88,10 +88,10 @@ public final class AcceptDialog {
     return all;
   }
 
-  private List<Accepted> ask(Question question, String place, List<Question> alike) {
+  private List<AcceptedFinding> ask(Question question, String place, List<Question> alike) {
     ProjectName name = question.name();
     List<Objection> open = new ArrayList<>(question.open());
-    List<Accepted> decided = new ArrayList<>();
+    List<AcceptedFinding> decided = new ArrayList<>();
     console.note("");
     show(question, false);
     while (!open.isEmpty() && !ended) {
@@ -102,7 +102,7 @@ public final class AcceptDialog {
                   .formatted(
                       place,
                       name,
-                      Wording.count(open.size(), "finding"),
+                      ProblemFormatter.count(open.size(), "finding"),
                       pattern.isPresent() ? "accept a [p]attern, " : "",
                       alike.isEmpty()
                           ? ""
@@ -126,9 +126,9 @@ public final class AcceptDialog {
   }
 
   /// Shows the other packages, and asks for one reason. With a reason, nothing stays open.
-  private List<Accepted> accept(ProjectName name, List<Objection> open, List<Question> others) {
+  private List<AcceptedFinding> accept(ProjectName name, List<Objection> open, List<Question> others) {
     others.forEach(other -> show(other, false));
-    List<Accepted> decided = new ArrayList<>();
+    List<AcceptedFinding> decided = new ArrayList<>();
     reason()
         .ifPresent(reason -> {
           open.forEach(one -> decided.add(one.accept(name, reason)));
@@ -143,7 +143,7 @@ public final class AcceptDialog {
     return open.stream()
         .filter(Objection::allowsPattern)
         .flatMap(one ->
-            one.subject() instanceof Accepted.File(String path, String sha256, String source)
+            one.subject() instanceof AcceptedFinding.File(String path, String sha256, String source)
                     && !sha256.isEmpty()
                 ? Stream.of(
                     source.isEmpty() && path.matches(".*/[^/]+\\.[^/]+")
@@ -154,7 +154,7 @@ public final class AcceptDialog {
   }
 
   /// Takes what the pattern covers off the list.
-  private List<Accepted> pattern(ProjectName name, String offer, List<Objection> open) {
+  private List<AcceptedFinding> pattern(ProjectName name, String offer, List<Objection> open) {
     console.note(
         "A pattern accepts ANY content at these paths, in every later release too. * stands for a part of a name, ** for folders.");
     String text = read("Pattern [" + offer + "]: ");
@@ -162,7 +162,7 @@ public final class AcceptDialog {
       PathPattern pattern = new PathPattern(text.isEmpty() ? offer : text);
       List<Objection> covered = open.stream().filter(one -> one.matches(pattern)).toList();
       console.note(
-          "It covers " + covered.size() + " of " + Wording.count(open.size(), "finding") + ".");
+          "It covers " + covered.size() + " of " + ProblemFormatter.count(open.size(), "finding") + ".");
       Optional<String> reason = covered.isEmpty() || ended ? Optional.empty() : reason();
       if (reason.isEmpty()) {
         return List.of();
@@ -171,7 +171,7 @@ public final class AcceptDialog {
       return covered.stream()
           .map(Objection::check)
           .distinct()
-          .map(check -> new Accepted(name, check, new Accepted.Paths(pattern), "", reason.get()))
+          .map(check -> new AcceptedFinding(name, check, new AcceptedFinding.Paths(pattern), "", reason.get()))
           .toList();
     } catch (IllegalArgumentException e) {
       console.note(String.valueOf(e.getMessage()));

@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.apps.report.ReportJson;
-import org.asaman.engine.build.loadtest.LoadResult;
+import org.asaman.engine.build.loadtest.LoadTestResult;
 import org.asaman.engine.build.output.BuildResult;
-import org.asaman.engine.build.scheduler.Outcome;
+import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 
 /// What a run of builds came to: the problems, a table, and the same as JSON.
@@ -25,7 +25,7 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
   public int of(BuildResult result) {
     List<Problem> problems =
         result.outcomes().stream()
-            .flatMap(o -> o instanceof Outcome.Failed f ? Stream.of(f.problem()) : Stream.empty())
+            .flatMap(o -> o instanceof PackageOutcome.Failed f ? Stream.of(f.problem()) : Stream.empty())
             .distinct()
             .toList();
     problems.forEach(problem -> console.problem(problem));
@@ -42,26 +42,26 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
     return problems.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  private void summarize(List<Outcome> outcomes) {
+  private void summarize(List<PackageOutcome> outcomes) {
     outcomes.stream()
         .flatMap(one ->
             switch (one) {
-              case Outcome.Wheel wheel ->
+              case PackageOutcome.Wheel wheel ->
                   lacks(wheel)
                       .map(paths ->
                           wheel.subject()
                               + " lacks files of its published wheel: "
-                              + Wording.some(paths, 3))
+                              + ProblemFormatter.some(paths, 3))
                       .stream();
-              case Outcome.Published wheel ->
+              case PackageOutcome.Published wheel ->
                   Stream.of(wheel.subject() + " is the published wheel, not built from source");
-              case Outcome.Failed _ -> Stream.empty();
+              case PackageOutcome.Failed _ -> Stream.empty();
             })
         .distinct()
         .forEach(console::line);
   }
 
-  private static Optional<List<String>> lacks(Outcome.Wheel wheel) {
+  private static Optional<List<String>> lacks(PackageOutcome.Wheel wheel) {
     return wheel.checks().lacks().filter(paths -> !paths.isEmpty());
   }
 
@@ -78,9 +78,9 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
     console.table(rows);
   }
 
-  private static List<String> row(String python, Outcome outcome) {
+  private static List<String> row(String python, PackageOutcome outcome) {
     return switch (outcome) {
-      case Outcome.Wheel wheel ->
+      case PackageOutcome.Wheel wheel ->
           List.of(
               python,
               wheel.name(),
@@ -90,7 +90,7 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
               LiveProgress.time(wheel.time().toNanos()),
               (wheel.cached() ? "cached" : "built")
                   + lacks(wheel)
-                      .map(paths -> ", lacks " + Wording.count(paths.size(), "file"))
+                      .map(paths -> ", lacks " + ProblemFormatter.count(paths.size(), "file"))
                       .orElse("")
                   + wheel
                       .checks()
@@ -102,7 +102,7 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
                             case FAILS -> ", does not load";
                           })
                       .orElse(""));
-      case Outcome.Published(Release release, Path file, Digest digest, Duration time) ->
+      case PackageOutcome.Published(Release release, Path file, Digest digest, Duration time) ->
           List.of(
               python,
               release.name().value(),
@@ -111,7 +111,7 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
               digest.hash().substring(0, 12),
               LiveProgress.time(time.toNanos()),
               "published");
-      case Outcome.Failed failed -> {
+      case PackageOutcome.Failed failed -> {
         String[] words = failed.subject().split(" ", 2);
         yield List.of(
             python,
@@ -136,10 +136,10 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
     ResultFiles.writeJson(console, file, ReportJson.text(document));
   }
 
-  private static Map<String, Object> entry(BuildResult.Python run, Outcome outcome) {
+  private static Map<String, Object> entry(BuildResult.Python run, PackageOutcome outcome) {
     Map<String, Object> entry = new LinkedHashMap<>();
     switch (outcome) {
-      case Outcome.Wheel wheel -> {
+      case PackageOutcome.Wheel wheel -> {
         entry.put("name", wheel.name());
         entry.put("version", wheel.version());
         entry.put("result", wheel.cached() ? "cached" : "built");
@@ -149,16 +149,16 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
         entry.put("copied", wheel.checks().copied());
         wheel.checks().load().ifPresent(load -> describe(entry, load));
       }
-      case Outcome.Published wheel -> {
+      case PackageOutcome.Published wheel -> {
         entry.put("name", wheel.release().name().value());
         entry.put("version", wheel.release().version().toString());
         entry.put("result", "published");
         describe(entry, wheel.file(), wheel.digest());
       }
-      case Outcome.Failed failed -> {
+      case PackageOutcome.Failed failed -> {
         entry.put("subject", failed.subject());
         entry.put("result", "failed");
-        entry.put("problem", Wording.lines(failed.problem()));
+        entry.put("problem", ProblemFormatter.lines(failed.problem()));
         failed.load().ifPresent(load -> describe(entry, load));
       }
     }
@@ -173,7 +173,7 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
     entry.put("size", digest.size());
   }
 
-  private static void describe(Map<String, Object> entry, LoadResult load) {
+  private static void describe(Map<String, Object> entry, LoadTestResult load) {
     entry.put(
         "load",
         new TreeMap<>(

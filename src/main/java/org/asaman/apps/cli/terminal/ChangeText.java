@@ -11,8 +11,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.lock.file.LockChanges;
-import org.asaman.formats.problem.Wording;
+import org.asaman.engine.lock.file.BuildLockDiff;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlEdit;
@@ -53,7 +53,7 @@ public final class ChangeText {
           Stream.concat(
               Stream.of("wrote to " + chosen.settings()),
               lines(chosen).stream().map("   "::concat));
-      case SyncChange.Locked(Path file, LockChanges lock) ->
+      case SyncChange.Locked(Path file, BuildLockDiff lock) ->
           Stream.concat(
               section("wrote " + file, lock.removed(), finished ? lock.added() : Set.of(), listed),
               pins(lock));
@@ -96,7 +96,7 @@ public final class ChangeText {
                     "warning: git ignores %s; to commit that, change %s%s"
                         .formatted(
                             names(ignored.paths()),
-                            Wording.some(ignored.rules(), 3),
+                            ProblemFormatter.some(ignored.rules(), 3),
                             ignored.paths().stream().allMatch(Files::isDirectory)
                                 ? ", or keep your wheels elsewhere and set wheels-from"
                                 : "")))
@@ -130,7 +130,7 @@ public final class ChangeText {
     plan.verifiedFile().ifPresent(file -> lines.add("would write " + file));
     lines.add(
         "would keep the wheels of "
-            + Wording.count(plan.keep().size(), "package")
+            + ProblemFormatter.count(plan.keep().size(), "package")
             + plan.environment().map(folder -> ", and bring " + folder + " up to date").orElse(""));
     return lines;
   }
@@ -142,19 +142,19 @@ public final class ChangeText {
     }
   }
 
-  public static List<String> of(LockChanges changes) {
+  public static List<String> of(BuildLockDiff changes) {
     return Stream.concat(of(changes.removed(), changes.added()).stream(), pins(changes)).toList();
   }
 
   /// Lists each bundled library and each setting, and then all build tools in one line.
-  private static Stream<String> pins(LockChanges changes) {
+  private static Stream<String> pins(BuildLockDiff changes) {
     List<String> lines = new ArrayList<>();
     List<String> tools = new ArrayList<>();
     SortedSet<ProjectName> users = new TreeSet<>();
     boolean shared = false;
     for (var change : changes.pins().entrySet()) {
-      LockChanges.Pin pin = change.getKey();
-      if (pin.kind() == LockChanges.Kind.LIBRARY || pin.kind() == LockChanges.Kind.SETTING) {
+      BuildLockDiff.Pin pin = change.getKey();
+      if (pin.kind() == BuildLockDiff.Kind.LIBRARY || pin.kind() == BuildLockDiff.Kind.SETTING) {
         lines.add(pin(pin) + users(change.getValue()));
       } else {
         tools.add(pin.name().equals("python") ? 0 : tools.size(), pin(pin).strip());
@@ -165,9 +165,9 @@ public final class ChangeText {
     if (!tools.isEmpty()) {
       lines.add(
           "   build tools"
-              + users(new LockChanges.Users(users, shared))
+              + users(new BuildLockDiff.Users(users, shared))
               + ": "
-              + Wording.some(tools, MOST_TOOLS));
+              + ProblemFormatter.some(tools, MOST_TOOLS));
     }
     return lines.stream();
   }
@@ -181,7 +181,7 @@ public final class ChangeText {
         .toList();
   }
 
-  private static String pin(LockChanges.Pin pin) {
+  private static String pin(BuildLockDiff.Pin pin) {
     return pin.before().isEmpty()
         ? " + " + pin.name() + " " + pin.after()
         : pin.after().isEmpty()
@@ -189,12 +189,12 @@ public final class ChangeText {
             : "   " + pin.name() + " " + pin.before() + " -> " + pin.after();
   }
 
-  private static String users(LockChanges.Users users) {
+  private static String users(BuildLockDiff.Users users) {
     if (users.shared()) {
       return " in all builds";
     }
     String names =
-        Wording.some(users.names().stream().map(ProjectName::value).toList(), MOST_NAMED);
+        ProblemFormatter.some(users.names().stream().map(ProjectName::value).toList(), MOST_NAMED);
     return names.isEmpty() ? "" : " in " + names;
   }
 }

@@ -11,9 +11,9 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.asaman.apps.report.ReportJson;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.formats.problem.Printable;
+import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.snapshot.TrackedEnvironment;
 import org.jline.terminal.impl.ffm.FfmTerminalProvider;
 import org.jline.terminal.spi.SystemStream;
@@ -69,7 +69,7 @@ public final class Console {
   /// A line without what a terminal or a CI system would obey.
   static String printable(String line) {
     return COMMAND
-        .matcher(Printable.of(line))
+        .matcher(PrintableText.of(line))
         .replaceAll(found -> found.group(1) == null ? "\\\\u0023" : found.group(1) + "\\\\u003a");
   }
 
@@ -181,7 +181,7 @@ public final class Console {
   }
 
   private List<String> wrapped(String text, SystemStream stream) {
-    return Wrapping.prose(Printable.of(text), text.length() > NARROWEST ? width(stream) : 0);
+    return Wrapping.prose(PrintableText.of(text), text.length() > NARROWEST ? width(stream) : 0);
   }
 
   /// 0 unless the stream is a terminal.
@@ -210,7 +210,7 @@ public final class Console {
       case Problem.Several several -> several.problems().forEach(this::problem);
       case Problem.Unfinished run -> {
         run.problems().forEach(this::problem);
-        List<String> lines = Wording.lines(run);
+        List<String> lines = ProblemFormatter.lines(run);
         note("error: " + lines.getFirst());
         lines.stream().skip(1).forEach(this::note);
         if (!run.command().isEmpty()) {
@@ -219,7 +219,7 @@ public final class Console {
         }
       }
       default -> {
-        List<String> lines = Wording.lines(problem);
+        List<String> lines = ProblemFormatter.lines(problem);
         note("error: " + lines.getFirst());
         // Other lines than those of a log may be settings to copy.
         lines.stream()

@@ -1,6 +1,6 @@
 package org.asaman.apps.cli.terminal;
 
-import static org.asaman.formats.requirements.ShellWords.quote;
+import static org.asaman.formats.requirements.ShellTokenizer.quote;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,15 +14,15 @@ import org.asaman.engine.build.output.BuildResult;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.formats.applock.InputReader;
+import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.applock.ShellContext;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.requirements.ShellWords;
-import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.ShellTokenizer;
+import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.sync.verified.OutputFormat;
 
@@ -57,7 +57,7 @@ public record InstallText(
     List<String> direct =
         result.inputs().stream()
             .flatMap(input -> input.lines().stream())
-            .filter(line -> !(line.target() instanceof Target.Named))
+            .filter(line -> !(line.target() instanceof RequirementTarget.Named))
             .flatMap(line -> line.project().stream())
             .map(ProjectName::value)
             .distinct()
@@ -65,7 +65,7 @@ public record InstallText(
     if (!direct.isEmpty() && installer() != PackageManager.PIP) {
       lines.add(
           "Your installer would replace "
-              + Wording.some(direct, 5)
+              + ProblemFormatter.some(direct, 5)
               + ", which your lock takes from no index"
               + (installer() == PackageManager.UV
                   ? "; use uv run --no-sync, or set UV_NO_SYNC=1."
@@ -85,7 +85,7 @@ public record InstallText(
     }
     words.addAll(request.packages().selection().options());
     words.add(file);
-    return words.stream().map(ShellWords::quote).collect(Collectors.joining(" "));
+    return words.stream().map(ShellTokenizer::quote).collect(Collectors.joining(" "));
   }
 
   private List<String> install() {
@@ -98,7 +98,7 @@ public record InstallText(
                 .map(file -> " -r " + quote(OutputFormat.REQUIREMENTS.beside(file)))
                 .collect(Collectors.joining())
             + " --force-reinstall"
-            + (InputReader.isLock(request.requirements().getFirst()) ? " --no-deps" : "");
+            + (DependencyFileReader.isLock(request.requirements().getFirst()) ? " --no-deps" : "");
     return installer().format().pipCommands(shell(), options);
   }
 

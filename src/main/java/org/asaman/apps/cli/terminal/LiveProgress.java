@@ -13,8 +13,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.Event;
-import org.asaman.engine.service.event.Event.Outcome;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressEvent.Outcome;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jline.utils.AttributedString;
@@ -78,24 +78,24 @@ final class LiveProgress implements Progress {
   }
 
   @Override
-  public void on(Event event) {
+  public void on(ProgressEvent event) {
     take(event, true);
   }
 
   @Override
-  public void count(Event event) {
-    take(event, !(event instanceof Event.Finished));
+  public void count(ProgressEvent event) {
+    take(event, !(event instanceof ProgressEvent.Finished));
   }
 
-  private synchronized void take(Event event, boolean shown) {
+  private synchronized void take(ProgressEvent event, boolean shown) {
     work.on(event);
     AttributedStyle style = AttributedStyle.DEFAULT;
     switch (event) {
-      case Event.Planned plan -> {
+      case ProgressEvent.Planned plan -> {
         planned = plan.subjects();
         ended.clear();
       }
-      case Event.Finished(_, Outcome outcome, _) -> {
+      case ProgressEvent.Finished(_, Outcome outcome, _) -> {
         ended.merge(outcome, 1, Integer::sum);
         switch (outcome) {
           case BUILT, LOCKED, FETCHED, REPRODUCIBLE -> {
@@ -107,32 +107,32 @@ final class LiveProgress implements Progress {
           case DIFFERENT, FAILED -> style = style.bold().foreground(AttributedStyle.RED);
         }
       }
-      case Event.Remark(Event message) -> {
+      case ProgressEvent.Remark(ProgressEvent message) -> {
         take(message, shown);
         return;
       }
-      case Event.Warning _ -> style = style.foreground(AttributedStyle.YELLOW);
-      case Event.Stage(String what) -> {
+      case ProgressEvent.Warning _ -> style = style.foreground(AttributedStyle.YELLOW);
+      case ProgressEvent.Stage(String what) -> {
         stage = what;
         planned = 0;
         ended.clear();
       }
-      case Event.Download _,
-          Event.Phase _,
-          Event.Step _,
-          Event.Expected _,
-          Event.Waiting _,
-          Event.Note _,
-          Event.Overview _,
-          Event.LongBuild _,
-          Event.Detail _,
-          Event.Provisional _,
-          Event.Replaced _ -> {}
+      case ProgressEvent.Download _,
+          ProgressEvent.Phase _,
+          ProgressEvent.Step _,
+          ProgressEvent.Expected _,
+          ProgressEvent.Waiting _,
+          ProgressEvent.Note _,
+          ProgressEvent.Overview _,
+          ProgressEvent.LongBuild _,
+          ProgressEvent.Detail _,
+          ProgressEvent.Provisional _,
+          ProgressEvent.Replaced _ -> {}
     }
     String line = Console.printable(Progress.line(event, verbose));
-    if (shown && !line.isEmpty() && !(event instanceof Event.Download)) {
+    if (shown && !line.isEmpty() && !(event instanceof ProgressEvent.Download)) {
       print(
-          event instanceof Event.Detail
+          event instanceof ProgressEvent.Detail
               ? line
               : String.join(System.lineSeparator(), Wrapping.prose(line, terminal.getWidth())),
           style);

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.asaman.engine.service.event.Event;
+import org.asaman.engine.service.event.ProgressEvent;
 
 /// Progress where there is no terminal: a line for each thing that is done, and one each minute for
 /// each long build. With `verbose`, each phase gets a line too.
@@ -27,7 +27,7 @@ final class PlainProgress implements Progress {
   }
 
   @Override
-  public synchronized void on(Event event) {
+  public synchronized void on(ProgressEvent event) {
     work.on(event);
     String line = Progress.line(event, verbose);
     if (!line.isEmpty()) {
@@ -36,8 +36,8 @@ final class PlainProgress implements Progress {
   }
 
   @Override
-  public synchronized void count(Event event) {
-    if (event instanceof Event.Finished || event instanceof Event.Download) {
+  public synchronized void count(ProgressEvent event) {
+    if (event instanceof ProgressEvent.Finished || event instanceof ProgressEvent.Download) {
       work.on(event);
     } else {
       on(event);

@@ -1,18 +1,18 @@
 package org.asaman.apps.cli.terminal;
 
-import org.asaman.engine.service.event.Event;
-import org.asaman.engine.service.event.Listener;
-import org.asaman.formats.problem.Wording;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.formats.problem.ProblemFormatter;
 
 /// Shows events while a command runs; closing it leaves the screen as lines only.
-public interface Progress extends Listener, AutoCloseable {
+public interface Progress extends ProgressListener, AutoCloseable {
 
   @Override
   default void close() {}
 
   /// The same without a line for each thing that is done or downloaded.
-  default void count(Event event) {
-    if (!(event instanceof Event.Finished || event instanceof Event.Download)) {
+  default void count(ProgressEvent event) {
+    if (!(event instanceof ProgressEvent.Finished || event instanceof ProgressEvent.Download)) {
       on(event);
     }
   }
@@ -33,25 +33,25 @@ public interface Progress extends Listener, AutoCloseable {
   }
 
   /// The one-line form of an event that stays on the screen; empty for those that only move a row.
-  static String line(Event event, boolean verbose) {
+  static String line(ProgressEvent event, boolean verbose) {
     return switch (event) {
-      case Event.Planned _,
-          Event.Provisional _,
-          Event.Waiting _,
-          Event.Stage _,
-          Event.Step _,
-          Event.Expected _,
-          Event.LongBuild _ ->
+      case ProgressEvent.Planned _,
+          ProgressEvent.Provisional _,
+          ProgressEvent.Waiting _,
+          ProgressEvent.Stage _,
+          ProgressEvent.Step _,
+          ProgressEvent.Expected _,
+          ProgressEvent.LongBuild _ ->
           "";
-      case Event.Overview(String text) -> text;
-      case Event.Remark(Event message) -> line(message, verbose);
-      case Event.Download(String file, long received, long size) ->
+      case ProgressEvent.Overview(String text) -> text;
+      case ProgressEvent.Remark(ProgressEvent message) -> line(message, verbose);
+      case ProgressEvent.Download(String file, long received, long size) ->
           received == 0 && (verbose || size >= 10_000_000)
-              ? "note: downloading " + file + " (" + Wording.megabytes(size) + ")"
+              ? "note: downloading " + file + " (" + ProblemFormatter.megabytes(size) + ")"
               : "";
-      case Event.Detail(String text) -> "  " + text;
-      case Event.Phase phase -> verbose ? phase.phase() + "  " + phase.subject() : "";
-      case Event.Finished finished ->
+      case ProgressEvent.Detail(String text) -> "  " + text;
+      case ProgressEvent.Phase phase -> verbose ? phase.phase() + "  " + phase.subject() : "";
+      case ProgressEvent.Finished finished ->
           switch (finished.outcome()) {
             case BUILT -> ("built   " + finished.subject() + "  " + finished.detail()).strip();
             case CACHED -> ("cached  " + finished.subject() + "  " + finished.detail()).strip();
@@ -61,16 +61,16 @@ public interface Progress extends Listener, AutoCloseable {
             case DIFFERENT -> ("differs " + finished.subject() + "  " + finished.detail()).strip();
             case FAILED -> word(finished, "failed") + finished.subject();
           };
-      case Event.Note note -> "note: " + note.text();
-      case Event.Replaced(String fileName) ->
+      case ProgressEvent.Note note -> "note: " + note.text();
+      case ProgressEvent.Replaced(String fileName) ->
           "note: "
               + fileName
               + " had different content, such as from other pins or another Python; it is replaced";
-      case Event.Warning warning -> "warning: " + warning.text();
+      case ProgressEvent.Warning warning -> "warning: " + warning.text();
     };
   }
 
-  private static String word(Event.Finished finished, String usual) {
+  private static String word(ProgressEvent.Finished finished, String usual) {
     return String.format("%-7s ", finished.detail().isEmpty() ? usual : finished.detail());
   }
 }

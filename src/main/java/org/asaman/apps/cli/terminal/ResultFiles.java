@@ -6,8 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.asaman.apps.report.Page;
-import org.asaman.engine.host.files.WholeFile;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.engine.host.files.AtomicFile;
+import org.asaman.formats.problem.ExceptionTranslator;
 import picocli.CommandLine.Option;
 
 /// The files that a command leaves its result in, beside what it prints.
@@ -31,10 +31,10 @@ public final class ResultFiles {
 
   /// Writes the file that `option` names.
   public static void write(Path file, String text, String option) {
-    Attempt.write(
+    ExceptionTranslator.write(
         file,
         "name another " + option,
-        () -> WholeFile.write(file, out -> out.write(text.getBytes(StandardCharsets.UTF_8))));
+        () -> AtomicFile.write(file, out -> out.write(text.getBytes(StandardCharsets.UTF_8))));
   }
 
   public boolean printsJson() {

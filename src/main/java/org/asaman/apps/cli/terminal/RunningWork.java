@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
-import org.asaman.engine.service.event.Event;
-import org.asaman.formats.problem.Wording;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.formats.problem.ProblemFormatter;
 
 /// The builds and downloads that are running, each with its phase, its step and its time.
 final class RunningWork {
@@ -26,7 +26,7 @@ final class RunningWork {
   }
 
   /// A step of a build, and when it was first seen.
-  private record Sighting(Event.Step step, long time) {}
+  private record Sighting(ProgressEvent.Step step, long time) {}
 
   final class Row {
     final String subject;
@@ -72,7 +72,7 @@ final class RunningWork {
       if (first.isEmpty() || latest.isEmpty() || latest.get().step().total().isEmpty()) {
         return OptionalLong.empty();
       }
-      Event.Step step = latest.get().step();
+      ProgressEvent.Step step = latest.get().step();
       int steps = step.done() - first.get().step().done();
       long spent = latest.get().time() - first.get().time();
       return steps * LEAST_SHARE < step.total().getAsInt() || spent < LEAST_TIME.toNanos()
@@ -88,8 +88,8 @@ final class RunningWork {
       expectedEnd = OptionalLong.empty();
     }
 
-    private void reach(Event.Step step) {
-      Optional<Event.Step> before = latest.map(Sighting::step);
+    private void reach(ProgressEvent.Step step) {
+      Optional<ProgressEvent.Step> before = latest.map(Sighting::step);
       if (!before.equals(Optional.of(step))) {
         latest = Optional.of(new Sighting(step, clock.getAsLong()));
         // A lower count or another total belongs to the next tool of the build.
@@ -102,17 +102,17 @@ final class RunningWork {
     }
   }
 
-  void on(Event event) {
+  void on(ProgressEvent event) {
     switch (event) {
-      case Event.Download(String file, long received, long size) ->
-          row(file).enter(received / 1_000_000 + " of " + Wording.megabytes(size));
-      case Event.Phase(String subject, String phase) -> row(subject).enter(phase);
-      case Event.Step step -> row(step.subject()).reach(step);
-      case Event.Expected(String subject, Duration time) ->
+      case ProgressEvent.Download(String file, long received, long size) ->
+          row(file).enter(received / 1_000_000 + " of " + ProblemFormatter.megabytes(size));
+      case ProgressEvent.Phase(String subject, String phase) -> row(subject).enter(phase);
+      case ProgressEvent.Step step -> row(step.subject()).reach(step);
+      case ProgressEvent.Expected(String subject, Duration time) ->
           row(subject).expectedEnd = OptionalLong.of(clock.getAsLong() + time.toNanos());
-      case Event.Waiting waiting -> rows.remove(waiting.subject());
-      case Event.Finished finished -> rows.remove(finished.subject());
-      case Event.Stage _ -> rows.clear();
+      case ProgressEvent.Waiting waiting -> rows.remove(waiting.subject());
+      case ProgressEvent.Finished finished -> rows.remove(finished.subject());
+      case ProgressEvent.Stage _ -> rows.clear();
       default -> {}
     }
   }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.apps.report.ReportJson;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.proof.compare.Influence;
 import org.asaman.proof.stress.BuildScripts;
 import org.asaman.proof.stress.FindingText;
@@ -33,7 +33,7 @@ public record VerdictReport(
       verdicts.forEach(this::naked);
       sum(verdicts);
     }
-    files.write(console, ReportJson.verdicts(Version.text(), verdicts));
+    files.write(console, ReportJson.verdicts(ProgramVersion.text(), verdicts));
     return verdicts.stream().allMatch(Verdict::isReproducible) ? ExitCode.OK : ExitCode.FAILED;
   }
 
@@ -60,7 +60,7 @@ public record VerdictReport(
         (verdict.isSdist() ? verdict.filename() : verdict.subject()) + ": " + verdict.result());
     verdict
         .problem()
-        .ifPresent(problem -> Wording.lines(problem).forEach(line -> console.line("  " + line)));
+        .ifPresent(problem -> ProblemFormatter.lines(problem).forEach(line -> console.line("  " + line)));
     verdict.causes().forEach(this::tell);
   }
 
@@ -74,7 +74,7 @@ public record VerdictReport(
     }
     notes.forEach((note, subjects) -> {
       console.line("");
-      String names = Wording.some(subjects.stream().distinct().toList(), MOST);
+      String names = ProblemFormatter.some(subjects.stream().distinct().toList(), MOST);
       console.line("note: " + note + " (" + names + ")");
     });
   }
@@ -119,7 +119,7 @@ public record VerdictReport(
     console.line("  " + finding.influence() + " - " + FindingText.detail(finding));
     List<String> members = finding.members();
     if (members.size() > 1) {
-      console.line("    in " + Wording.some(members, MOST));
+      console.line("    in " + ProblemFormatter.some(members, MOST));
     }
     console.line("    hint: " + FindingText.hint(finding));
     projects.stream()

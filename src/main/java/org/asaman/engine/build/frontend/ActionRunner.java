@@ -3,22 +3,22 @@ package org.asaman.engine.build.frontend;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.asaman.engine.buildenv.venv.Environments;
-import org.asaman.engine.buildenv.venv.Environments.PreparedEnvironment;
-import org.asaman.engine.service.event.Event;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory;
+import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory.PreparedEnvironment;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.execution.action.Action;
 import org.asaman.engine.execution.action.ActionResult;
-import org.asaman.engine.execution.action.Executor;
+import org.asaman.engine.execution.action.ActionExecutor;
 import org.asaman.engine.execution.sandbox.LocalExecutor;
-import org.asaman.engine.execution.action.StepCount;
-import org.asaman.engine.execution.sandbox.Toolchains;
+import org.asaman.engine.execution.action.BuildStepCount;
+import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.fetch.Sources;
+import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.host.concurrent.Once;
+import org.asaman.engine.host.concurrent.OnceMap;
 import org.asaman.engine.execution.remote.ActionCache;
-import org.asaman.engine.execution.remote.Cluster;
+import org.asaman.engine.execution.remote.RemoteCluster;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.formats.problem.AsamanException;
@@ -27,27 +27,27 @@ import org.asaman.formats.problem.SetupException;
 
 /// Runs actions on the target system, here or on a server, and caches their results.
 public final class ActionRunner {
-  private final Once<PackagePins, LocalExecutor> executors = new Once<>();
+  private final OnceMap<PackagePins, LocalExecutor> executors = new OnceMap<>();
   private final TargetSystem system;
-  private final Optional<Cluster> workers;
-  private final Sources sources;
-  private final Environments environments;
-  private final Listener listener;
+  private final Optional<RemoteCluster> workers;
+  private final SourceFetcher sources;
+  private final BuildEnvironmentFactory environments;
+  private final ProgressListener listener;
   private final ActionCache cache;
-  private final Supplier<Toolchains> toolchains;
+  private final Supplier<SystemToolchain> toolchains;
 
   public ActionRunner(
       TargetSystem system,
-      Optional<Cluster> server,
-      Sources sources,
-      Environments environments,
-      Listener listener) {
+      Optional<RemoteCluster> server,
+      SourceFetcher sources,
+      BuildEnvironmentFactory environments,
+      ProgressListener listener) {
     this.system = system;
-    this.workers = server.filter(Cluster::executes);
+    this.workers = server.filter(RemoteCluster::executes);
     this.sources = sources;
     this.environments = environments;
     this.listener = listener;
-    this.cache = new ActionCache(sources.store(), server.map(Cluster::results));
+    this.cache = new ActionCache(sources.store(), server.map(RemoteCluster::results));
     this.toolchains = new Lazy<>(() -> system.unpinnedTools(workers));
   }
 
@@ -56,7 +56,7 @@ public final class ActionRunner {
   }
 
   /// The compilers and libraries of the machines that run the actions.
-  public Toolchains toolchains() {
+  public SystemToolchain toolchains() {
     return toolchains.get();
   }
 
@@ -68,20 +68,20 @@ public final class ActionRunner {
   public ActionResult execute(
       SourcePackage source, String phase, Action action, Optional<PreparedEnvironment> environment)
       throws InterruptedException {
-    listener.on(new Event.Phase(source.subject(), phase));
+    listener.on(new ProgressEvent.Phase(source.subject(), phase));
     return evaluate(source, action, environment, phases(source.subject(), phase));
   }
 
   /// Runs the backend to build a wheel, and says how long that took the last time.
   ActionResult build(SourcePackage source, Action action, Optional<PreparedEnvironment> environment)
       throws InterruptedException {
-    BuildTimes times = new BuildTimes(sources.store());
-    listener.on(new Event.Phase(source.subject(), Executor.RUNS));
+    BuildDurationCache times = new BuildDurationCache(sources.store());
+    listener.on(new ProgressEvent.Phase(source.subject(), ActionExecutor.RUNS));
     times
         .of(source.name())
-        .ifPresent(time -> listener.on(new Event.Expected(source.subject(), time)));
+        .ifPresent(time -> listener.on(new ProgressEvent.Expected(source.subject(), time)));
     ActionResult result =
-        evaluate(source, action, environment, phases(source.subject(), Executor.RUNS));
+        evaluate(source, action, environment, phases(source.subject(), ActionExecutor.RUNS));
     if (result.exitCode() == 0) {
       times.remember(source.name(), Duration.ofSeconds(result.seconds()));
     }
@@ -91,21 +91,21 @@ public final class ActionRunner {
   /// Runs an action that needs neither a source nor its compilers.
   public ActionResult execute(String subject, String phase, Action action)
       throws InterruptedException {
-    listener.on(new Event.Phase(subject, phase));
+    listener.on(new ProgressEvent.Phase(subject, phase));
     return executor(PackagePins.NONE).execute(action, phases(subject, phase));
   }
 
-  private Executor.Observer phases(String subject, String phase) {
-    return new Executor.Observer() {
+  private ActionExecutor.Observer phases(String subject, String phase) {
+    return new ActionExecutor.Observer() {
       @Override
       public void phase(String word) {
-        String shown = phase.equals(Executor.RUNS) ? word : phase + ": " + word;
-        listener.on(new Event.Phase(subject, word.equals(Executor.RUNS) ? phase : shown));
+        String shown = phase.equals(ActionExecutor.RUNS) ? word : phase + ": " + word;
+        listener.on(new ProgressEvent.Phase(subject, word.equals(ActionExecutor.RUNS) ? phase : shown));
       }
 
       @Override
-      public void step(StepCount count) {
-        listener.on(new Event.Step(subject, count.done(), count.total()));
+      public void step(BuildStepCount count) {
+        listener.on(new ProgressEvent.Step(subject, count.done(), count.total()));
       }
     };
   }
@@ -115,16 +115,16 @@ public final class ActionRunner {
       SourcePackage source,
       Action action,
       Optional<PreparedEnvironment> environment,
-      Executor.Observer phases)
+      ActionExecutor.Observer phases)
       throws InterruptedException {
-    Executor executor = executor(source);
+    ActionExecutor executor = executor(source);
     offer(executor, source, environment);
     return executor.execute(action, phases);
   }
 
   /// Lets an executor prepare the large inputs in the form that it needs.
   public void offer(
-      Executor executor, SourcePackage source, Optional<PreparedEnvironment> environment) {
+      ActionExecutor executor, SourcePackage source, Optional<PreparedEnvironment> environment) {
     executor.offer(sources.input(source));
     system.compilers().map(Supplier::get).ifPresent(executor::offer);
     environment.ifPresent(laid -> executor.offer(environments.input(source.subject(), laid)));
@@ -132,15 +132,15 @@ public final class ActionRunner {
 
   /// Workers have no network. So an action that needs it runs here, if a root makes that the same
   /// system.
-  public Executor executor(SourcePackage source) {
+  public ActionExecutor executor(SourcePackage source) {
     return executor(source.pins());
   }
 
-  private Executor executor(PackagePins pins) {
+  private ActionExecutor executor(PackagePins pins) {
     if (!executesElsewhere()) {
       return here(pins);
     }
-    Executor there = workers.orElseThrow().executor(system.expected(pins));
+    ActionExecutor there = workers.orElseThrow().executor(system.expected(pins));
     return (action, phases) -> {
       if (!action.conditions().network()) {
         return there.execute(action, phases);

@@ -7,12 +7,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.asaman.engine.toolchain.cross.BuildMethod;
+import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
 import org.asaman.engine.execution.action.ActionResult;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.toolchain.platform.SystemPackages;
+import org.asaman.engine.toolchain.platform.DistroPackageNames;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
@@ -24,11 +24,11 @@ import org.asaman.formats.requirements.SpecifierSet;
 /// @param isolation whether build tools are installed for each build
 /// @param locked the projects of the application
 public record BuildLogs(
-    Store store,
-    Supplier<SystemPackages> system,
+    CacheStore store,
+    Supplier<DistroPackageNames> system,
     boolean isolation,
     Supplier<Map<ProjectName, SpecifierSet>> locked,
-    BuildMethod method) {
+    PlatformBuildStrategy method) {
 
   /// What a build says, as text.
   public String text(ActionResult result) {
@@ -36,41 +36,41 @@ public record BuildLogs(
   }
 
   /// Why a build failed, as far as its log tells.
-  public LogExplanation explain(SourcePackage source, ActionResult result) {
+  public BuildFailureExplanation explain(SourcePackage source, ActionResult result) {
     return explain(source, text(result));
   }
 
   /// The same for any text about its build.
-  public LogExplanation explain(SourcePackage source, String log) {
-    return LogExplanation.of(
+  public BuildFailureExplanation explain(SourcePackage source, String log) {
+    return BuildFailureExplanation.of(
         log,
-        new Advisor(
+        new BuildFixAdvisor(
             source.release(),
             source.config(),
             source.environment(),
             source.buildSystem().requires(),
             !isolation
-                ? Advisor.Tools.INTERPRETER
-                : source.isFolder() ? Advisor.Tools.PROJECT : Advisor.Tools.PACKAGE,
+                ? BuildFixAdvisor.Tools.INTERPRETER
+                : source.isFolder() ? BuildFixAdvisor.Tools.PROJECT : BuildFixAdvisor.Tools.PACKAGE,
             system.get(),
             locked.get()));
   }
 
   /// The wheel that a build gave, or its failure.
-  public Backend.Built built(SourcePackage source, ActionResult result) {
-    return switch (Backend.answer(result, store)) {
-      case Backend.Built built -> built;
-      case Backend.Failed(String what) -> throw failed(source, result, what);
-      case Backend.Requires _ -> throw new IllegalStateException("attempts ended too early");
+  public BackendResponse.Built built(SourcePackage source, ActionResult result) {
+    return switch (BackendResponse.answer(result, store)) {
+      case BackendResponse.Built built -> built;
+      case BackendResponse.Failed(String what) -> throw failed(source, result, what);
+      case BackendResponse.Requires _ -> throw new IllegalStateException("attempts ended too early");
     };
   }
 
   /// A failed build, with the lines of its log that say why.
   public AsamanException failed(SourcePackage source, ActionResult result, String what) {
-    if (OperatingSystem.isWindows() && result.exitCode() == Backend.NATIVE_CODE) {
+    if (OperatingSystem.isWindows() && result.exitCode() == BackendResponse.NATIVE_CODE) {
       return nativeCode(source);
     }
-    LogExplanation explanation = explain(source, result);
+    BuildFailureExplanation explanation = explain(source, result);
     return new AsamanException(
         new Problem.BuildFailed(
             source.subject(),

@@ -4,8 +4,8 @@ import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.engine.source.crates.WantedCrates;
-import org.asaman.engine.execution.action.Conditions;
+import org.asaman.engine.source.crates.CrateVersionConstraints;
+import org.asaman.engine.execution.action.ExecutionProperties;
 
 /// What a build has that differs from every ordinary build: to see whether it matters, or to
 /// imitate somebody else's build.
@@ -19,9 +19,9 @@ public record BuildVariant(
     String folder,
     SortedMap<String, Optional<String>> variables,
     SortedMap<String, Object> runner,
-    Conditions conditions) {
+    ExecutionProperties conditions) {
   public static final BuildVariant NONE =
-      new BuildVariant(BuildVariables.FOLDER, new TreeMap<>(), new TreeMap<>(), Conditions.USUAL);
+      new BuildVariant(BuildEnvironmentVariables.FOLDER, new TreeMap<>(), new TreeMap<>(), ExecutionProperties.USUAL);
 
   private static final String UMASK = "umask";
   private static final String CRATES = "crates";
@@ -81,15 +81,15 @@ public record BuildVariant(
   }
 
   /// For a source without `Cargo.lock`.
-  public BuildVariant with(WantedCrates crates) {
+  public BuildVariant with(CrateVersionConstraints crates) {
     return telling(CRATES, crates);
   }
 
-  WantedCrates crates() {
-    return runner.get(CRATES) instanceof WantedCrates wanted ? wanted : WantedCrates.NEWEST;
+  CrateVersionConstraints crates() {
+    return runner.get(CRATES) instanceof CrateVersionConstraints wanted ? wanted : CrateVersionConstraints.NEWEST;
   }
 
-  /// Changes one of the [Conditions].
+  /// Changes one of the [ExecutionProperties].
   public BuildVariant under(String property, String value) {
     return new BuildVariant(folder, variables, runner, conditions.with(property, value));
   }

@@ -15,17 +15,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.asaman.engine.service.event.Event;
+import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.request.OutputLayout;
-import org.asaman.engine.host.cache.HostFiles;
-import org.asaman.engine.host.files.LeftoverFiles;
-import org.asaman.engine.host.files.Permissions;
-import org.asaman.engine.host.cache.Store;
-import org.asaman.engine.host.files.WholeFile;
+import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.files.StaleTempFileCleaner;
+import org.asaman.engine.host.files.FilePermissions;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 
 /// The folder that wheels go to: every file in it is whole, at any moment.
 public final class OutputFolder {
@@ -38,21 +38,21 @@ public final class OutputFolder {
   private final Path folder;
   private final Path records;
   private final Map<String, Digest> placed = new ConcurrentHashMap<>();
-  private final Store store;
+  private final CacheStore store;
   private final UserPrincipal user;
 
-  public OutputFolder(Path folder, Store store) {
+  public OutputFolder(Path folder, CacheStore store) {
     this(folder, OutputLayout.WHEELS, store);
   }
 
-  public OutputFolder(Path folder, OutputLayout layout, Store store) {
+  public OutputFolder(Path folder, OutputLayout layout, CacheStore store) {
     this.records = layout.records(folder);
     this.folder = folder;
     this.store = store;
     try {
       Files.createDirectories(records);
-      user = Permissions.user();
-      LeftoverFiles.removeOlderThan(folder, Instant.now().minus(LONG_AGO));
+      user = FilePermissions.user();
+      StaleTempFileCleaner.removeOlderThan(folder, Instant.now().minus(LONG_AGO));
     } catch (IOException e) {
       throw AsamanException.badFile(folder, "cannot be written", e, HINT);
     }
@@ -107,8 +107,8 @@ public final class OutputFolder {
     if (isOwn(target) && isThere(target, content)) {
       return target;
     }
-    Attempt.write(
-        target, HINT, () -> WholeFile.publish(target, out -> Files.copy(store.path(content), out)));
+    ExceptionTranslator.write(
+        target, HINT, () -> AtomicFile.publish(target, out -> Files.copy(store.path(content), out)));
     return target;
   }
 
@@ -121,9 +121,9 @@ public final class OutputFolder {
   }
 
   /// The note for the user, if [#place] will replace another file.
-  Optional<Event> replacing(String fileName, Digest content) {
+  Optional<ProgressEvent> replacing(String fileName, Digest content) {
     return hasOther(fileName, content)
-        ? Optional.of(new Event.Replaced(fileName))
+        ? Optional.of(new ProgressEvent.Replaced(fileName))
         : Optional.empty();
   }
 
@@ -140,9 +140,9 @@ public final class OutputFolder {
   }
 
   private boolean isThere(Path target, Digest content) {
-    return Attempt.orEmpty(() ->
+    return ExceptionTranslator.orEmpty(() ->
             Files.size(target) == content.size()
-                && HostFiles.remembered(store).digest(target).equals(content))
+                && HostFileCache.remembered(store).digest(target).equals(content))
         .orElse(false);
   }
 }

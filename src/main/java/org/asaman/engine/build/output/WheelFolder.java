@@ -15,8 +15,8 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.host.files.Owners;
-import org.asaman.formats.archive.Limits;
+import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -25,7 +25,7 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.wheel.Wheel;
+import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.formats.wheel.WheelName;
 
 /// The wheels whose hashes can be listed: those in a folder, or those that a generated file lists.
@@ -148,9 +148,9 @@ public record WheelFolder(
 
   /// A wheel that is what its name says and agrees with itself, and that nobody slipped in.
   private static Checked check(Path file, Path requirements, Release release, boolean foreign) {
-    Owners.require(file, requirements);
+    FileOwnership.require(file, requirements);
     LfsPointer.refuse(file);
-    try (Wheel wheel = Wheel.open(file, Limits.DEFAULT)) {
+    try (ValidatedWheel wheel = ValidatedWheel.open(file, ArchiveLimits.DEFAULT)) {
       wheel.checkRequested(release.name(), release.version());
       Digest digest = Digest.ofFile(file);
       Optional<BuildRecord> record =

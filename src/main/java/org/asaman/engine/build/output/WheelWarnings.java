@@ -6,23 +6,23 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.buildenv.resolver.AsOf;
-import org.asaman.engine.service.event.Event;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.build.repair.Repaired;
-import org.asaman.engine.toolchain.conda.BuildRules;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.build.repair.RepairedWheel;
+import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.config.PackageSettings;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.wheel.WheelName;
 
 /// Says what makes a wheel weaker than it could be.
 ///
 /// @param locked whether a lock pins the tools of all packages
 public record WheelWarnings(
-    PackageIndex index, BuildRules rules, boolean locked, Listener listener) {
+    IndexClient index, HermeticBuildRules rules, boolean locked, ProgressListener listener) {
   private static final int MOST_SHOWN = 8;
 
   void show(BuiltWheel made) {
@@ -30,7 +30,7 @@ public record WheelWarnings(
     made.attempt()
         .requirements()
         .asOf()
-        .filter(asOf -> !locked && asOf.reason() == AsOf.Reason.TODAY)
+        .filter(asOf -> !locked && asOf.reason() == ResolutionCutoff.Reason.TODAY)
         .filter(_ -> made.source().kind() == SourcePackage.Kind.ARCHIVE)
         .ifPresent(asOf ->
             warnings.add(
@@ -54,7 +54,7 @@ public record WheelWarnings(
     if (!made.copied().isEmpty()) {
       warnings.add(
           "its build only copied machine code from the sdist, so nobody here compiled it: "
-              + Wording.some(made.copied(), MOST_SHOWN));
+              + ProblemFormatter.some(made.copied(), MOST_SHOWN));
     }
     PackageConfig settings = made.source().config();
     if (!rules.shipsFiles()
@@ -70,27 +70,27 @@ public record WheelWarnings(
             && !settings.get(PackageSettings.BUILD_TAG).equals(name.build())) {
       warnings.add("'build-tag' changes nothing in a raw wheel");
     }
-    bundled(made, Repaired.Bundled::isGpl)
+    bundled(made, RepairedWheel.Bundled::isGpl)
         .ifPresent(names ->
             warnings.add(
                 "bundles code under the GPL, whose terms apply if you pass the wheel on: "
                     + names));
     warnings.forEach(warning -> listener.warn(made.subject() + ": " + warning));
-    bundled(made, Repaired.Bundled::lacksText)
+    bundled(made, RepairedWheel.Bundled::lacksText)
         .map(names ->
-            new Event.Warning(
+            new ProgressEvent.Warning(
                 made.subject()
                     + ": lacks a licence text, as conda-forge's package has none: "
                     + names))
-        .ifPresent(warning -> listener.on(new Event.Remark(warning)));
+        .ifPresent(warning -> listener.on(new ProgressEvent.Remark(warning)));
   }
 
-  private static Optional<String> bundled(BuiltWheel made, Predicate<Repaired.Bundled> which) {
+  private static Optional<String> bundled(BuiltWheel made, Predicate<RepairedWheel.Bundled> which) {
     return made.repaired()
         .map(done ->
             done.bundled().stream()
                 .filter(which)
-                .map(Repaired.Bundled::subject)
+                .map(RepairedWheel.Bundled::subject)
                 .collect(Collectors.joining(", ")))
         .filter(names -> !names.isEmpty());
   }

@@ -19,5 +19,5 @@ public interface WheelHandler<T> {
   default void expect(SourcePackage source) {}
 
   /// Takes a package that there is no wheel of.
-  T failed(Outcome.Failed why);
+  T failed(PackageOutcome.Failed why);
 }

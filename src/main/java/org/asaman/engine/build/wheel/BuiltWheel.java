@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.execution.action.Action;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.build.frontend.Backend;
-import org.asaman.engine.build.frontend.Frontend;
-import org.asaman.engine.build.frontend.PackageCrates;
-import org.asaman.engine.build.repair.Repaired;
+import org.asaman.engine.build.frontend.BackendResponse;
+import org.asaman.engine.build.frontend.BuildFrontend;
+import org.asaman.engine.build.frontend.CrateProvider;
+import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.wheel.Change;
+import org.asaman.formats.wheel.CanonicalizationChange;
 
 /// A checked wheel in the store, with all that it was made of. The source distribution of a project
 /// has this form too.
@@ -28,15 +28,15 @@ public record BuiltWheel(
     String fileName,
     Digest digest,
     Digest raw,
-    Backend.Built plain,
+    BackendResponse.Built plain,
     boolean pure,
     List<String> copied,
-    List<Change> changes,
+    List<CanonicalizationChange> changes,
     List<String> remarks,
     Action action,
     boolean cached,
-    Frontend.Attempt attempt,
-    Optional<Repaired> repaired,
+    BuildFrontend.Attempt attempt,
+    Optional<RepairedWheel> repaired,
     long began) {
 
   /// Name and version, as they are shown.
@@ -63,6 +63,6 @@ public record BuiltWheel(
 
   /// Whether Rust takes part in the build: something that calls its compiler is installed.
   public boolean usesRust() {
-    return PackageCrates.callsCargo(attempt.wheels());
+    return CrateProvider.callsCargo(attempt.wheels());
   }
 }

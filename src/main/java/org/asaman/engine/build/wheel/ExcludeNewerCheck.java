@@ -6,17 +6,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.asaman.engine.buildenv.resolver.AsOf;
-import org.asaman.engine.buildenv.resolver.ToolWheel;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.PinnedFiles;
+import org.asaman.engine.index.PinnedFileCheck;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.LockedRequirement;
-import org.asaman.engine.plan.Pins;
+import org.asaman.engine.plan.PinSource;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.CondaPackage;
@@ -24,8 +24,8 @@ import org.asaman.formats.config.Config;
 import org.asaman.formats.config.Cooldown;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Attempt;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
@@ -35,7 +35,7 @@ import org.asaman.formats.requirements.Release;
 /// date in the project's files. It only warns about a duration such as `7 days`, and about this
 /// machine's settings of pip and uv, so that every machine gives the same verdict.
 public record ExcludeNewerCheck(
-    BuildRequest request, TargetSystem system, PinnedFiles index, Listener listener) {
+    BuildRequest request, TargetSystem system, PinnedFileCheck index, ProgressListener listener) {
   private static final String LATER_DATE =
       "to allow it, set a later exclude-newer in your settings for asaman";
 
@@ -43,8 +43,8 @@ public record ExcludeNewerCheck(
   void checkTool(
       SourcePackage user,
       Release release,
-      ToolWheel tool,
-      Pins.Locked pins,
+      BuildToolWheel tool,
+      PinSource.Locked pins,
       InstallerConfig installer) {
     if (isPinnedByApplication(release, pins.lock())) {
       return;
@@ -92,7 +92,7 @@ public record ExcludeNewerCheck(
 
   /// Throws if a package's own compilers or libraries are too new. The packages that all builds
   /// share only cause a warning, because a sync keeps them when the date changes.
-  void checkCondaPackages(SourcePackage user, Pins.Locked pins, InstallerConfig installer) {
+  void checkCondaPackages(SourcePackage user, PinSource.Locked pins, InstallerConfig installer) {
     Instant cutoff =
         currentLimit(
                 pins,
@@ -113,13 +113,13 @@ public record ExcludeNewerCheck(
     if (!own.isEmpty()) {
       throw pins.pinFile()
           .refuse(
-              user.subject() + ": exclude-newer rules out conda-forge's " + Wording.some(own, 10),
+              user.subject() + ": exclude-newer rules out conda-forge's " + ProblemFormatter.some(own, 10),
               LATER_DATE);
     }
     if (!shared.isEmpty()) {
       listener.warn(
           "%s: all builds use packages of conda-forge that are newer than exclude-newer (%s); to take older ones, run asaman lock --upgrade"
-              .formatted(pins.file(), Wording.some(shared, 3)));
+              .formatted(pins.file(), ProblemFormatter.some(shared, 3)));
     }
   }
 
@@ -133,8 +133,8 @@ public record ExcludeNewerCheck(
   /// Locking takes later files of a release in two cases: for a tool with a date of its own, and
   /// for the sdists of `build-deps = "source"`.
   private static Optional<String> datedFile(
-      Release release, ToolWheel tool, Pins.Locked pins, InstallerSettings settings) {
-    if (tool.origin() == ToolWheel.Origin.SOURCE) {
+      Release release, BuildToolWheel tool, PinSource.Locked pins, InstallerSettings settings) {
+    if (tool.origin() == BuildToolWheel.Origin.SOURCE) {
       return pins.lock().requirement(release).files().stream()
           .map(DistributionFile::filename)
           .findFirst()
@@ -149,7 +149,7 @@ public record ExcludeNewerCheck(
             .settings()
             .asOf()
             .filter(entry.asOf().orElseThrow()::equals)
-            .map(AsOf::instant)
+            .map(ResolutionCutoff::instant)
             .orElse(Instant.MAX)
         : entry.installer().cooldown(tool).cutoff(now);
   }
@@ -157,12 +157,12 @@ public record ExcludeNewerCheck(
   /// Returns the limit that a verification takes from the settings, where asaman's overrides the
   /// installer's. Only a project without `[tool.asaman.sync]` may keep the date of its command line
   /// in the lock alone.
-  private Cooldown currentLimit(Pins.Locked pins, Config config, Cooldown ofInstaller) {
+  private Cooldown currentLimit(PinSource.Locked pins, Config config, Cooldown ofInstaller) {
     if (!pins.pinFile().strict()
         || (request.packages().stated().isEmpty() && pins.entry().namedDate().isPresent())) {
       return Cooldown.NONE;
     }
-    return Attempt.parse(
+    return ExceptionTranslator.parse(
         () -> config.option("--exclude-newer").map(ExcludeNewerCheck::parse).orElse(ofInstaller),
         reason -> AsamanException.badFile(config.file(), reason, "correct exclude-newer"));
   }
@@ -170,6 +170,6 @@ public record ExcludeNewerCheck(
   /// For asaman a date means the start of its day, where uv includes the whole day.
   private static Cooldown parse(String text) {
     Optional<Duration> age = Cooldown.duration(text);
-    return new Cooldown(age.isPresent() ? Instant.MAX : AsOf.parse(text).instant(), age);
+    return new Cooldown(age.isPresent() ? Instant.MAX : ResolutionCutoff.parse(text).instant(), age);
   }
 }

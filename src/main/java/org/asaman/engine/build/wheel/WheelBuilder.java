@@ -5,47 +5,47 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.Event;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.execution.action.Action;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.build.frontend.Backend;
+import org.asaman.engine.build.frontend.BackendResponse;
 import org.asaman.engine.build.frontend.BuildLogs;
 import org.asaman.engine.build.frontend.BuildVariant;
-import org.asaman.engine.build.frontend.Frontend;
-import org.asaman.engine.build.frontend.NativeSwitch;
-import org.asaman.engine.build.frontend.RequirementSource;
+import org.asaman.engine.build.frontend.BuildFrontend;
+import org.asaman.engine.build.frontend.MarchNativeDetector;
+import org.asaman.engine.build.frontend.BuildRequirementProvider;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.build.repair.Repaired;
-import org.asaman.engine.build.repair.Repairs;
+import org.asaman.engine.build.repair.RepairedWheel;
+import org.asaman.engine.build.repair.WheelRepairer;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.toolchain.BuildHost;
-import org.asaman.engine.toolchain.Repair;
+import org.asaman.engine.toolchain.BuildContext;
+import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.wheel.WheelName;
 
 /// The steps that make one wheel, from top to bottom.
 public record WheelBuilder(
-    BuildHost host,
-    PackageSources sources,
-    BuildTools tools,
-    Frontend frontend,
+    BuildContext host,
+    SourcePreparer sources,
+    BuildToolSelector tools,
+    BuildFrontend frontend,
     BuildLogs logs,
-    CanonicalForms forms,
-    Repairs repairs,
-    RecordMaker records,
+    CanonicalWheelCache forms,
+    WheelRepairer repairs,
+    BuildRecordFactory records,
     TargetSystem system,
     boolean raw,
-    Listener listener) {
+    ProgressListener listener) {
   /// Builds a tool for another build. A run of many packages takes the first two steps itself.
   public BuiltWheel build(PackagePlan plan) throws InterruptedException {
     // 1. Fetch the source, check its hash, and apply its settings and pins.
     SourcePackage source = sources.fetch(plan);
 
     // 2. Choose its build tools: those of its pins, or else of a date.
-    return build(source, tools.of(plan, source), Repair.NONE);
+    return build(source, tools.of(plan, source), WheelRepairSettings.NONE);
   }
 
   /// The same wheel, if another build can use it.
@@ -58,25 +58,25 @@ public record WheelBuilder(
   }
 
   /// Builds while no other run builds this source.
-  public BuiltWheel buildAlone(SourcePackage source, RequirementSource requirements, Repair repair)
+  public BuiltWheel buildAlone(SourcePackage source, BuildRequirementProvider requirements, WheelRepairSettings repair)
       throws InterruptedException {
     return host.alone(source.tree(), () -> build(source, requirements, repair));
   }
 
-  public BuiltWheel build(SourcePackage fetched, RequirementSource requirements, Repair repair)
+  public BuiltWheel build(SourcePackage fetched, BuildRequirementProvider requirements, WheelRepairSettings repair)
       throws InterruptedException {
     long began = System.nanoTime();
 
     // 3. Install the tools and run the backend in the sandbox, unless the cache has the result.
-    Frontend.Attempt attempt = frontend.build(fetched, requirements, BuildVariant.NONE);
+    BuildFrontend.Attempt attempt = frontend.build(fetched, requirements, BuildVariant.NONE);
 
-    Backend.Built built = logs.built(fetched, attempt.result());
+    BackendResponse.Built built = logs.built(fetched, attempt.result());
     SourcePackage source = fetched.isFolder() ? fetched.with(built.release()) : fetched;
     Path _ = logs.keep(source, attempt.result());
 
     // 4. Check the wheel, and write its canonical form. Only a sound wheel enters the cache.
-    listener.on(new Event.Phase(source.subject(), "check"));
-    CanonicalForms.Form form = forms.of(source, built);
+    listener.on(new ProgressEvent.Phase(source.subject(), "check"));
+    CanonicalWheelCache.Form form = forms.of(source, built);
     if (OperatingSystem.isWindows() && !form.pure()) {
       throw BuildLogs.nativeCode(source);
     }
@@ -95,7 +95,7 @@ public record WheelBuilder(
         raw ? List.of() : form.changes(),
         remarks(source, attempt, finished.form()),
         action,
-        attempt.cached() && finished.repaired().map(Repaired::cached).orElse(true),
+        attempt.cached() && finished.repaired().map(RepairedWheel::cached).orElse(true),
         attempt,
         finished.repaired(),
         began);
@@ -105,35 +105,35 @@ public record WheelBuilder(
   ///
   /// @param form what is known of it. The first rules describe it before its repair
   public record Finished(
-      Backend.Built wheel,
-      Backend.Built asTool,
-      Optional<Repaired> repaired,
-      CanonicalForms.Form form) {}
+      BackendResponse.Built wheel,
+      BackendResponse.Built asTool,
+      Optional<RepairedWheel> repaired,
+      CanonicalWheelCache.Form form) {}
 
   /// The steps that change a checked wheel. `asaman stress` repeats them for each variant.
   ///
   /// @param cachePolicy whether cached results are ignored
   public Finished finish(
       SourcePackage source,
-      Backend.Built built,
-      CanonicalForms.Form form,
-      Repair repair,
+      BackendResponse.Built built,
+      CanonicalWheelCache.Form form,
+      WheelRepairSettings repair,
       BuildVariant variant,
       CachePolicy cachePolicy)
       throws InterruptedException {
-    Backend.Built plain =
+    BackendResponse.Built plain =
         raw
             ? built
             : !system.rules().normalizesWheelNames()
                 ? form.wheel()
-                : new Backend.Built(
+                : new BackendResponse.Built(
                     WheelName.parse(form.fileName()).normalized().fileName(), form.digest());
 
     // 5. Repair it: bundle the libraries that it needs, and set its platform tag.
-    Optional<Repaired> repaired =
+    Optional<RepairedWheel> repaired =
         repairs.ifNeeded(source, plain, !form.compiled().isEmpty(), repair, variant, cachePolicy);
-    Optional<CanonicalForms.Form> last = repaired.map(done -> forms.of(source, done.wheel()));
-    Backend.Built wheel = last.map(CanonicalForms.Form::wheel).orElse(plain);
+    Optional<CanonicalWheelCache.Form> last = repaired.map(done -> forms.of(source, done.wheel()));
+    BackendResponse.Built wheel = last.map(CanonicalWheelCache.Form::wheel).orElse(plain);
     last.ifPresent(done -> requireTarget(source, done.wheel(), form));
 
     // The automatic build tag comes last, so that turning it on repeats no build and no repair.
@@ -147,7 +147,7 @@ public record WheelBuilder(
   /// Refuses a wheel for another platform than that of the build.
   ///
   /// @param built tells which machine code comes from the sdist
-  private void requireTarget(SourcePackage source, Backend.Built wheel, CanonicalForms.Form built) {
+  private void requireTarget(SourcePackage source, BackendResponse.Built wheel, CanonicalWheelCache.Form built) {
     Optional<String> fault =
         system
             .method()
@@ -167,7 +167,7 @@ public record WheelBuilder(
 
   /// What is odd about the wheel and its build; a pure wheel depends on no processor.
   private List<String> remarks(
-      SourcePackage source, Frontend.Attempt attempt, CanonicalForms.Form form) {
+      SourcePackage source, BuildFrontend.Attempt attempt, CanonicalWheelCache.Form form) {
     // The pinned GCC and Rust take "native" for a fixed processor, but Clang does not.
     boolean fixed =
         system.rules().configuresCompilers()
@@ -180,8 +180,8 @@ public record WheelBuilder(
             form.remarks().stream(),
             Stream.of("has machine code, which asaman makes reproducible only on Linux")
                 .filter(_ -> OperatingSystem.current() == OperatingSystem.MACOS),
-            NativeSwitch.remark(log, source.environment()).stream(),
-            attempt.crates().flatMap(NativeSwitch::remark).stream())
+            MarchNativeDetector.remark(log, source.environment()).stream(),
+            attempt.crates().flatMap(MarchNativeDetector::remark).stream())
         .flatMap(Function.identity())
         .toList();
   }

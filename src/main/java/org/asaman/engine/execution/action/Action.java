@@ -13,10 +13,10 @@ import org.asaman.formats.digest.Digest;
 /// platform wheels, the toolchain's. The time limit is no part of the digest: it changes whether
 /// there is a result, never which.
 public record Action(
-    Digest command, Digest inputRoot, String salt, Conditions conditions, TimeLimit limit) {
+    Digest command, Digest inputRoot, String salt, ExecutionProperties conditions, ActionTimeout limit) {
   public Action(
-      Digest command, Digest inputRoot, String salt, Conditions conditions, Duration timeout) {
-    this(command, inputRoot, salt, conditions, TimeLimit.of(timeout));
+      Digest command, Digest inputRoot, String salt, ExecutionProperties conditions, Duration timeout) {
+    this(command, inputRoot, salt, conditions, ActionTimeout.of(timeout));
   }
 
   /// The limit where nobody sees the output in time, as on a build server.
@@ -32,8 +32,8 @@ public record Action(
   public byte[] toBytes(SortedMap<String, String> properties) {
     Reapi.Action.Builder message =
         Reapi.Action.newBuilder()
-            .setCommandDigest(Protocol.message(command))
-            .setInputRootDigest(Protocol.message(inputRoot))
+            .setCommandDigest(DigestProtos.message(command))
+            .setInputRootDigest(DigestProtos.message(inputRoot))
             .setSalt(ByteString.copyFromUtf8(salt));
     if (!properties.isEmpty()) {
       Reapi.Platform.Builder platform = Reapi.Platform.newBuilder();

@@ -37,7 +37,7 @@ public record ActionResult(
     Reapi.ActionResult.Builder message =
         Reapi.ActionResult.newBuilder()
             .setExitCode(exitCode)
-            .setStdoutDigest(Protocol.message(log))
+            .setStdoutDigest(DigestProtos.message(log))
             .setExecutionMetadata(
                 Reapi.ExecutedActionMetadata.newBuilder()
                     .setWorker(worker)
@@ -46,7 +46,7 @@ public record ActionResult(
       message.addOutputFiles(
           Reapi.OutputFile.newBuilder()
               .setPath(file.path())
-              .setDigest(Protocol.message(file.digest()))
+              .setDigest(DigestProtos.message(file.digest()))
               .setIsExecutable(file.executable()));
     }
     return message.build();
@@ -58,13 +58,13 @@ public record ActionResult(
     for (Reapi.OutputFile file : message.getOutputFilesList()) {
       outputs.add(
           new OutputFile(
-              file.getPath(), Protocol.digest(file.getDigest()), file.getIsExecutable()));
+              file.getPath(), DigestProtos.digest(file.getDigest()), file.getIsExecutable()));
     }
     Reapi.ExecutedActionMetadata metadata = message.getExecutionMetadata();
     return new ActionResult(
         outputs,
         message.getExitCode(),
-        Protocol.digest(message.getStdoutDigest()),
+        DigestProtos.digest(message.getStdoutDigest()),
         metadata.getWorker(),
         metadata.getVirtualExecutionDuration().getSeconds());
   }

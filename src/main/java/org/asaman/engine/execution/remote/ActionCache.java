@@ -3,15 +3,15 @@ package org.asaman.engine.execution.remote;
 import java.util.Optional;
 import org.asaman.engine.execution.action.Action;
 import org.asaman.engine.execution.action.ActionResult;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 
 /// Results of actions, remembered under the digests of the actions, and those that a server shares.
 ///
 /// What came from elsewhere is remembered apart from what came about here, by where it came from: a
 /// run that does not use that server takes nothing of it.
-public record ActionCache(Store store, Optional<RemoteResults> shared) {
+public record ActionCache(CacheStore store, Optional<RemoteActionCache> shared) {
   /// The remembered result, if there is one and all that it names is still in the store; else the
   /// shared one, if there is one.
   public Optional<ActionResult> get(Action action) throws InterruptedException {
@@ -52,6 +52,6 @@ public record ActionCache(Store store, Optional<RemoteResults> shared) {
   }
 
   private static Optional<ActionResult> parse(byte[] bytes) {
-    return Attempt.orEmpty(() -> ActionResult.read(bytes));
+    return ExceptionTranslator.orEmpty(() -> ActionResult.read(bytes));
   }
 }

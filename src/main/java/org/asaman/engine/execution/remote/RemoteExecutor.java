@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.execution.action.Action;
 import org.asaman.engine.execution.action.ActionResult;
-import org.asaman.engine.execution.action.Executor;
+import org.asaman.engine.execution.action.ActionExecutor;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.formats.digest.Digest;
 
@@ -16,25 +16,25 @@ import org.asaman.formats.digest.Digest;
 /// @param cachePolicy whether what the server has evaluated before is evaluated again
 /// @param jobs how many actions may wait for each other
 record RemoteExecutor(
-    Server server,
-    Optional<RootFiles> root,
-    RemoteResults results,
+    RemoteServer server,
+    Optional<RootfsManifest> root,
+    RemoteActionCache results,
     CachePolicy cachePolicy,
     int jobs)
-    implements Executor {
+    implements ActionExecutor {
 
   @Override
-  public ActionResult execute(Action action, Executor.Observer phases) throws InterruptedException {
-    Blob sent = server.sent(action);
-    Optional<RootFiles> sentRoot = root.filter(_ -> server.sendsRoot(action));
+  public ActionResult execute(Action action, ActionExecutor.Observer phases) throws InterruptedException {
+    UploadBlob sent = server.sent(action);
+    Optional<RootfsManifest> sentRoot = root.filter(_ -> server.sendsRoot(action));
     Duration limit = action.timeout();
     boolean again = cachePolicy == CachePolicy.REFRESH;
     for (int failures = 1; ; failures++) {
       try {
         phases.phase("upload");
         server.uploads.ensure(action, sent, sentRoot);
-        Execution execution =
-            new Execution(
+        RemoteOperation execution =
+            new RemoteOperation(
                 server.connection, sent.digest(), again, limit, limit.multipliedBy(jobs), phases);
         Optional<Reapi.ExecuteResponse> response = execution.run();
         if (response.isEmpty()) {
@@ -51,13 +51,13 @@ record RemoteExecutor(
         ActionResult result = server.results.take(response.get().getResult());
         results.there.add(sent.digest());
         return result;
-      } catch (MissingBlob e) {
+      } catch (MissingBlobException e) {
         // Content was there when it was asked for, and is not any more.
         server.uploads.forget();
         again = true;
         server.retry.failed(
             "content that it had a moment ago",
-            Retry.failure(Status.ABORTED, String.valueOf(e.getMessage())),
+            GrpcRetrier.failure(Status.ABORTED, String.valueOf(e.getMessage())),
             failures);
       }
     }

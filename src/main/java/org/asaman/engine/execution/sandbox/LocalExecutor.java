@@ -2,12 +2,12 @@ package org.asaman.engine.execution.sandbox;
 
 import org.asaman.engine.execution.action.Action;
 import org.asaman.engine.execution.action.ActionResult;
-import org.asaman.engine.execution.action.Conditions;
-import org.asaman.engine.execution.action.Directory;
-import org.asaman.engine.execution.action.Executor;
-import org.asaman.engine.execution.action.Folders;
-import org.asaman.engine.execution.action.InputFolder;
-import org.asaman.engine.execution.action.TimeLimit;
+import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.execution.action.MerkleDirectory;
+import org.asaman.engine.execution.action.ActionExecutor;
+import org.asaman.engine.execution.action.MerkleTreeStore;
+import org.asaman.engine.execution.action.LazyInputDirectory;
+import org.asaman.engine.execution.action.ActionTimeout;
 import build.bazel.remote.execution.v2.Reapi;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,11 +22,11 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.asaman.engine.execution.action.ActionResult.OutputFile;
-import org.asaman.engine.execution.action.Directory.Node;
+import org.asaman.engine.execution.action.MerkleDirectory.Node;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.host.files.Permissions;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.files.FilePermissions;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
@@ -35,7 +35,7 @@ import org.asaman.formats.problem.AsamanException;
 /// An action's working directory holds what is read-only in the box; the files of its first output
 /// path are sent out when the command has ended. Must be called from a platform thread that lives
 /// as long as the call: the sandbox ends with the thread that started it.
-public final class LocalExecutor implements Executor {
+public final class LocalExecutor implements ActionExecutor {
   private static final long LOOK_EVERY_MILLIS = 500;
 
   private static final Map<String, String> OTHER_ENVIRONMENT =
@@ -51,19 +51,19 @@ public final class LocalExecutor implements Executor {
           "CFLAGS", "-O1 -DCALLER",
           "MAKEFLAGS", "-j3");
 
-  private final Store store;
+  private final CacheStore store;
 
   /// Where builds find Rust, if it is no part of the system.
   private final Optional<Path> rust;
 
   /// Empty where builds run on the host itself.
-  private final Optional<Unprivileged> sandbox;
+  private final Optional<UnprivilegedSandbox> sandbox;
 
-  private final BoxLimits limits;
-  private final Map<Digest, InputFolder> offered = new ConcurrentHashMap<>();
+  private final SandboxLimits limits;
+  private final Map<Digest, LazyInputDirectory> offered = new ConcurrentHashMap<>();
 
   private LocalExecutor(
-      Store store, Optional<Path> rust, Optional<Unprivileged> sandbox, BoxLimits limits) {
+      CacheStore store, Optional<Path> rust, Optional<UnprivilegedSandbox> sandbox, SandboxLimits limits) {
     this.store = store;
     this.rust = rust;
     this.sandbox = sandbox;
@@ -74,36 +74,36 @@ public final class LocalExecutor implements Executor {
   ///
   /// `interpreterRoots` and Rust are shown in every box where they are no part of the system.
   public static LocalExecutor start(
-      Store store,
-      SandboxChoice choice,
+      CacheStore store,
+      SandboxKind choice,
       List<Path> interpreterRoots,
-      Toolchains toolchains,
+      SystemToolchain toolchains,
       Map<String, String> environment) {
     return start(
-        store, choice, interpreterRoots, toolchains, environment, BoxLimits.ofThisMachine());
+        store, choice, interpreterRoots, toolchains, environment, SandboxLimits.ofThisMachine());
   }
 
   static LocalExecutor start(
-      Store store,
-      SandboxChoice choice,
+      CacheStore store,
+      SandboxKind choice,
       List<Path> interpreterRoots,
-      Toolchains toolchains,
+      SystemToolchain toolchains,
       Map<String, String> environment,
-      BoxLimits limits) {
-    if (choice == SandboxChoice.NONE) {
+      SandboxLimits limits) {
+    if (choice == SandboxKind.NONE) {
       return new LocalExecutor(store, toolchains.rust(), Optional.empty(), limits);
     }
     List<Path> roots = new ArrayList<>(interpreterRoots);
     toolchains.rust().ifPresent(roots::add);
     SandboxProbe probe =
-        new SandboxProbe(store, HostSystem.of(roots), /* trusted= */ true, limits, environment);
+        new SandboxProbe(store, HostMounts.of(roots), /* trusted= */ true, limits, environment);
     return new LocalExecutor(store, toolchains.rust(), Optional.of(probe.choose(choice)), limits);
   }
 
   /// An executor whose boxes show a root instead of this machine.
-  public static LocalExecutor start(Store store, RootSystem root) {
+  public static LocalExecutor start(CacheStore store, RootfsExecutionContext root) {
     return new LocalExecutor(
-        store, Optional.empty(), Optional.of(root.sandbox()), BoxLimits.ofThisMachine());
+        store, Optional.empty(), Optional.of(root.sandbox()), SandboxLimits.ofThisMachine());
   }
 
   /// Whether a build can have a terminal of its own.
@@ -112,7 +112,7 @@ public final class LocalExecutor implements Executor {
   }
 
   @Override
-  public void offer(InputFolder input) {
+  public void offer(LazyInputDirectory input) {
     offered.put(input.directory(), input);
   }
 
@@ -140,7 +140,7 @@ public final class LocalExecutor implements Executor {
           root -> environment.merge("PATH", root + "/bin", (own, bin) -> own + ":" + bin));
       String place = command.getWorkingDirectory();
       String output = command.getOutputPaths(0);
-      if (!(new Folders(store).at(action.inputRoot(), place).orElse(null)
+      if (!(new MerkleTreeStore(store).at(action.inputRoot(), place).orElse(null)
           instanceof Node.Folder(Digest files))) {
         throw new IOException("no folder " + place + " in the input root");
       }
@@ -150,11 +150,11 @@ public final class LocalExecutor implements Executor {
                 action, command.getArgumentsList(), environment, input, files, output, observer);
         return onHost(step, "/" + place, folder);
       }
-      BoxInputs inputs =
-          new BoxInputs(store, offered, Permissions.folder(folder.resolve("inputs")));
+      SandboxInputs inputs =
+          new SandboxInputs(store, offered, FilePermissions.folder(folder.resolve("inputs")));
       inputs.add(files, place);
-      Box box =
-          new Box(
+      SandboxSpec box =
+          new SandboxSpec(
               "/" + place,
               inputs.archives,
               inputs.binds,
@@ -163,8 +163,8 @@ public final class LocalExecutor implements Executor {
               output,
               action.conditions());
       Process process = inSandbox(box, folder).start();
-      BoxOutput sent =
-          new BoxOutput(
+      SandboxOutput sent =
+          new SandboxOutput(
               process, process.getErrorStream(), process.getInputStream(), output, limits, store);
       return run(process, sent, input, action, observer, () -> Optional.of(sent.outputs()));
     } catch (IOException e) {
@@ -188,39 +188,39 @@ public final class LocalExecutor implements Executor {
   private ActionResult onHost(Step step, String place, Path scratch)
       throws IOException, InterruptedException {
     if (sandbox.isEmpty()) {
-      try (HostBox host = HostBox.enter(place)) {
+      try (HostBuildDirectory host = HostBuildDirectory.enter(place)) {
         return run(step, host, scratch);
       }
     }
     ActionResult result;
-    HostBox host = HostBox.enterAnywhere(place);
+    HostBuildDirectory host = HostBuildDirectory.enterAnywhere(place);
     try {
       result = run(step, host, scratch);
     } finally {
       host.closeSoon();
     }
-    if (!host.standsIn() || !StandInFolder.hasWheel(result)) {
+    if (!host.standsIn() || !BuildPathLeakCheck.hasWheel(result)) {
       return result;
     }
-    try (HostBox other = HostBox.enterPrivate(place)) {
-      ActionResult again = run(step, other, Permissions.folder(scratch.resolve("again")));
-      StandInFolder.requireSameWheel(result, again, store);
+    try (HostBuildDirectory other = HostBuildDirectory.enterPrivate(place)) {
+      ActionResult again = run(step, other, FilePermissions.folder(scratch.resolve("again")));
+      BuildPathLeakCheck.requireSameWheel(result, again, store);
       return again;
     }
   }
 
-  private ActionResult run(Step step, HostBox host, Path scratch)
+  private ActionResult run(Step step, HostBuildDirectory host, Path scratch)
       throws IOException, InterruptedException {
-    new HostInputs(store, host.folder(), OperatingSystem.current()).write(step.files, offered);
+    new HostInputCopier(store, host.folder(), OperatingSystem.current()).write(step.files, offered);
     // Root's build runs as another user. Nobody else gets into the folder around it.
-    Permissions.set(Files.createDirectories(host.folder().resolve(step.output)), "rwxrwxrwx");
-    Box box = host.box(step.arguments, step.environment, step.action.conditions());
+    FilePermissions.set(Files.createDirectories(host.folder().resolve(step.output)), "rwxrwxrwx");
+    SandboxSpec box = host.box(step.arguments, step.environment, step.action.conditions());
     Process process =
         (sandbox.isEmpty() ? host.processBuilder(box) : inSandbox(box, scratch))
             .redirectErrorStream(true)
             .start();
-    BoxOutput sent =
-        new BoxOutput(
+    SandboxOutput sent =
+        new SandboxOutput(
             process,
             process.getInputStream(),
             InputStream.nullInputStream(),
@@ -236,9 +236,9 @@ public final class LocalExecutor implements Executor {
         () -> host.outputs(step.output, limits.output(), store));
   }
 
-  private ProcessBuilder inSandbox(Box box, Path scratch) throws IOException {
+  private ProcessBuilder inSandbox(SandboxSpec box, Path scratch) throws IOException {
     List<String> line = sandbox.orElseThrow().commandLine(box, scratch);
-    return box.conditions().properties().containsKey(Conditions.CALLER)
+    return box.conditions().properties().containsKey(ExecutionProperties.CALLER)
         ? otherCaller(line)
         : processBuilder(line);
   }
@@ -269,7 +269,7 @@ public final class LocalExecutor implements Executor {
   }
 
   private ActionResult run(
-      Process process, BoxOutput sent, String input, Action action, Observer observer, Outputs made)
+      Process process, SandboxOutput sent, String input, Action action, Observer observer, Outputs made)
       throws IOException, InterruptedException {
     long began = System.nanoTime();
     ChildProcess.feed(process, input);
@@ -285,7 +285,7 @@ public final class LocalExecutor implements Executor {
         seconds);
   }
 
-  private int await(Process process, BoxOutput sent, TimeLimit limit, Observer observer)
+  private int await(Process process, SandboxOutput sent, ActionTimeout limit, Observer observer)
       throws InterruptedException {
     long deadline = System.nanoTime() + limit.total().toNanos();
     try {

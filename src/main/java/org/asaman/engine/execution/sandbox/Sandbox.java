@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// A way for an ordinary user to start a command in a [Box].
+/// A way for an ordinary user to start a command in a [SandboxSpec].
 interface Sandbox {
   /// Where the programs are that make a sandbox: system folders, which no build can write.
   String TRUSTED_PATH = "/usr/sbin:/usr/bin:/sbin:/bin";
@@ -43,10 +43,10 @@ interface Sandbox {
   /// The command line that starts the box.
   ///
   /// The program that it starts ends after everything in the box has ended, unless it is killed
-  /// itself. It puts the filter of system calls that is open as [Unprivileged#FILTER] on the build.
+  /// itself. It puts the filter of system calls that is open as [UnprivilegedSandbox#FILTER] on the build.
   ///
   /// @param system what the box shows beside its working directory
   /// @param scratch an empty folder of this box on the host
   /// @param reached where the user reaches a file or folder of the host
-  List<String> commandLine(HostSystem system, Box box, Path scratch, UnaryOperator<Path> reached);
+  List<String> commandLine(HostMounts system, SandboxSpec box, Path scratch, UnaryOperator<Path> reached);
 }

@@ -1,6 +1,6 @@
 package org.asaman.engine.execution.sandbox;
 
-import org.asaman.engine.execution.action.Conditions;
+import org.asaman.engine.execution.action.ExecutionProperties;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,9 +15,9 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.host.concurrent.Parallel;
+import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
@@ -25,10 +25,10 @@ import org.asaman.formats.problem.Problem;
 ///
 /// @param trusted whether the programs of the box's system may close the sandbox
 record SandboxProbe(
-    Store store,
-    HostSystem host,
+    CacheStore store,
+    HostMounts host,
     boolean trusted,
-    BoxLimits limits,
+    SandboxLimits limits,
     Map<String, String> environment) {
   private static final String INSTALL = "install bubblewrap 0.7 or later";
 
@@ -39,12 +39,12 @@ record SandboxProbe(
   private static final String PLACE = "/tmp/probe";
   private static final Duration LIMIT = Duration.ofSeconds(20);
 
-  Unprivileged choose(SandboxChoice choice) {
+  UnprivilegedSandbox choose(SandboxKind choice) {
     return choose(choice, UnaryOperator.identity());
   }
 
   /// @param adapted gives the form of each sandbox that is tried
-  Unprivileged choose(SandboxChoice choice, UnaryOperator<Sandbox> adapted) {
+  UnprivilegedSandbox choose(SandboxKind choice, UnaryOperator<Sandbox> adapted) {
     if (OperatingSystem.current() != OperatingSystem.LINUX) {
       throw new AsamanException(
           new Problem.NoSandbox(
@@ -64,7 +64,7 @@ record SandboxProbe(
     Set<String> failures = new LinkedHashSet<>();
     for (Sandbox form : forms) {
       form.prepare();
-      Unprivileged sandbox = new Unprivileged(host, form, limits, Unprivileged.isRoot());
+      UnprivilegedSandbox sandbox = new UnprivilegedSandbox(host, form, limits, UnprivilegedSandbox.isRoot());
       Optional<String> failure = failure(sandbox);
       if (failure.isEmpty()) {
         return sandbox;
@@ -74,7 +74,7 @@ record SandboxProbe(
 
     if (forms.isEmpty()) {
       throw new AsamanException(
-          choice == SandboxChoice.LANDLOCK
+          choice == SandboxKind.LANDLOCK
               ? new Problem.NoSandbox("python3 is not on PATH", "install it", trusted)
               : new Problem.NoSandbox("bubblewrap (bwrap) is not on PATH", INSTALL, trusted));
     }
@@ -83,7 +83,7 @@ record SandboxProbe(
           new Problem.NoSandbox(NO_KILL, "add that capability, or build as an ordinary user"));
     }
     Optional<String> old =
-        forms.getLast() instanceof Bubblewrap only ? oldVersion(only) : Optional.empty();
+        forms.getLast() instanceof BubblewrapSandbox only ? oldVersion(only) : Optional.empty();
     if (old.isPresent()) {
       throw new AsamanException(
           new Problem.NoSandbox(
@@ -93,11 +93,11 @@ record SandboxProbe(
     throw new AsamanException(
         new Problem.NoSandbox(
             "no sandbox works here (" + String.join("; ", failures) + ")",
-            new Restrictions(Path.of("/"), environment).remedy(),
+            new SandboxDiagnostics(Path.of("/"), environment).remedy(),
             trusted));
   }
 
-  private static Optional<String> oldVersion(Bubblewrap bubblewrap) {
+  private static Optional<String> oldVersion(BubblewrapSandbox bubblewrap) {
     List<String> command = List.of(bubblewrap.program().toString(), "--version");
     try {
       String version = new ChildProcess(command, Map.of(), Path.of("/"), "", LIMIT).run().output();
@@ -108,14 +108,14 @@ record SandboxProbe(
   }
 
   /// Why a form does not work; empty when it does.
-  private Optional<String> failure(Unprivileged sandbox) {
+  private Optional<String> failure(UnprivilegedSandbox sandbox) {
     if (sandbox.cannotEndBuilds()) {
       return Optional.of(NO_KILL);
     }
     try (ScratchFolder folder = store.scratchFolder("probe");
-        HostBox host = sandbox.sandbox().hasMounts() ? null : HostBox.enterPrivate(PLACE)) {
-      Box box =
-          Box.of(
+        HostBuildDirectory host = sandbox.sandbox().hasMounts() ? null : HostBuildDirectory.enterPrivate(PLACE)) {
+      SandboxSpec box =
+          SandboxSpec.of(
               host == null ? PLACE : host.folder().toString(),
               new TreeMap<>(Map.of("PATH", "/usr/bin:/bin")),
               List.of(
@@ -124,11 +124,11 @@ record SandboxProbe(
                   host == null
                       ? "command -v tar > /dev/null || { echo there is no tar >&2; exit 1; }"
                       : ": > file && chmod +x file"),
-              Conditions.USUAL);
+              ExecutionProperties.USUAL);
       ChildProcess.Ended ended = sandbox.process(box, folder.path(), "", LIMIT).run();
       // Where namespaces fail, Landlock comes next, and copies the tools out of the cache.
       if (host == null && (ended.exitCode() == 0 || !sandbox.sandbox().hasNamespaces())) {
-        NoExec.refuse(folder.path(), "the cache", "choose another folder with --cache-dir");
+        NoexecMountCheck.refuse(folder.path(), "the cache", "choose another folder with --cache-dir");
       }
       if (ended.exitCode() == 0) {
         return Optional.empty();
@@ -138,13 +138,13 @@ record SandboxProbe(
     } catch (IOException | TimeoutException e) {
       return Optional.of(String.valueOf(e.getMessage()));
     } catch (InterruptedException _) {
-      throw Parallel.cancelled("interrupted while trying a sandbox");
+      throw ParallelTasks.cancelled("interrupted while trying a sandbox");
     }
   }
 
   /// Returns a probe for a root file system, whose programs are not trusted to set up the sandbox.
-  static SandboxProbe forRoot(Store store, HostSystem root, Map<String, String> environment) {
+  static SandboxProbe forRoot(CacheStore store, HostMounts root, Map<String, String> environment) {
     return new SandboxProbe(
-        store, root, /* trusted= */ false, BoxLimits.ofThisMachine(), environment);
+        store, root, /* trusted= */ false, SandboxLimits.ofThisMachine(), environment);
   }
 }

@@ -1,6 +1,6 @@
 package org.asaman.engine.execution.sandbox;
 
-import org.asaman.engine.execution.action.Conditions;
+import org.asaman.engine.execution.action.ExecutionProperties;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.asaman.engine.execution.sandbox.Box.Bind;
-import org.asaman.engine.host.files.Permissions;
+import org.asaman.engine.execution.sandbox.SandboxSpec.Bind;
+import org.asaman.engine.host.files.FilePermissions;
 
 /// Makes a sandbox show the user, clock, processors and kernel that an action asks for.
-record SimulatedMachine(Conditions conditions) {
+record SimulatedMachine(ExecutionProperties conditions) {
   /// Where a box with another clock has libfaketime.
   private static final String FAKE_TIME = "/run/clock/libfaketimeMT.so.1";
 
@@ -33,7 +33,7 @@ record SimulatedMachine(Conditions conditions) {
     files.put("/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns\n");
     List<Bind> binds = new ArrayList<>();
     if (conditions.clock().isPresent()) {
-      binds.add(new Bind(ownFakeTime.or(FakeTime::library).orElseThrow(), FAKE_TIME));
+      binds.add(new Bind(ownFakeTime.or(Libfaketime::library).orElseThrow(), FAKE_TIME));
       files.put("/etc/ld.so.preload", FAKE_TIME + "\n");
       files.put("/etc/faketimerc", conditions.clock().get() + "\n");
     }
@@ -44,7 +44,7 @@ record SimulatedMachine(Conditions conditions) {
     }
     for (var file : files.entrySet()) {
       Path path = folder.resolve("" + binds.size());
-      Permissions.readable(Files.writeString(path, file.getValue()));
+      FilePermissions.readable(Files.writeString(path, file.getValue()));
       binds.add(new Bind(path, file.getKey()));
     }
     return binds;
@@ -56,7 +56,7 @@ record SimulatedMachine(Conditions conditions) {
     if (conditions.processors() == 1) {
       words.addAll(List.of("taskset", "--cpu-list", firstProcessor()));
     }
-    if (conditions.properties().containsKey(Conditions.KERNEL)) {
+    if (conditions.properties().containsKey(ExecutionProperties.KERNEL)) {
       words.addAll(List.of("setarch", "--uname-2.6"));
     }
     return words;

@@ -14,10 +14,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.host.process.Site;
+import org.asaman.engine.host.process.ExecutionContext;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 
 /// The libraries of a system: what is in their files, and which of its packages they come from.
 ///
@@ -25,7 +25,7 @@ import org.asaman.formats.problem.Attempt;
 /// can do no harm.
 ///
 /// @param site this machine, or the root that is built in
-public record SystemLibraries(Site site) {
+public record SystemLibraries(ExecutionContext site) {
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final long MOST_BYTES = 512L << 20;
   private static final long MOST_TEXT = 1L << 20;
@@ -77,7 +77,7 @@ public record SystemLibraries(Site site) {
   /// All links followed; in a root they are already.
   private Path real(Path file) {
     // A file that is not there has no real path.
-    return site.isHost() ? Attempt.orEmpty(file::toRealPath).orElse(file) : file;
+    return site.isHost() ? ExceptionTranslator.orEmpty(file::toRealPath).orElse(file) : file;
   }
 
   private Optional<SystemPackage> conda(String path) {
@@ -97,7 +97,7 @@ public record SystemLibraries(Site site) {
 
   /// The libraries of a hermetic root by their paths; none for another system.
   public SortedMap<String, SystemPackage> pinned() {
-    Path list = at("/" + RootFolder.LIBRARIES);
+    Path list = at("/" + RootfsDirectory.LIBRARIES);
     SortedMap<String, SystemPackage> found = new TreeMap<>();
     try {
       if (Files.isRegularFile(list) && Files.size(list) <= MOST_TEXT) {

@@ -3,7 +3,7 @@ package org.asaman.engine.host.cache;
 import java.nio.file.Path;
 
 /// A temporary folder of the store, which is deleted when it is closed.
-public record ScratchFolder(Store store, Path path) implements AutoCloseable {
+public record ScratchFolder(CacheStore store, Path path) implements AutoCloseable {
   public Path resolve(String name) {
     return path.resolve(name);
   }

@@ -54,7 +54,7 @@ public record Backoff(Duration first, Duration longest) {
       Thread.sleep(after(used, retryAfter, ThreadLocalRandom.current().nextDouble()));
       return true;
     } catch (InterruptedException _) {
-      throw Parallel.cancelled("interrupted between two tries");
+      throw ParallelTasks.cancelled("interrupted between two tries");
     }
   }
 }

@@ -28,7 +28,7 @@ public final class Lazy<T> implements Supplier<T> {
 
   @Override
   public T get() {
-    return Parallel.exclusively(lock, this::make);
+    return ParallelTasks.exclusively(lock, this::make);
   }
 
   private T make() {

@@ -2,8 +2,8 @@ package org.asaman.engine.host.concurrent;
 
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.Event;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
@@ -17,15 +17,15 @@ public record ValueOrProblem<T>(Optional<T> value, Optional<Problem> problem) {
 
   /// Runs a step of a subject; says that the subject failed if it does. A bug, or an interruption,
   /// ends more than the step.
-  public static <T> ValueOrProblem<T> of(String subject, Listener listener, Step<T> step)
+  public static <T> ValueOrProblem<T> of(String subject, ProgressListener listener, Step<T> step)
       throws InterruptedException {
     try {
       return new ValueOrProblem<>(Optional.of(step.run()), Optional.empty());
     } catch (AsamanException e) {
-      listener.on(new Event.Finished(subject, Event.Outcome.FAILED, ""));
+      listener.on(new ProgressEvent.Finished(subject, ProgressEvent.Outcome.FAILED, ""));
       return new ValueOrProblem<>(Optional.empty(), Optional.of(e.problem()));
     } catch (OutOfMemoryError _) {
-      listener.on(new Event.Finished(subject, Event.Outcome.FAILED, ""));
+      listener.on(new ProgressEvent.Finished(subject, ProgressEvent.Outcome.FAILED, ""));
       return new ValueOrProblem<>(Optional.empty(), Optional.of(Problem.tooLarge(subject)));
     }
   }

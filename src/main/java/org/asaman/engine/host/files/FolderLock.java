@@ -14,7 +14,7 @@ import org.asaman.formats.problem.AsamanException;
 
 /// Lets one process at a time work in a folder, whichever cache each uses. It leaves no file there.
 public final class FolderLock implements AutoCloseable {
-  private static final String FILE = WholeFile.TEMPORARY + "running";
+  private static final String FILE = AtomicFile.TEMPORARY + "running";
 
   private final Path file;
   private final Optional<FileChannel> held;

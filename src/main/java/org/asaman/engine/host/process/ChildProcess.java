@@ -48,15 +48,15 @@ public record ChildProcess(
   /// machine: for those that read what strangers wrote.
   public ChildProcess limited() {
     if (OperatingSystem.current() != OperatingSystem.LINUX
-        || !SearchPath.isProgram(Path.of(command.getFirst()))) {
+        || !ExecutableSearchPath.isProgram(Path.of(command.getFirst()))) {
       return this;
     }
     List<String> words =
         new ArrayList<>(
             List.of(
                 "prlimit",
-                "--as=" + HardLimit.ADDRESS_SPACE.within(MOST),
-                "--fsize=" + HardLimit.FILE_SIZE.within(MOST),
+                "--as=" + HardResourceLimit.ADDRESS_SPACE.within(MOST),
+                "--fsize=" + HardResourceLimit.FILE_SIZE.within(MOST),
                 "--core=0",
                 "--"));
     words.addAll(command);

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.asaman.formats.archive.FileNames;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.archive.FileNameNormalizer;
+import org.asaman.formats.problem.ExceptionTranslator;
 
 /// The kind of system that this program runs on, with its conventions; any other Unix counts as
 /// Linux.
@@ -95,7 +95,7 @@ public enum OperatingSystem {
 
   /// The folder that a variable names. As in the XDG specification, a relative path counts as none.
   public static Optional<Path> folder(Map<String, String> environment, String variable) {
-    return Attempt.parse(() -> Path.of(environment.getOrDefault(variable, "")))
+    return ExceptionTranslator.parse(() -> Path.of(environment.getOrDefault(variable, "")))
         .filter(Path::isAbsolute);
   }
 
@@ -111,7 +111,7 @@ public enum OperatingSystem {
 
   /// Whether a plain file can have this name.
   public boolean allowsName(String file) {
-    return this != WINDOWS || !FileNames.isReservedOnWindows(file);
+    return this != WINDOWS || !FileNameNormalizer.isReservedOnWindows(file);
   }
 
   @Override

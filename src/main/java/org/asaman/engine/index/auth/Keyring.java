@@ -1,9 +1,9 @@
 package org.asaman.engine.index.auth;
 
 import org.asaman.engine.index.http.Urls;
-import org.asaman.engine.index.settings.Index;
-import org.asaman.engine.index.settings.IndexRoutes;
-import org.asaman.engine.index.settings.IndexSource;
+import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.IndexRouter;
+import org.asaman.engine.index.settings.ConfiguredIndex;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.host.process.SearchPath;
+import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -25,13 +25,13 @@ import org.asaman.formats.problem.SetupException;
 
 /// Gets logins from the `keyring` program, once for each index.
 public final class Keyring {
-  public static final Keyring NONE = new Keyring(Map.of(), IndexRoutes.NONE);
+  public static final Keyring NONE = new Keyring(Map.of(), IndexRouter.NONE);
 
   private final Map<String, String> environment;
-  private final IndexRoutes routes;
+  private final IndexRouter routes;
   private final Map<URI, Optional<String>> logins = new ConcurrentHashMap<>();
 
-  public Keyring(Map<String, String> environment, IndexRoutes routes) {
+  public Keyring(Map<String, String> environment, IndexRouter routes) {
     this.environment = environment;
     this.routes = routes;
   }
@@ -65,8 +65,8 @@ public final class Keyring {
                 address,
                 Urls.withoutUserInfo(index).getRawAuthority(),
                 address.replaceFirst("/$", "")));
-    for (IndexSource source : routes.sources()) {
-      if (!source.name().isEmpty() && source.index().map(Index::url).equals(Optional.of(index))) {
+    for (ConfiguredIndex source : routes.sources()) {
+      if (!source.name().isEmpty() && source.index().map(IndexUrl::url).equals(Optional.of(index))) {
         PackageManager.formats()
             .forEach(format -> format.keyringService(source.name()).ifPresent(services::add));
       }
@@ -111,11 +111,11 @@ public final class Keyring {
         Stream.of("VIRTUAL_ENV", "CONDA_PREFIX")
             .map(name -> Path.of(environment.getOrDefault(name, "")))
             .toList();
-    return SearchPath.of(environment)
+    return ExecutableSearchPath.of(environment)
         .places("keyring")
         .filter(Path::isAbsolute)
         .filter(path -> activated.stream().noneMatch(path::startsWith))
-        .filter(SearchPath::isProgram)
+        .filter(ExecutableSearchPath::isProgram)
         .findFirst();
   }
 }

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 
 /// The user's netrc file: a login per machine. A file that cannot be read counts as none, as with
 /// pip.
@@ -69,7 +69,7 @@ public final class Netrc {
   }
 
   private static Optional<String> read(Path file) {
-    return Attempt.orEmpty(() -> Files.readString(file));
+    return ExceptionTranslator.orEmpty(() -> Files.readString(file));
   }
 
   private static List<String> tokens(String text) {

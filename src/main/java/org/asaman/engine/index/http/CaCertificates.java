@@ -51,7 +51,7 @@ public record CaCertificates(Optional<Path> cert, Optional<Path> bundled) {
     Certificate[] all = checker(environment, FileSystems.getDefault()).getAcceptedIssuers();
     return all.length == 0
         ? Optional.empty()
-        : Optional.of(Certificates.write(List.of(all), scratch.resolve("authorities.pem")));
+        : Optional.of(PemCertificates.write(List.of(all), scratch.resolve("authorities.pem")));
   }
 
   /// What checks servers; without any authority it refuses them all.
@@ -63,8 +63,8 @@ public record CaCertificates(Optional<Path> cert, Optional<Path> bundled) {
       Map<String, String> environment, FileSystem files, Supplier<List<Certificate>> ofSystem) {
     Optional<Path> named = named(environment, files);
     List<Certificate> all = new ArrayList<>(named.isPresent() ? List.of() : ofSystem.get());
-    named.or(() -> usual(files)).map(Certificates::of).ifPresent(all::addAll);
-    return Certificates.checker(all);
+    named.or(() -> usual(files)).map(PemCertificates::of).ifPresent(all::addAll);
+    return PemCertificates.checker(all);
   }
 
   private Optional<Path> named(Map<String, String> environment, FileSystem files) {

@@ -53,7 +53,7 @@ public record HttpProxy(Optional<URI> configured, Map<String, String> environmen
 
   public static SetupException refusal(URI url) {
     return new SetupException(
-        Faults.failed(url, "the proxy refuses the request (status 407)", "check its credentials"));
+        NetworkErrors.failed(url, "the proxy refuses the request (status 407)", "check its credentials"));
   }
 
   public static String basic(String userAndPassword) {

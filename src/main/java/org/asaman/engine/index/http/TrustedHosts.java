@@ -26,7 +26,7 @@ public final class TrustedHosts extends X509ExtendedTrustManager {
   static SSLContext sslContext(
       ConnectionSettings configuration, Optional<X509ExtendedTrustManager> checker) {
     KeyManager[] identity =
-        configuration.clientCert().map(Certificates::identity).orElseGet(() -> new KeyManager[0]);
+        configuration.clientCert().map(PemCertificates::identity).orElseGet(() -> new KeyManager[0]);
     TrustManager trust = new TrustedHosts(checker);
     try {
       SSLContext context = SSLContext.getInstance("TLS");

@@ -12,12 +12,12 @@ import org.asaman.formats.snapshot.FileSnapshot;
 /// What the command line and the requirements files say about indexes; all of it wins over pip's
 /// configuration.
 public record IndexOptions(
-    Optional<Index> index,
-    List<Index> extraIndexes,
+    Optional<IndexUrl> index,
+    List<IndexUrl> extraIndexes,
     List<String> trustedHosts,
     boolean noIndex,
     List<URI> findLinks,
-    List<IndexSource> sources) {
+    List<ConfiguredIndex> sources) {
   /// Names no index, and no other place with files.
   public static final IndexOptions NO_INDEX =
       new IndexOptions(

@@ -14,21 +14,21 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.buildenv.resolver.AsOf;
-import org.asaman.engine.buildenv.resolver.BuildPin;
-import org.asaman.engine.buildenv.resolver.ToolWheel;
+import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.engine.toolchain.platform.PythonTarget;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.toolchain.conda.BuildRules;
+import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.formats.config.PackageDefaults;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.sbom.UpstreamProject;
 import org.asaman.formats.wheel.WheelName;
 
@@ -85,7 +85,7 @@ public record BuildLock(
   public Optional<DistributionFile> published(RequirementLine line) {
     return published.stream()
         .filter(wheel ->
-            !(line.target() instanceof Target.Git)
+            !(line.target() instanceof RequirementTarget.Git)
                 && line.target().fileName().map(wheel.filename()::equals).orElse(true)
                 && line.project().flatMap(wheel::version).filter(line.target()::allows).isPresent())
         // A pin such as ==2 also allows 2+cpu, which another line may ask for.
@@ -106,7 +106,7 @@ public record BuildLock(
   }
 
   /// The projects that are taken as wheels in the chain, for this reason.
-  public Set<ProjectName> binaries(ToolWheel.Origin why) {
+  public Set<ProjectName> binaries(BuildToolWheel.Origin why) {
     return requirements.values().stream()
         .filter(requirement -> requirement.binary().filter(why::equals).isPresent())
         .map(requirement -> requirement.release().name())
@@ -114,19 +114,19 @@ public record BuildLock(
   }
 
   /// What is installed to build a package.
-  public List<BuildPin> pins(LockedPackage locked) {
+  public List<PinnedBuildRequirement> pins(LockedPackage locked) {
     return locked.buildRequirements().stream()
         .map(release -> {
           boolean dated =
               !locked.undated().contains(release.name())
                   && !locked.installer().cooldowns().containsKey(release.name());
-          return requirement(release).pin(locked.asOf().filter(_ -> dated).map(AsOf::instant));
+          return requirement(release).pin(locked.asOf().filter(_ -> dated).map(ResolutionCutoff::instant));
         })
         .toList();
   }
 
   /// The files that may stand for a pin of this lock.
-  public Optional<List<DistributionFile>> files(BuildPin pin) {
+  public Optional<List<DistributionFile>> files(PinnedBuildRequirement pin) {
     return Optional.ofNullable(requirements.get(pin.release()))
         .map(requirement ->
             requirement.files().stream()
@@ -144,8 +144,8 @@ public record BuildLock(
     return toolchain.filter(pinned -> pinned.spec().isHermetic());
   }
 
-  public BuildRules rules() {
-    return toolchain.map(pinned -> pinned.spec().rules()).orElse(BuildRules.FIRST);
+  public HermeticBuildRules rules() {
+    return toolchain.map(pinned -> pinned.spec().rules()).orElse(HermeticBuildRules.FIRST);
   }
 
   public PackageDefaults defaults() {

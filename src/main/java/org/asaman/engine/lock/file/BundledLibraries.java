@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.sbom.Component;
+import org.asaman.formats.sbom.SbomComponent;
 import org.asaman.formats.sbom.UpstreamProject;
 import org.asaman.formats.sbom.WheelSbom;
 import org.asaman.formats.wheel.BundledLibrary;
@@ -35,7 +35,7 @@ public final class BundledLibraries {
       Set<String> names =
           WheelSbom.read(wheel).components().stream()
               .filter(component -> component.is("conda"))
-              .map(Component::name)
+              .map(SbomComponent::name)
               .collect(Collectors.toSet());
       // A damaged wheel, or one with libraries that no SBOM names, counts as unknown.
       if (!names.isEmpty()

@@ -9,7 +9,7 @@ import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.wheel.Tag;
+import org.asaman.formats.wheel.WheelTag;
 import org.asaman.formats.wheel.WheelName;
 
 /// The interpreter that a lock was made for, in the words of environment markers.
@@ -117,7 +117,7 @@ public record LockedInterpreter(
   }
 
   /// Whether a tag fits the standard or the free-threaded build of this Python.
-  boolean hasVersionOf(Tag tag) {
+  boolean hasVersionOf(WheelTag tag) {
     // uv ignores a sign and zeros before a number.
     String abi =
         "cp3\\+?0*" + Pattern.quote(name().languageVersion().replaceFirst("^3\\.", "")) + "\\D*";
@@ -129,7 +129,7 @@ public record LockedInterpreter(
                     || tag.platform().endsWith(platform.replaceFirst(".*-", "")))));
   }
 
-  private boolean hasThreadingOf(Tag tag) {
+  private boolean hasThreadingOf(WheelTag tag) {
     return !tag.abi().matches("(cp|abi)3.*") || tag.isFreeThreaded() == freeThreaded;
   }
 

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import org.asaman.engine.source.crates.LockedCrates;
-import org.asaman.engine.buildenv.resolver.AsOf;
+import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.digest.Digest;
@@ -17,7 +17,7 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.RequirementTarget;
 
 /// A package that is built from its sdist, with all that its build needs.
 ///
@@ -36,7 +36,7 @@ public record LockedPackage(
     Release release,
     Optional<DistributionFile> source,
     boolean requested,
-    Optional<AsOf> asOf,
+    Optional<ResolutionCutoff> asOf,
     SortedSet<ProjectName> undated,
     String backend,
     List<String> backendPath,
@@ -85,8 +85,8 @@ public record LockedPackage(
   }
 
   /// Returns the date of its build tools, if asaman's `--exclude-newer` chose it.
-  public Optional<AsOf> namedDate() {
-    return asOf.filter(date -> date.reason() == AsOf.Reason.ASKED);
+  public Optional<ResolutionCutoff> namedDate() {
+    return asOf.filter(date -> date.reason() == ResolutionCutoff.Reason.ASKED);
   }
 
   public DistributionFile sdist() {
@@ -111,13 +111,13 @@ public record LockedPackage(
   }
 
   /// Whether a target without a hash is what was locked.
-  private static boolean isSame(DistributionFile sdist, Target target) {
+  private static boolean isSame(DistributionFile sdist, RequirementTarget target) {
     return switch (target) {
-      case Target.Named _ -> true;
-      case Target.NoArchive _ -> false;
-      case Target.Git git -> sdist.filename().endsWith(git.source().archiveSuffix());
-      case Target.Url url -> PackageIndex.place(url.uri()).equals(sdist.url());
-      case Target.ArchivePath path -> {
+      case RequirementTarget.Named _ -> true;
+      case RequirementTarget.NoArchive _ -> false;
+      case RequirementTarget.Git git -> sdist.filename().endsWith(git.source().archiveSuffix());
+      case RequirementTarget.Url url -> IndexClient.place(url.uri()).equals(sdist.url());
+      case RequirementTarget.ArchivePath path -> {
         try {
           Digest digest = Digest.of(Files.readAllBytes(path.path()));
           yield sdist.hashes().contains(Hash.sha256(digest.hash()));

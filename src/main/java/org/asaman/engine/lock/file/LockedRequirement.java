@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.asaman.engine.buildenv.resolver.BuildPin;
-import org.asaman.engine.buildenv.resolver.ToolWheel;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -21,7 +21,7 @@ import org.asaman.formats.requirements.Release;
 /// @param binary why it is taken as a wheel where the rest of the chain is built from source: as a
 ///   `SEED` or as `ALLOWED`
 public record LockedRequirement(
-    Release release, List<DistributionFile> files, Optional<ToolWheel.Origin> binary) {
+    Release release, List<DistributionFile> files, Optional<BuildToolWheel.Origin> binary) {
 
   public LockedRequirement {
     files = files.stream().sorted(Comparator.comparing(DistributionFile::filename)).toList();
@@ -38,17 +38,17 @@ public record LockedRequirement(
   }
 
   public boolean isAllowed() {
-    return binary.equals(Optional.of(ToolWheel.Origin.ALLOWED));
+    return binary.equals(Optional.of(BuildToolWheel.Origin.ALLOWED));
   }
 
   /// The requirement as it is installed: any of the files that were there will do.
   ///
   /// @param before the moment as of which it was resolved; empty if all files count
-  BuildPin pin(Optional<Instant> before) {
+  PinnedBuildRequirement pin(Optional<Instant> before) {
     if (isFromProject()) { // No file of an index may stand for it, and none has this hash.
-      return new BuildPin(release.name(), release.version(), List.of(Hash.sha256("0".repeat(64))));
+      return new PinnedBuildRequirement(release.name(), release.version(), List.of(Hash.sha256("0".repeat(64))));
     }
-    return new BuildPin(
+    return new PinnedBuildRequirement(
         release.name(),
         release.version(),
         files.stream()
@@ -87,7 +87,7 @@ public record LockedRequirement(
     return new LockedRequirement(release, List.copyOf(all.values()), binary);
   }
 
-  public LockedRequirement with(Optional<ToolWheel.Origin> other) {
+  public LockedRequirement with(Optional<BuildToolWheel.Origin> other) {
     return new LockedRequirement(release, files, other);
   }
 }

@@ -6,15 +6,15 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.ToolSettings;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.InstallerSettings.Setting;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.Target;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// What a project tells its installer about builds.
 ///
@@ -79,12 +79,12 @@ public record InstallerConfig(
 
   /// The same, where the names that a dependency takes from elsewhere never come from an index
   /// either.
-  public InstallerConfig withSourcesOf(Table pyproject) {
-    Table sources = pyproject.at("tool.uv.sources");
+  public InstallerConfig withSourcesOf(TomlTableReader pyproject) {
+    TomlTableReader sources = pyproject.at("tool.uv.sources");
     SortedMap<ProjectName, Place> more = new TreeMap<>(elsewhere);
     sources.keys().stream()
         .filter(name ->
-            ToolSettings.alternatives(sources, name).stream()
+            ManagerSettingsReader.alternatives(sources, name).stream()
                 .anyMatch(source -> !source.has("index")))
         .forEach(name ->
             more.putIfAbsent(
@@ -98,7 +98,7 @@ public record InstallerConfig(
     SortedMap<ProjectName, Place> more = new TreeMap<>(other.elsewhere);
     more.putAll(elsewhere);
     Stream<RequirementLine> direct =
-        other.lines.stream().filter(line -> !(line.target() instanceof Target.Named));
+        other.lines.stream().filter(line -> !(line.target() instanceof RequirementTarget.Named));
     return new InstallerConfig(
         shared,
         projectDates,

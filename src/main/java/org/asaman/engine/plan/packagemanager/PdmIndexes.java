@@ -1,9 +1,9 @@
 package org.asaman.engine.plan.packagemanager;
 
-import org.asaman.engine.index.settings.Index;
-import org.asaman.engine.index.settings.IndexAccess;
-import org.asaman.engine.index.settings.IndexSource;
-import org.asaman.engine.index.settings.ToolSettings;
+import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.IndexAuthPolicy;
+import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,16 +13,16 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.IndexSource.Role;
-import org.asaman.formats.toml.Table;
+import org.asaman.engine.index.settings.ConfiguredIndex.Role;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads PDM's sources. Its configuration files fill in what the project leaves out.
-public record PdmIndexes(ToolSettings settings) {
+public record PdmIndexes(ManagerSettingsReader settings) {
   private static final String DEFAULT = "pypi";
 
-  public List<IndexSource> read() {
-    LinkedHashMap<String, List<Table>> byName = new LinkedHashMap<>();
-    for (Table source : ToolSettings.tool(settings.folder(), "pdm").tables("source")) {
+  public List<ConfiguredIndex> read() {
+    LinkedHashMap<String, List<TomlTableReader>> byName = new LinkedHashMap<>();
+    for (TomlTableReader source : ManagerSettingsReader.tool(settings.folder(), "pdm").tables("source")) {
       byName.put(source.text("name"), new ArrayList<>(List.of(source)));
     }
     Optional<Path> user =
@@ -30,9 +30,9 @@ public record PdmIndexes(ToolSettings settings) {
             .variable("PDM_CONFIG_FILE")
             .map(Path::of)
             .or(() -> settings.userFolder("pdm").map(folder -> folder.resolve("config.toml")));
-    List<Table> files =
+    List<TomlTableReader> files =
         Stream.concat(Stream.of(settings.folder().resolve("pdm.toml")), user.stream())
-            .flatMap(file -> ToolSettings.file(file).stream())
+            .flatMap(file -> ManagerSettingsReader.file(file).stream())
             .map(file -> file.tableOrEmpty(DEFAULT))
             .toList();
     boolean stored =
@@ -47,7 +47,7 @@ public record PdmIndexes(ToolSettings settings) {
     if (stored && !byName.containsKey(DEFAULT)) {
       byName.putFirst(DEFAULT, new ArrayList<>());
     }
-    for (Table file : files) {
+    for (TomlTableReader file : files) {
       for (String name : file.keys()) {
         if (file.isTable(name) && (stored || byName.containsKey(name))) {
           byName.computeIfAbsent(name, _ -> new ArrayList<>()).add(file.table(name));
@@ -60,39 +60,39 @@ public record PdmIndexes(ToolSettings settings) {
         .toList();
   }
 
-  private IndexSource source(String name, List<Table> tables, List<Table> files) {
+  private ConfiguredIndex source(String name, List<TomlTableReader> tables, List<TomlTableReader> files) {
     boolean main = name.equals(DEFAULT);
     Function<String, Optional<String>> value =
         key ->
-            ToolSettings.first(tables, key)
+            ManagerSettingsReader.first(tables, key)
                 .or(() ->
                     main
                         ? settings
                             .variable("PDM_PYPI_" + key)
-                            .or(() -> ToolSettings.first(files, key))
+                            .or(() -> ManagerSettingsReader.first(files, key))
                         : Optional.empty());
-    Optional<Index> index =
+    Optional<IndexUrl> index =
         value
             .apply("url")
             .map(url ->
                 settings.expand(url.replace("/${PROJECT_ROOT}", settings.folder().toString())))
             .map(url ->
-                ToolSettings.index(
+                ManagerSettingsReader.index(
                         url,
                         settings.folder(),
                         "PDM's source " + name,
                         value.apply("type").equals(Optional.of("find_links")))
                     .withLogin(value.apply("username"), value.apply("password")));
-    return new IndexSource(
+    return new ConfiguredIndex(
         name,
         index,
         main ? Role.MAIN : Role.EXTRA,
         patterns(tables, "include_packages"),
         patterns(tables, "exclude_packages"),
-        IndexAccess.USUAL);
+        IndexAuthPolicy.USUAL);
   }
 
-  private static Set<String> patterns(List<Table> tables, String key) {
+  private static Set<String> patterns(List<TomlTableReader> tables, String key) {
     return tables.stream()
         .filter(table -> table.has(key))
         .limit(1)
@@ -101,7 +101,7 @@ public record PdmIndexes(ToolSettings settings) {
                 .parsedAll(
                     key,
                     pattern -> {
-                      var _ = IndexSource.glob(pattern); // refuses a broken pattern, with its line
+                      var _ = ConfiguredIndex.glob(pattern); // refuses a broken pattern, with its line
                       return pattern;
                     })
                 .stream())

@@ -3,16 +3,16 @@ package org.asaman.engine.plan.packagemanager;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.asaman.engine.index.settings.Index;
-import org.asaman.engine.index.settings.IndexSource;
-import org.asaman.engine.index.settings.ToolSettings;
+import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
 
 /// The index and build settings of pip and `uv pip`. pip's own indexes are added later, as the
 /// fallback for every manager.
 final class PipSettingsAdapter implements SettingsAdapter {
 
   @Override
-  public List<IndexSource> indexes(ToolSettings settings, Supplier<Index> publicIndex) {
+  public List<ConfiguredIndex> indexes(ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
     return UvIndexes.forPip(settings).read();
   }
 

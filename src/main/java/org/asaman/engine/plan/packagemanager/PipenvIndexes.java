@@ -1,44 +1,44 @@
 package org.asaman.engine.plan.packagemanager;
 
-import org.asaman.engine.index.settings.Index;
-import org.asaman.engine.index.settings.IndexSource;
-import org.asaman.engine.index.settings.ToolSettings;
+import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.asaman.engine.index.settings.IndexSource.Role;
-import org.asaman.formats.toml.Table;
+import org.asaman.engine.index.settings.ConfiguredIndex.Role;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads the sources of a Pipfile. The first one serves every package that names no other.
-public record PipenvIndexes(ToolSettings settings, Supplier<Index> publicIndex) {
-  public List<IndexSource> read() {
-    List<IndexSource> sources = new ArrayList<>();
-    ToolSettings.file(settings.folder().resolve("Pipfile"))
+public record PipenvIndexes(ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
+  public List<ConfiguredIndex> read() {
+    List<ConfiguredIndex> sources = new ArrayList<>();
+    ManagerSettingsReader.file(settings.folder().resolve("Pipfile"))
         .ifPresent(file -> {
-          List<Table> groups = file.keys().stream().filter(file::isTable).map(file::table).toList();
+          List<TomlTableReader> groups = file.keys().stream().filter(file::isTable).map(file::table).toList();
           Role further =
               file.tableOrEmpty("pipenv").isTrue("install_search_all_sources")
                   ? Role.EXTRA
                   : Role.EXPLICIT;
-          for (Table entry : file.tables("source")) {
+          for (TomlTableReader entry : file.tables("source")) {
             String name = entry.textIfAny("name").orElse("");
             String url = settings.expand(entry.text("url"));
-            Optional<Index> index =
-                Optional.of(ToolSettings.index(url, settings.folder(), file.file()))
+            Optional<IndexUrl> index =
+                Optional.of(ManagerSettingsReader.index(url, settings.folder(), file.file()))
                     .flatMap(
                         own -> own.isSamePlace(publicIndex.get()) ? mirror() : Optional.of(own));
             sources.add(
-                new IndexSource(name, index, sources.isEmpty() ? Role.MAIN : further)
+                new ConfiguredIndex(name, index, sources.isEmpty() ? Role.MAIN : further)
                     .pinning(settings.pinned(groups, "index", name)));
           }
         });
-    return sources.isEmpty() ? List.of(new IndexSource("pypi", mirror(), Role.MAIN)) : sources;
+    return sources.isEmpty() ? List.of(new ConfiguredIndex("pypi", mirror(), Role.MAIN)) : sources;
   }
 
-  private Optional<Index> mirror() {
+  private Optional<IndexUrl> mirror() {
     return settings
         .variable("PIPENV_PYPI_MIRROR")
-        .map(url -> ToolSettings.index(url, settings.folder(), "PIPENV_PYPI_MIRROR"));
+        .map(url -> ManagerSettingsReader.index(url, settings.folder(), "PIPENV_PYPI_MIRROR"));
   }
 }

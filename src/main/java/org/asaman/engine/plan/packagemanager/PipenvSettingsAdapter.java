@@ -4,16 +4,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.asaman.engine.index.settings.Index;
-import org.asaman.engine.index.settings.IndexSource;
-import org.asaman.engine.index.settings.ToolSettings;
+import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.formats.snapshot.FileSnapshot;
 
 /// The index and build settings of Pipenv.
 final class PipenvSettingsAdapter implements SettingsAdapter {
 
   @Override
-  public List<IndexSource> indexes(ToolSettings settings, Supplier<Index> publicIndex) {
+  public List<ConfiguredIndex> indexes(ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
     return new PipenvIndexes(settings, publicIndex).read();
   }
 
@@ -28,8 +28,8 @@ final class PipenvSettingsAdapter implements SettingsAdapter {
   }
 
   @Override
-  public void findUnapplied(ToolSettings tools, UnappliedSettings unapplied) {
-    ToolSettings.file(tools.folder().resolve("Pipfile"))
+  public void findUnapplied(ManagerSettingsReader tools, UnappliedSettings unapplied) {
+    ManagerSettingsReader.file(tools.folder().resolve("Pipfile"))
         .ifPresent(
             file -> unapplied.find(file.at("pipenv"), "cool-down-period", UnappliedSettings.DATE));
   }

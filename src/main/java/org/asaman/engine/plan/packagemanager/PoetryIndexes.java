@@ -1,31 +1,31 @@
 package org.asaman.engine.plan.packagemanager;
 
-import org.asaman.engine.index.settings.Index;
-import org.asaman.engine.index.settings.IndexSource;
-import org.asaman.engine.index.settings.ToolSettings;
+import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import org.asaman.engine.index.settings.IndexSource.Role;
-import org.asaman.formats.toml.Table;
+import org.asaman.engine.index.settings.ConfiguredIndex.Role;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads Poetry's sources and their logins.
-public record PoetryIndexes(ToolSettings settings) {
+public record PoetryIndexes(ManagerSettingsReader settings) {
   private static final List<String> PRIORITIES =
       List.of("default", "primary", "secondary", "supplemental", "explicit");
 
-  public List<IndexSource> read() {
-    Table poetry = ToolSettings.tool(settings.folder(), "poetry");
-    List<Table> groups =
+  public List<ConfiguredIndex> read() {
+    TomlTableReader poetry = ManagerSettingsReader.tool(settings.folder(), "poetry");
+    List<TomlTableReader> groups =
         new ArrayList<>(
             List.of(poetry.tableOrEmpty("dependencies"), poetry.tableOrEmpty("dev-dependencies")));
-    Table named = poetry.tableOrEmpty("group");
+    TomlTableReader named = poetry.tableOrEmpty("group");
     named.keys().forEach(name -> groups.add(named.table(name).tableOrEmpty("dependencies")));
-    List<IndexSource> sources = new ArrayList<>();
-    for (Table entry :
+    List<ConfiguredIndex> sources = new ArrayList<>();
+    for (TomlTableReader entry :
         poetry.tables("source").stream()
             .sorted(Comparator.comparingInt(source -> PRIORITIES.indexOf(priority(source))))
             .toList()) {
@@ -36,24 +36,24 @@ public record PoetryIndexes(ToolSettings settings) {
             case "explicit" -> Role.EXPLICIT;
             default -> Role.EXTRA;
           };
-      Optional<Index> index =
+      Optional<IndexUrl> index =
           entry
               .textIfAny("url")
               .map(url ->
-                  ToolSettings.index(url, settings.folder(), entry.file())
+                  ManagerSettingsReader.index(url, settings.folder(), entry.file())
                       .withLogin(login(name, "username"), login(name, "password")));
-      sources.add(new IndexSource(name, index, role));
+      sources.add(new ConfiguredIndex(name, index, role));
     }
     if (sources.stream()
         .noneMatch(source -> source.role() == Role.MAIN || source.index().isEmpty())) {
-      sources.addFirst(IndexSource.FALLBACK);
+      sources.addFirst(ConfiguredIndex.FALLBACK);
     }
     return sources.stream()
         .map(source -> source.pinning(settings.pinned(groups, "source", source.name())))
         .toList();
   }
 
-  private static String priority(Table source) {
+  private static String priority(TomlTableReader source) {
     return source
         .textIfAny("priority")
         .orElse(
@@ -74,9 +74,9 @@ public record PoetryIndexes(ToolSettings settings) {
     return settings
         .variable("POETRY_HTTP_BASIC_" + name + "_" + key)
         .or(() ->
-            ToolSettings.first(
+            ManagerSettingsReader.first(
                 files.stream()
-                    .flatMap(file -> ToolSettings.file(file).stream())
+                    .flatMap(file -> ManagerSettingsReader.file(file).stream())
                     .map(file -> file.tableOrEmpty("http-basic").tableOrEmpty(name))
                     .toList(),
                 key));

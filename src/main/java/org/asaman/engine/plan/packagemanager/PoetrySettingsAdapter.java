@@ -4,28 +4,28 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.Index;
-import org.asaman.engine.index.settings.IndexSource;
-import org.asaman.engine.index.settings.ToolSettings;
+import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.formats.snapshot.TrackedEnvironment;
 
 /// The index and build settings of Poetry.
 final class PoetrySettingsAdapter implements SettingsAdapter {
 
   @Override
-  public List<IndexSource> indexes(ToolSettings settings, Supplier<Index> publicIndex) {
+  public List<ConfiguredIndex> indexes(ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
     return new PoetryIndexes(settings).read();
   }
 
   @Override
   public boolean declaresIndexes(Path project) {
-    return ToolSettings.tool(project, "poetry").has("source");
+    return ManagerSettingsReader.tool(project, "poetry").has("source");
   }
 
   @Override
-  public void findUnapplied(ToolSettings tools, UnappliedSettings unapplied) {
+  public void findUnapplied(ManagerSettingsReader tools, UnappliedSettings unapplied) {
     unapplied.find(
-        ToolSettings.tool(tools.folder(), "poetry"), "build-constraints", UnappliedSettings.TOOLS);
+        ManagerSettingsReader.tool(tools.folder(), "poetry"), "build-constraints", UnappliedSettings.TOOLS);
     TrackedEnvironment.of(tools.environment())
         .matching("POETRY_(INSTALLER_(BUILD_CONFIG|ONLY_BINARY)|SOLVER_MIN_RELEASE).*")
         .keySet()
@@ -34,7 +34,7 @@ final class PoetrySettingsAdapter implements SettingsAdapter {
     Stream.concat(
             Stream.of(tools.folder().resolve("poetry.toml")),
             tools.userFolder("pypoetry").map(folder -> folder.resolve("config.toml")).stream())
-        .flatMap(path -> ToolSettings.file(path).stream())
+        .flatMap(path -> ManagerSettingsReader.file(path).stream())
         .forEach(file -> {
           unapplied.find(
               file.at("installer"), "build-config-settings", "use config-settings of the package");

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.asaman.engine.index.settings.Index;
-import org.asaman.engine.index.settings.IndexSource;
-import org.asaman.engine.index.settings.ToolSettings;
-import org.asaman.formats.requirements.GlobalOptions;
+import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.formats.requirements.RequirementsFileOptions;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementsFile;
 
-/// Reads a package manager's settings for indexes and builds. [ManagerSettings] selects the
+/// Reads a package manager's settings for indexes and builds. [PackageManagerSettings] selects the
 /// adapter.
 interface SettingsAdapter {
   /// The kinds of build settings that asaman can apply.
@@ -24,7 +24,7 @@ interface SettingsAdapter {
   }
 
   /// Returns the indexes with their credentials, in the order in which the manager queries them.
-  List<IndexSource> indexes(ToolSettings settings, Supplier<Index> publicIndex);
+  List<ConfiguredIndex> indexes(ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex);
 
   /// Whether the project configures this manager's indexes. They then also apply to its
   /// requirements files.
@@ -38,11 +38,11 @@ interface SettingsAdapter {
   }
 
   /// Reports the manager's other build settings, which asaman does not apply.
-  default void findUnapplied(ToolSettings tools, UnappliedSettings unapplied) {}
+  default void findUnapplied(ManagerSettingsReader tools, UnappliedSettings unapplied) {}
 
-  /// See [ManagerSettings#noBinary].
+  /// See [PackageManagerSettings#noBinary].
   default Predicate<ProjectName> noBinary(RequirementsFile file) {
-    Predicate<String> names = GlobalOptions.noBinary(file.optionLines());
+    Predicate<String> names = RequirementsFileOptions.noBinary(file.optionLines());
     return name -> names.test(name.value());
   }
 }

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.engine.index.settings.PipSettings;
-import org.asaman.engine.index.settings.ToolSettings;
-import org.asaman.formats.requirements.GlobalOptions;
-import org.asaman.formats.requirements.LineOption;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.formats.requirements.RequirementsFileOptions;
+import org.asaman.formats.requirements.RequirementsOption;
 import org.asaman.formats.requirements.OptionLine;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// Finds the settings of installers that change their builds, and not those of asaman.
 public final class UnappliedSettings {
@@ -46,8 +46,8 @@ public final class UnappliedSettings {
     warnings.add(where + ": asaman does not apply " + what + "; " + instead);
   }
 
-  void ofUv(List<Table> files, ToolSettings tools) {
-    for (Table file : files) {
+  void ofUv(List<TomlTableReader> files, ManagerSettingsReader tools) {
+    for (TomlTableReader file : files) {
       OF_UV.forEach(key -> find(file, key.name(), key.instead()));
       if (file.tables("index").stream().anyMatch(index -> index.has("exclude-newer"))) {
         add(file.file(), "exclude-newer of one index", "use exclude-newer-package");
@@ -75,11 +75,11 @@ public final class UnappliedSettings {
           "to limit build tools, set PIP_BUILD_CONSTRAINT");
     }
     options.stream()
-        .filter(line -> !GlobalOptions.values(List.of(line), LineOption.ONLY_BINARY).isEmpty())
+        .filter(line -> !RequirementsFileOptions.values(List.of(line), RequirementsOption.ONLY_BINARY).isEmpty())
         .forEach(line -> add(line.origin().toString(), "this --only-binary", WHEELS));
   }
 
-  public void find(Table table, String key, String instead) {
+  public void find(TomlTableReader table, String key, String instead) {
     if (table.isBoolean(key) ? table.isTrue(key) : table.has(key)) {
       add(table.file(), key, instead);
     }

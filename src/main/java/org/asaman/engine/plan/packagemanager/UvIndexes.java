@@ -1,9 +1,9 @@
 package org.asaman.engine.plan.packagemanager;
 
-import org.asaman.engine.index.settings.Index;
-import org.asaman.engine.index.settings.IndexAccess;
-import org.asaman.engine.index.settings.IndexSource;
-import org.asaman.engine.index.settings.ToolSettings;
+import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.IndexAuthPolicy;
+import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -12,50 +12,50 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.IndexSource.Role;
-import org.asaman.formats.toml.Table;
+import org.asaman.engine.index.settings.ConfiguredIndex.Role;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads uv's indexes: from variables, then the project's, the user's and the system's settings.
 ///
 /// @param pip whether the settings of `uv pip` count too
 /// @param script its `[tool.uv]`, if the lock is that of a script
-public record UvIndexes(ToolSettings settings, boolean pip, Optional<Table> script) {
+public record UvIndexes(ManagerSettingsReader settings, boolean pip, Optional<TomlTableReader> script) {
   /// The indexes that `uv sync` uses for a project or script.
-  public static UvIndexes forSync(ToolSettings settings, Optional<Table> script) {
+  public static UvIndexes forSync(ManagerSettingsReader settings, Optional<TomlTableReader> script) {
     return new UvIndexes(settings, /* pip= */ false, script);
   }
 
   /// The indexes that `uv pip` uses.
-  public static UvIndexes forPip(ToolSettings settings) {
+  public static UvIndexes forPip(ManagerSettingsReader settings) {
     return new UvIndexes(settings, /* pip= */ true, Optional.empty());
   }
 
-  public List<IndexSource> read() {
-    List<IndexSource> found = new ArrayList<>();
+  public List<ConfiguredIndex> read() {
+    List<ConfiguredIndex> found = new ArrayList<>();
     found.addAll(variable("UV_INDEX", Role.EXTRA));
     found.addAll(variable("UV_DEFAULT_INDEX", Role.MAIN));
     found.addAll(variable("UV_EXTRA_INDEX_URL", Role.EXTRA));
     found.addAll(variable("UV_INDEX_URL", Role.MAIN));
     script.ifPresent(own -> found.addAll(indexes(own)));
-    UvFiles uv = new UvFiles(settings);
-    for (Table file : uv.files(uv.own())) {
+    UvConfigFiles uv = new UvConfigFiles(settings);
+    for (TomlTableReader file : uv.files(uv.own())) {
       if (pip) {
         file.tableIfAny("pip").ifPresent(table -> found.addAll(indexes(table)));
       }
       found.addAll(indexes(file));
     }
-    List<Table> projects =
+    List<TomlTableReader> projects =
         script
             .map(List::of)
             .orElseGet(() ->
-                uv.projects().stream().map(folder -> ToolSettings.tool(folder, "uv")).toList());
+                uv.projects().stream().map(folder -> ManagerSettingsReader.tool(folder, "uv")).toList());
     projects.forEach(project -> indexes(project).forEach(source -> found.add(source.loginOnly())));
-    List<Table> pins =
+    List<TomlTableReader> pins =
         projects.stream().flatMap(project -> project.tableIfAny("sources").stream()).toList();
     Set<String> names = new HashSet<>();
-    List<IndexSource> sources = new ArrayList<>();
-    Optional<IndexSource> main = Optional.empty();
-    for (IndexSource source : found) {
+    List<ConfiguredIndex> sources = new ArrayList<>();
+    Optional<ConfiguredIndex> main = Optional.empty();
+    for (ConfiguredIndex source : found) {
       if (source.name().isEmpty() || names.add(source.name())) {
         // Only uv.lock tells whether the pin of an extra or a group applies.
         List<String> pinned =
@@ -73,38 +73,38 @@ public record UvIndexes(ToolSettings settings, boolean pip, Optional<Table> scri
         }
       }
     }
-    sources.add(main.orElse(IndexSource.FALLBACK));
+    sources.add(main.orElse(ConfiguredIndex.FALLBACK));
     return sources;
   }
 
-  private List<IndexSource> variable(String name, Role role) {
+  private List<ConfiguredIndex> variable(String name, Role role) {
     return settings.variable(name).stream()
         .flatMap(value -> Stream.of(value.strip().split("\\s+")))
         .map(word -> {
           int equals = word.matches("[\\w.-]+=.*") ? word.indexOf('=') : -1;
           return source(
               word.substring(0, Math.max(0, equals)),
-              ToolSettings.index(word.substring(equals + 1), Path.of(""), name),
+              ManagerSettingsReader.index(word.substring(equals + 1), Path.of(""), name),
               role);
         })
         .toList();
   }
 
-  private List<IndexSource> indexes(Table table) {
-    Function<String, Index> address =
-        url -> ToolSettings.index(url, Path.of(table.file()).resolveSibling(""), table.file());
-    List<IndexSource> sources = new ArrayList<>();
-    for (Table entry : table.tables("index")) {
+  private List<ConfiguredIndex> indexes(TomlTableReader table) {
+    Function<String, IndexUrl> address =
+        url -> ManagerSettingsReader.index(url, Path.of(table.file()).resolveSibling(""), table.file());
+    List<ConfiguredIndex> sources = new ArrayList<>();
+    for (TomlTableReader entry : table.tables("index")) {
       Role role =
           entry.isTrue("default")
               ? Role.MAIN
               : entry.isTrue("explicit") ? Role.EXPLICIT : Role.EXTRA;
       boolean flat = entry.textIfAny("format").equals(Optional.of("flat"));
-      Index index =
-          ToolSettings.index(
+      IndexUrl index =
+          ManagerSettingsReader.index(
               entry.text("url"), Path.of(table.file()).resolveSibling(""), table.file(), flat);
       sources.add(
-          source(entry.textIfAny("name").orElse(""), index, role).with(IndexAccess.of(entry)));
+          source(entry.textIfAny("name").orElse(""), index, role).with(IndexAuthPolicy.of(entry)));
     }
     table
         .texts("extra-index-url")
@@ -115,8 +115,8 @@ public record UvIndexes(ToolSettings settings, boolean pip, Optional<Table> scri
     return sources;
   }
 
-  private IndexSource source(String name, Index index, Role role) {
-    return new IndexSource(
+  private ConfiguredIndex source(String name, IndexUrl index, Role role) {
+    return new ConfiguredIndex(
         name,
         Optional.of(
             index.withLogin(

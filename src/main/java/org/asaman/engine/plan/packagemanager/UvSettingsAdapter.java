@@ -6,18 +6,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.asaman.engine.index.settings.Index;
-import org.asaman.engine.index.settings.IndexSource;
-import org.asaman.engine.index.settings.ToolSettings;
+import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementsFile;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// The index and build settings of uv.
 final class UvSettingsAdapter implements SettingsAdapter {
 
   @Override
-  public List<IndexSource> indexes(ToolSettings settings, Supplier<Index> publicIndex) {
+  public List<ConfiguredIndex> indexes(ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
     return UvIndexes.forSync(settings, Optional.empty()).read();
   }
 
@@ -28,7 +28,7 @@ final class UvSettingsAdapter implements SettingsAdapter {
 
   @Override
   public Predicate<ProjectName> noBinary(RequirementsFile file) {
-    Table uv = new UvFiles(ToolSettings.beside(file.path(), Map.of(), Map.of())).own();
+    TomlTableReader uv = new UvConfigFiles(ManagerSettingsReader.beside(file.path(), Map.of(), Map.of())).own();
     List<ProjectName> named = uv.parsedAll("no-binary-package", ProjectName::of);
     List<ProjectName> neverBuilt = uv.parsedAll("no-build-package", ProjectName::of);
     // In uv, `no-binary = false` also cancels the list.

@@ -3,9 +3,9 @@ package org.asaman.engine.service.request;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.buildenv.resolver.AsOf;
-import org.asaman.engine.execution.sandbox.SandboxChoice;
-import org.asaman.engine.lock.file.PackageChoice;
+import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.execution.sandbox.SandboxKind;
+import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.engine.toolchain.platform.PythonTarget;
 
@@ -24,13 +24,13 @@ public record BuildRequest(
     boolean noHash,
     Optional<String> lockedBy,
     Optional<Path> bundle,
-    Settings settings,
+    BuildSettings settings,
     List<String> pythons,
-    SandboxChoice sandbox,
+    SandboxKind sandbox,
     Optional<String> root,
-    IndexChoice index,
-    ServerChoice servers,
-    PackageChoice packages) {
+    IndexArguments index,
+    RemoteServerOptions servers,
+    PackageSelection packages) {
 
   /// The interpreter that is taken where none is named.
   public static final String DEFAULT_PYTHON = "python3";
@@ -42,7 +42,7 @@ public record BuildRequest(
   }
 
   /// The same, with build tools of this moment, unless another was asked for.
-  public BuildRequest asOf(AsOf moment) {
+  public BuildRequest asOf(ResolutionCutoff moment) {
     return settings.asOf().isPresent() ? this : with(requirements, settings.withAsOf(moment));
   }
 
@@ -55,17 +55,17 @@ public record BuildRequest(
         /* noHash= */ false,
         /* lockedBy= */ Optional.empty(),
         /* bundle= */ Optional.empty(),
-        Settings.defaults(output),
+        BuildSettings.defaults(output),
         /* pythons= */ List.of(),
-        SandboxChoice.AUTO,
+        SandboxKind.AUTO,
         /* root= */ Optional.empty(),
-        IndexChoice.DEFAULT,
-        ServerChoice.NONE,
-        PackageChoice.DEFAULT);
+        IndexArguments.DEFAULT,
+        RemoteServerOptions.NONE,
+        PackageSelection.DEFAULT);
   }
 
   /// The same for other requirements files and settings.
-  public BuildRequest with(List<Path> files, Settings other) {
+  public BuildRequest with(List<Path> files, BuildSettings other) {
     return with(files, sources, projects, other, pythons);
   }
 
@@ -90,7 +90,7 @@ public record BuildRequest(
         .withPythons(targets.stream().map(PythonTarget::python).distinct().toList());
   }
 
-  public BuildRequest with(PackageChoice other) {
+  public BuildRequest with(PackageSelection other) {
     return with(other, noHash);
   }
 
@@ -99,7 +99,7 @@ public record BuildRequest(
     return with(packages, enabled);
   }
 
-  private BuildRequest with(PackageChoice other, boolean withoutHashes) {
+  private BuildRequest with(PackageSelection other, boolean withoutHashes) {
     return new BuildRequest(
         requirements,
         sources,
@@ -117,7 +117,7 @@ public record BuildRequest(
   }
 
   private BuildRequest with(
-      List<Path> files, List<Path> sdists, List<Path> folders, Settings other, List<String> names) {
+      List<Path> files, List<Path> sdists, List<Path> folders, BuildSettings other, List<String> names) {
     return new BuildRequest(
         files, sdists, folders, noHash, lockedBy, bundle, other, names, sandbox, root, index,
         servers, packages);

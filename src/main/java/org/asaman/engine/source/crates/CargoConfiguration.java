@@ -3,8 +3,8 @@ package org.asaman.engine.source.crates;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
-import org.asaman.formats.toml.Table;
-import org.asaman.formats.toml.TomlText;
+import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.formats.toml.TomlLiterals;
 
 /// What Cargo is told for a build, in a file above the source: where crates are, and which flags
 /// rustc gets beside the source's own.
@@ -12,7 +12,7 @@ import org.asaman.formats.toml.TomlText;
 /// The variable RUSTFLAGS would take the place of flags that a source states; a file adds to them.
 ///
 /// @param own the configurations that the source has
-record CargoConfiguration(List<Table> own) {
+record CargoConfiguration(List<TomlTableReader> own) {
   /// Their folder is beside the one that the file lies in.
   private static final String CRATES =
       """
@@ -45,7 +45,7 @@ record CargoConfiguration(List<Table> own) {
         (vendors() ? "" : CRATES + repositories)
             + (targetHasFlags() ? "[target.'cfg(all())']\n" : "[build]\n")
             + "rustflags = "
-            + TomlText.array(flags)
+            + TomlLiterals.array(flags)
             + "\n";
     return text.getBytes(StandardCharsets.UTF_8);
   }

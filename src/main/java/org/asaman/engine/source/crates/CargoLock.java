@@ -2,8 +2,8 @@ package org.asaman.engine.source.crates;
 
 import java.util.List;
 import java.util.Optional;
-import org.asaman.formats.problem.Attempt;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads the crates that a `Cargo.lock` takes from a registry or from git; those of the source
 /// itself are left out.
@@ -13,8 +13,8 @@ final class CargoLock {
   private CargoLock() {}
 
   static List<Crate> read(String shown, String text) {
-    Table root = Table.parse(shown, text, HINT);
-    Optional<Table> metadata = root.tableIfAny("metadata");
+    TomlTableReader root = TomlTableReader.parse(shown, text, HINT);
+    Optional<TomlTableReader> metadata = root.tableIfAny("metadata");
     return root.tables("package").stream()
         .flatMap(entry ->
             entry
@@ -30,13 +30,13 @@ final class CargoLock {
   static List<GitCrate> fromGit(String shown, String text) {
     return !text.contains("git+")
         ? List.of()
-        : Table.parse(shown, text, HINT).tables("package").stream()
+        : TomlTableReader.parse(shown, text, HINT).tables("package").stream()
             .filter(entry -> entry.textIfAny("source").orElse("").startsWith("git+"))
             .map(entry -> entry.parsed("source", source -> GitCrate.of(entry.text("name"), source)))
             .toList();
   }
 
-  private static Crate crate(Table entry, String source, Optional<Table> metadata) {
+  private static Crate crate(TomlTableReader entry, String source, Optional<TomlTableReader> metadata) {
     String name = entry.text("name");
     String version = entry.text("version");
 
@@ -49,7 +49,7 @@ final class CargoLock {
             .orElseThrow(() ->
                 entry.refuse(
                     "name", "the crate " + name + " " + version + " has no checksum", HINT));
-    return Attempt.parse(
+    return ExceptionTranslator.parse(
         () -> new Crate(name, version, checksum), reason -> entry.refuse("name", reason, HINT));
   }
 }

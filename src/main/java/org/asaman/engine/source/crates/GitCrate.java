@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.asaman.engine.source.git.CodeHosts;
-import org.asaman.engine.source.git.Remote;
+import org.asaman.engine.source.git.GitHostAllowlist;
+import org.asaman.engine.source.git.GitRemote;
 
 /// A crate that a `Cargo.lock` pins to a commit.
 ///
 /// @param url as the manifest spells it
 /// @param reference such as `branch=main`; empty for the default branch
-record GitCrate(String name, String url, String reference, String commit, Remote remote) {
+record GitCrate(String name, String url, String reference, String commit, GitRemote remote) {
   private static final Pattern SOURCE =
       Pattern.compile("git\\+([^?#]+)(?:\\?((?:branch|tag|rev)=[^#&]+))?#([0-9a-f]{40})");
 
@@ -24,7 +24,7 @@ record GitCrate(String name, String url, String reference, String commit, Remote
       throw new IllegalArgumentException("the crate " + name + " is not pinned to a whole commit");
     }
     String address =
-        new CodeHosts(List.of())
+        new GitHostAllowlist(List.of())
             .repository(parts.group(1))
             .orElseThrow(() ->
                 new IllegalArgumentException(
@@ -36,6 +36,6 @@ record GitCrate(String name, String url, String reference, String commit, Remote
         parts.group(1),
         URLDecoder.decode(Objects.requireNonNullElse(parts.group(2), ""), StandardCharsets.UTF_8),
         parts.group(3),
-        Remote.fromPackage(address));
+        GitRemote.fromPackage(address));
   }
 }

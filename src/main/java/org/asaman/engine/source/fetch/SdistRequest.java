@@ -11,7 +11,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.RequirementTarget;
 
 /// One thing that a wheel is wanted of.
 public sealed interface SdistRequest {
@@ -34,7 +34,7 @@ public sealed interface SdistRequest {
       implements SdistRequest {
     @Override
     public String subject() {
-      return line.target() instanceof Target.Named(Requirement named)
+      return line.target() instanceof RequirementTarget.Named(Requirement named)
           ? named
               .specifier()
               .pin()

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
-import org.asaman.engine.execution.action.Folders;
+import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.index.PinnedFiles;
-import org.asaman.engine.source.sdist.BuildSystem;
-import org.asaman.engine.source.sdist.CargoFiles;
-import org.asaman.engine.source.sdist.SourceTexts;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PinnedFileCheck;
+import org.asaman.engine.source.sdist.BuildSystemTable;
+import org.asaman.engine.source.sdist.CargoFilePaths;
+import org.asaman.engine.source.sdist.SourceTextReader;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.PackageConfig;
@@ -41,8 +41,8 @@ public record SourcePackage(
     SdistFile sdist,
     Digest tree,
     Optional<String> requiresPython,
-    BuildSystem buildSystem,
-    CargoFiles cargo,
+    BuildSystemTable buildSystem,
+    CargoFilePaths cargo,
     PackageConfig config,
     Optional<Instant> lockedTime,
     Kind kind,
@@ -117,8 +117,8 @@ public record SourcePackage(
   }
 
   /// Its sdist, as a lock or a record describes it. Only a lock's address counts.
-  public PinnedFiles.Pin pinnedAs(PinFile from, DistributionFile file) {
-    return new PinnedFiles.Pin(
+  public PinnedFileCheck.Pin pinnedAs(PinFile from, DistributionFile file) {
+    return new PinnedFileCheck.Pin(
         from,
         release(),
         file.filename(),
@@ -144,7 +144,7 @@ public record SourcePackage(
 
     static SdistFile of(String fileName, Digest digest, DistributionFile listed) {
       return new SdistFile(
-          fileName, digest, PackageIndex.publicUrl(listed.url()), listed.uploadTime());
+          fileName, digest, IndexClient.publicUrl(listed.url()), listed.uploadTime());
     }
   }
 
@@ -220,9 +220,9 @@ public record SourcePackage(
   }
 
   /// Reads files of the project, with the user's patches.
-  public void read(SourceTexts texts, Store store) {
+  public void read(SourceTextReader texts, CacheStore store) {
     if (isFolder() || config.changesSource()) {
-      Folders folders = new Folders(store);
+      MerkleTreeStore folders = new MerkleTreeStore(store);
       folders
           .files(tree, config.directory())
           .forEach(path ->

@@ -18,20 +18,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.asaman.formats.archive.Zlib;
+import org.asaman.formats.archive.ZlibWriter;
 import org.asaman.formats.requirements.Version;
 
 /// Writes a commit as a small clone would have it, since many backends ask git for their files and
 /// their version. The same commit gives the same bytes.
-public record CommitCheckout(Clone repository, Commit commit, Path target) {
+public record CommitCheckout(CachedClone repository, GitCommit commit, Path target) {
   private static final int MOST_HISTORY = 2000;
   private static final int LARGEST_FILE = 256 << 20;
 
   /// Fetches the commit.
   ///
   /// @param target an empty folder
-  public static CommitCheckout of(Clone repository, String id, Path target) {
-    repository.fetchHistory(List.of(new Refs.Ref("", id, id)));
+  public static CommitCheckout of(CachedClone repository, String id, Path target) {
+    repository.fetchHistory(List.of(new GitRefs.Ref("", id, id)));
     return new CommitCheckout(
         repository,
         repository.commit(id).orElseThrow(() -> repository.refusal("has no commit " + id)),
@@ -44,38 +44,38 @@ public record CommitCheckout(Clone repository, Commit commit, Path target) {
 
   /// Writes its files and submodules, without history.
   public void write(List<String> tags) throws IOException {
-    FetchedTree files = new FetchedTree(repository, commit, Optional.empty());
+    LazyCommitTree files = new LazyCommitTree(repository, commit, Optional.empty());
     write(files, tags);
     requireSubmodules(files);
   }
 
   /// The same without the submodules that cannot be fetched.
-  void write(FetchedTree files, List<String> tags) throws IOException {
+  void write(LazyCommitTree files, List<String> tags) throws IOException {
     writeFiles(files);
     writeHistory(
         Set.of(commit.id()),
-        tags.stream().map(tag -> new Refs.Ref(tag, commit.id(), commit.id())).toList());
+        tags.stream().map(tag -> new GitRefs.Ref(tag, commit.id(), commit.id())).toList());
   }
 
   /// The same with its recent ancestors and their tags, which the repository's owner can change.
   ///
   /// @param hiddenTags how many of the tags nearest to the commit are left out
   public void writeWithHistory(int hiddenTags) throws IOException {
-    FetchedTree files = new FetchedTree(repository, commit, Optional.empty());
+    LazyCommitTree files = new LazyCommitTree(repository, commit, Optional.empty());
     writeFiles(files);
     requireSubmodules(files);
     Map<String, Integer> distances = new HashMap<>();
     repository.history(
-        List.of(new Refs.Ref("", commit.id(), commit.id())),
+        List.of(new GitRefs.Ref("", commit.id(), commit.id())),
         Optional.empty(),
         MOST_HISTORY,
         (ancestor, _) -> distances.putIfAbsent(ancestor.id(), distances.size()));
-    List<Refs.Ref> tags = new ArrayList<>(repository.refs().tags());
+    List<GitRefs.Ref> tags = new ArrayList<>(repository.refs().tags());
     tags.removeIf(tag -> !distances.containsKey(tag.commit()));
     tags.removeAll(
         tags.stream()
             .sorted(
-                Comparator.comparing((Refs.Ref tag) -> distances.getOrDefault(tag.commit(), 0))
+                Comparator.comparing((GitRefs.Ref tag) -> distances.getOrDefault(tag.commit(), 0))
                     .thenComparing(
                         tag ->
                             Version.tryParse(tag.name().replaceFirst("^\\D*", ""))
@@ -86,7 +86,7 @@ public record CommitCheckout(Clone repository, Commit commit, Path target) {
     writeHistory(distances.keySet(), tags);
   }
 
-  private void requireSubmodules(FetchedTree files) {
+  private void requireSubmodules(LazyCommitTree files) {
     for (CommitTree.Submodule inner : files.submodules()) {
       if (inner.unavailable().isPresent()) {
         throw repository.refusal(
@@ -99,14 +99,14 @@ public record CommitCheckout(Clone repository, Commit commit, Path target) {
     }
   }
 
-  private void writeFiles(FetchedTree files) throws IOException {
+  private void writeFiles(LazyCommitTree files) throws IOException {
     files.export(target);
     writeGitFolder();
     for (CommitTree.Submodule inner : files.submodules()) {
       if (inner.unavailable().isPresent()) {
         continue;
       }
-      Clone copy = files.owner(inner.path());
+      CachedClone copy = files.owner(inner.path());
       CommitCheckout checkout =
           new CommitCheckout(copy, copy.pinned(inner.commit()), target.resolve(inner.path()));
       if (Files.isDirectory(checkout.target, LinkOption.NOFOLLOW_LINKS)) {
@@ -125,13 +125,13 @@ public record CommitCheckout(Clone repository, Commit commit, Path target) {
     writeFolder(commit.tree(), "", index);
     text("HEAD", commit.id() + "\n");
     String format =
-        ObjectFormat.of(commit.id()) == ObjectFormat.SHA1
+        GitObjectFormat.of(commit.id()) == GitObjectFormat.SHA1
             ? ""
             : "[core]\nrepositoryformatversion = 1\n[extensions]\nobjectformat = sha256\n";
     text("config", format + "[submodule]\nactive = .\n");
     text("refs/locked", commit.id() + "\n");
     // The user's settings must not change the form of the index.
-    new Git(target, repository.cache().environment(), repository.cache().limit(), 1 << 20)
+    new GitRunner(target, repository.cache().environment(), repository.cache().limit(), 1 << 20)
             .with(
                 List.of(
                     "index.skipHash=false",
@@ -170,7 +170,7 @@ public record CommitCheckout(Clone repository, Commit commit, Path target) {
     }
   }
 
-  private void writeHistory(Set<String> commits, List<Refs.Ref> tags) throws IOException {
+  private void writeHistory(Set<String> commits, List<GitRefs.Ref> tags) throws IOException {
     StringBuilder shallow = new StringBuilder();
     for (String id : new TreeSet<>(commits)) {
       if (new String(copy(id, "commit"), UTF_8)
@@ -203,7 +203,7 @@ public record CommitCheckout(Clone repository, Commit commit, Path target) {
     byte[] header = (type + " " + content.length + "\0").getBytes(UTF_8);
     try (OutputStream out =
         Files.newOutputStream(file("objects/" + id.substring(0, 2) + "/" + id.substring(2)))) {
-      Zlib.write(
+      ZlibWriter.write(
           ByteBuffer.allocate(header.length + content.length).put(header).put(content).array(),
           out);
     }

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
@@ -18,40 +18,40 @@ import org.asaman.formats.problem.AsamanException;
 /// @param limit the time that one git command may take
 /// @param mostBytes the size that one copy may have, and one export
 public record GitCache(
-    Store store,
+    CacheStore store,
     Map<String, String> environment,
-    CodeHosts hosts,
+    GitHostAllowlist hosts,
     Duration limit,
     long mostBytes,
-    Contacts contacts) {
+    GitRemoteState contacts) {
   private static final String PART = "git";
 
-  public GitCache(Store store, Map<String, String> environment, CodeHosts hosts) {
+  public GitCache(CacheStore store, Map<String, String> environment, GitHostAllowlist hosts) {
     this(
         store,
         environment,
         hosts,
         Duration.ofMinutes(10),
         2L << 30,
-        new Contacts(new Tokens(environment)));
+        new GitRemoteState(new GitHostTokens(environment)));
   }
 
   /// Contacts nobody yet.
-  public Clone open(Remote remote) {
-    return new Clone(this, remote);
+  public CachedClone open(GitRemote remote) {
+    return new CachedClone(this, remote);
   }
 
   /// Submodules need no history, and are kept apart from the copies that may.
-  Git copy(Remote remote, boolean submodule, ObjectFormat format) {
+  GitRunner copy(GitRemote remote, boolean submodule, GitObjectFormat format) {
     String kind =
-        (submodule ? "shallow" : "history") + (format == ObjectFormat.SHA1 ? "" : "-sha256");
+        (submodule ? "shallow" : "history") + (format == GitObjectFormat.SHA1 ? "" : "-sha256");
     String name = Digest.ofUtf8(kind + " " + remote.fromUser() + " " + remote.identity()).hash();
     Map<String, String> variables = new HashMap<>(environment);
     // Git must not take a repository around the cache for a damaged copy.
     variables.put("GIT_CEILING_DIRECTORIES", store.root().toAbsolutePath().toString());
     // Or a fetch that misses an object starts another, which may miss it too.
     variables.put("GIT_NO_LAZY_FETCH", "1");
-    return new Git(
+    return new GitRunner(
         store.folder(PART, name).orElseGet(() -> create(name, format)),
         variables,
         limit,
@@ -60,10 +60,10 @@ public record GitCache(
         () -> false);
   }
 
-  private Path create(String name, ObjectFormat format) {
+  private Path create(String name, GitObjectFormat format) {
     try (ScratchFolder made = store.scratchFolder(PART)) {
       var _ =
-          new Git(made.path(), environment, limit, 1 << 20)
+          new GitRunner(made.path(), environment, limit, 1 << 20)
               .text(
                   "init",
                   "--quiet",

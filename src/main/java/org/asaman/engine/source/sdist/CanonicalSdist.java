@@ -12,12 +12,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.formats.archive.CanonicalTarGz;
-import org.asaman.formats.archive.CanonicalTarGz.Item;
-import org.asaman.formats.archive.Limits;
-import org.asaman.formats.archive.MemberSink;
-import org.asaman.formats.archive.SourceArchive;
-import org.asaman.formats.archive.TarFacts;
+import org.asaman.formats.archive.CanonicalTarGzWriter;
+import org.asaman.formats.archive.CanonicalTarGzWriter.Item;
+import org.asaman.formats.archive.ArchiveLimits;
+import org.asaman.formats.archive.ArchiveMemberSink;
+import org.asaman.formats.archive.SourceArchiveReader;
+import org.asaman.formats.archive.TarMemberMetadata;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
@@ -46,7 +46,7 @@ public record CanonicalSdist(Path file, Digest digest, List<String> changes) {
     try {
       Path scratch = Files.createTempDirectory(folder, "members-");
       Members members = new Members(scratch);
-      SourceArchive.read(sdist, Limits.DEFAULT, members);
+      SourceArchiveReader.read(sdist, ArchiveLimits.DEFAULT, members);
       String top =
           members
               .top()
@@ -55,7 +55,7 @@ public record CanonicalSdist(Path file, Digest digest, List<String> changes) {
                       sdist.toString(), "", "is not an sdist: it has no PKG-INFO"));
       added.forEach((name, content) -> members.add(top + name, new Item.File(content)));
       try (OutputStream out = Files.newOutputStream(file)) {
-        CanonicalTarGz.write(out, members.items(), scratch.resolve("tar"), epochSecond);
+        CanonicalTarGzWriter.write(out, members.items(), scratch.resolve("tar"), epochSecond);
       }
       Digest digest = Digest.ofFile(file);
       boolean equal = Files.mismatch(sdist, file) < 0;
@@ -67,10 +67,10 @@ public record CanonicalSdist(Path file, Digest digest, List<String> changes) {
 
   /// Keeps the members of an sdist in a folder, each under a number, and what its headers say that
   /// a canonical one does not.
-  private static final class Members implements MemberSink {
+  private static final class Members implements ArchiveMemberSink {
     private final Path folder;
     private final SortedMap<String, Item> items = new TreeMap<>();
-    private final SortedMap<String, TarFacts> facts = new TreeMap<>();
+    private final SortedMap<String, TarMemberMetadata> facts = new TreeMap<>();
     private final List<String> order = new ArrayList<>();
 
     Members(Path folder) {
@@ -100,7 +100,7 @@ public record CanonicalSdist(Path file, Digest digest, List<String> changes) {
     }
 
     @Override
-    public void tarFacts(String path, TarFacts stated) {
+    public void tarFacts(String path, TarMemberMetadata stated) {
       facts.put(path, stated);
     }
 
@@ -154,7 +154,7 @@ public record CanonicalSdist(Path file, Digest digest, List<String> changes) {
       }
     }
 
-    private static boolean isOwned(TarFacts stated) {
+    private static boolean isOwned(TarMemberMetadata stated) {
       return !(stated.user().equals("0")
           && stated.group().equals("0")
           && stated.userName().isEmpty()

@@ -11,11 +11,11 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.asaman.engine.host.files.Permissions;
+import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.engine.host.cache.Store;
-import org.asaman.formats.archive.CanonicalTarGz;
-import org.asaman.formats.archive.CanonicalTarGz.Item;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.formats.archive.CanonicalTarGzWriter;
+import org.asaman.formats.archive.CanonicalTarGzWriter.Item;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PortablePath;
@@ -41,7 +41,7 @@ public record CommitArchive(long epoch, Predicate<Path> leftOut) {
 
   /// Checks out a commit, and packs it into the store.
   public static <T> Packed<T> ofCommit(
-      Store store, long epoch, GitDirectory gitDirectory, Writer<T> writer) {
+      CacheStore store, long epoch, GitDirectory gitDirectory, Writer<T> writer) {
     try (ScratchFolder work = store.scratchFolder("commit")) {
       Path tree = Files.createDirectory(work.resolve("tree"));
       T result = writer.checkOut(tree);
@@ -59,7 +59,7 @@ public record CommitArchive(long epoch, Predicate<Path> leftOut) {
   public Path pack(Path project, Path folder, String name) {
     Path archive = folder.resolve(name);
     try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(archive))) {
-      CanonicalTarGz.write(out, members(project), folder.resolve("members"), epoch);
+      CanonicalTarGzWriter.write(out, members(project), folder.resolve("members"), epoch);
       return archive;
     } catch (IOException e) {
       throw AsamanException.badFile(project, "cannot be read as a project", e, "");
@@ -83,7 +83,7 @@ public record CommitArchive(long epoch, Predicate<Path> leftOut) {
               throws IOException {
             String name = "project/" + PortablePath.between(project, file);
             if (facts.isRegularFile()) {
-              members.put(name, new Item.File(file, Permissions.isExecutable(file)));
+              members.put(name, new Item.File(file, FilePermissions.isExecutable(file)));
             } else if (facts.isSymbolicLink() && !Files.readSymbolicLink(file).isAbsolute()) {
               members.put(name, new Item.Link(Files.readSymbolicLink(file).toString()));
             }

@@ -1,7 +1,7 @@
 package org.asaman.engine.source.sdist;
 
 import java.util.Optional;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.MetadataHeaders;
@@ -20,7 +20,7 @@ public final class PkgInfo {
   private PkgInfo() {}
 
   /// Reads the tree's PKG-INFO, if it has one.
-  public static Optional<Release> read(SourceTree tree, Store store, String archive) {
+  public static Optional<Release> read(SourceTree tree, CacheStore store, String archive) {
     try {
       return tree.file(PATH)
           .filter(digest -> digest.size() <= LIMIT)
@@ -34,7 +34,7 @@ public final class PkgInfo {
   }
 
   /// The interpreters that it is for, as it says.
-  public static Optional<String> requiresPython(SourceTree tree, Store store) {
+  public static Optional<String> requiresPython(SourceTree tree, CacheStore store) {
     return tree.file(PATH)
         .filter(digest -> digest.size() <= LIMIT)
         .flatMap(digest ->

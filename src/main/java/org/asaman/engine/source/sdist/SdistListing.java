@@ -10,9 +10,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.Store;
-import org.asaman.formats.archive.MemberSink;
-import org.asaman.formats.archive.TarFacts;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.formats.archive.ArchiveMemberSink;
+import org.asaman.formats.archive.TarMemberMetadata;
 import org.asaman.formats.digest.Digest;
 
 /// The files of an sdist as its archive has them, by path below the top folder.
@@ -27,7 +27,7 @@ public record SdistListing(SortedMap<String, Member> files, Set<String> links) {
   public record Member(String sha256, Optional<Integer> mode, Optional<Long> time) {}
 
   /// Reads an archive of the store.
-  public static SdistListing read(String fileName, Digest content, Store store) {
+  public static SdistListing read(String fileName, Digest content, CacheStore store) {
     Members members = new Members();
     SdistReader.give(members, fileName, fileName, content, store);
     return new SdistListing(members.files, members.links);
@@ -38,14 +38,14 @@ public record SdistListing(SortedMap<String, Member> files, Set<String> links) {
     return files.values().stream().flatMap(file -> file.time().stream());
   }
 
-  private static final class Members implements MemberSink {
+  private static final class Members implements ArchiveMemberSink {
     private final SortedMap<String, Member> files = new TreeMap<>();
-    private final SortedMap<String, TarFacts> facts = new TreeMap<>();
+    private final SortedMap<String, TarMemberMetadata> facts = new TreeMap<>();
     private final Set<String> links = new TreeSet<>();
 
     @Override
     public void file(String path, boolean executable, InputStream content) throws IOException {
-      Optional<TarFacts> stated = Optional.ofNullable(facts.get(path));
+      Optional<TarMemberMetadata> stated = Optional.ofNullable(facts.get(path));
       files.put(
           path.substring(path.indexOf('/') + 1),
           new Member(
@@ -65,7 +65,7 @@ public record SdistListing(SortedMap<String, Member> files, Set<String> links) {
     }
 
     @Override
-    public void tarFacts(String path, TarFacts stated) {
+    public void tarFacts(String path, TarMemberMetadata stated) {
       facts.put(path, stated);
     }
 

@@ -11,20 +11,20 @@ import java.util.function.Consumer;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.source.sdist.SourceTree.Entry;
 import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.engine.host.cache.Store;
-import org.asaman.formats.archive.Limits;
-import org.asaman.formats.archive.MemberSink;
-import org.asaman.formats.archive.SourceArchive;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.formats.archive.ArchiveLimits;
+import org.asaman.formats.archive.ArchiveMemberSink;
+import org.asaman.formats.archive.SourceArchiveReader;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.requirements.ArchiveName;
+import org.asaman.formats.requirements.ArchiveExtensions;
 
 /// Reads an sdist into the store: nothing is unpacked to disk under a name of the archive's, and
 /// nothing of it is run.
 ///
 /// All members lie in one top folder, whose name does not matter and is dropped.
-public final class SdistReader implements MemberSink {
+public final class SdistReader implements ArchiveMemberSink {
   /// Keeps the content of a file somewhere.
   interface Keeper {
     Digest keep(String path, boolean executable, InputStream content) throws IOException;
@@ -41,26 +41,26 @@ public final class SdistReader implements MemberSink {
   }
 
   /// The tree that an archive of the store holds.
-  public static SourceTree read(String fileName, String shown, Digest content, Store store) {
+  public static SourceTree read(String fileName, String shown, Digest content, CacheStore store) {
     return read(fileName, shown, content, store, (_, _, file) -> store.put(file));
   }
 
   static SourceTree read(
-      String fileName, String shown, Digest content, Store store, Keeper keeper) {
+      String fileName, String shown, Digest content, CacheStore store, Keeper keeper) {
     SdistReader reader = new SdistReader(keeper, shown);
     give(reader, fileName, shown, content, store);
     return reader.tree();
   }
 
   /// The tree of a Rust crate. Two of its files may differ in case alone.
-  public static SourceTree readCrate(String shown, Digest content, Store store) {
+  public static SourceTree readCrate(String shown, Digest content, CacheStore store) {
     SdistReader reader = new SdistReader((_, _, file) -> store.put(file), shown);
     open(
         "crate.tar.gz",
         shown,
         content,
         store,
-        file -> SourceArchive.readCaseSensitive(file.toString(), file, Limits.DEFAULT, reader));
+        file -> SourceArchiveReader.readCaseSensitive(file.toString(), file, ArchiveLimits.DEFAULT, reader));
     return reader.tree();
   }
 
@@ -72,7 +72,7 @@ public final class SdistReader implements MemberSink {
   }
 
   /// Gives all members of an archive of the store to a sink.
-  static void give(MemberSink sink, String fileName, String shown, Digest content, Store store) {
+  static void give(ArchiveMemberSink sink, String fileName, String shown, Digest content, CacheStore store) {
     open(
         fileName,
         shown,
@@ -80,17 +80,17 @@ public final class SdistReader implements MemberSink {
         store,
         file -> {
           if (OperatingSystem.current() == OperatingSystem.LINUX) {
-            SourceArchive.readCaseSensitive(file.toString(), file, Limits.DEFAULT, sink);
+            SourceArchiveReader.readCaseSensitive(file.toString(), file, ArchiveLimits.DEFAULT, sink);
           } else {
-            SourceArchive.read(file, Limits.DEFAULT, sink);
+            SourceArchiveReader.read(file, ArchiveLimits.DEFAULT, sink);
           }
         });
   }
 
   private static void open(
-      String fileName, String shown, Digest content, Store store, Consumer<Path> read) {
+      String fileName, String shown, Digest content, CacheStore store, Consumer<Path> read) {
     try (ScratchFolder folder = store.scratchFolder("sdist")) {
-      Path archive = folder.resolve(ArchiveName.plain(fileName));
+      Path archive = folder.resolve(ArchiveExtensions.plain(fileName));
       store.place(content, archive);
       read.accept(archive);
     } catch (AsamanException e) {

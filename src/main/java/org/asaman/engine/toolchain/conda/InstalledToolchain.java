@@ -6,25 +6,25 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.asaman.engine.execution.action.Folders;
-import org.asaman.engine.execution.action.InputFolder;
-import org.asaman.engine.execution.action.Tree;
+import org.asaman.engine.execution.action.MerkleTreeStore;
+import org.asaman.engine.execution.action.LazyInputDirectory;
+import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
 /// A toolchain in the store, ready to be an input of actions.
-public final class InstalledToolchain implements InputFolder {
+public final class InstalledToolchain implements LazyInputDirectory {
   private static final String FOLDER = "/toolchain";
-  private final Store store;
-  private final PackageFiles files;
+  private final CacheStore store;
+  private final CondaFileLocator files;
   private final Digest directory;
   private final Lazy<Path> folder = new Lazy<>(this::layOut);
   private volatile boolean stored;
 
-  InstalledToolchain(Store store, PackageFiles files, Digest directory) {
+  InstalledToolchain(CacheStore store, CondaFileLocator files, Digest directory) {
     this.store = store;
     this.files = files;
     this.directory = directory;
@@ -40,7 +40,7 @@ public final class InstalledToolchain implements InputFolder {
     return directory;
   }
 
-  public void addTo(Tree inputs, String work) {
+  public void addTo(MerkleTreeBuilder inputs, String work) {
     inputs.directory(work + FOLDER, directory);
   }
 
@@ -65,11 +65,11 @@ public final class InstalledToolchain implements InputFolder {
   }
 
   /// Writes the files of a toolchain into a part of the store, and returns their folder.
-  static Path keep(Store store, Digest directory, String part, PackageFiles files) {
+  static Path keep(CacheStore store, Digest directory, String part, CondaFileLocator files) {
     try (ScratchFolder work = store.scratchFolder("toolchain")) {
       Path folder = work.resolve("tree");
       Map<Path, Digest> contents = new HashMap<>();
-      new Folders(store)
+      new MerkleTreeStore(store)
           .write(
               directory,
               folder,

@@ -1,16 +1,16 @@
 package org.asaman.engine.toolchain.conda;
 
 import java.util.List;
-import org.asaman.engine.execution.action.Directory.Node;
-import org.asaman.engine.execution.action.Folders;
-import org.asaman.engine.execution.action.Tree;
+import org.asaman.engine.execution.action.MerkleDirectory.Node;
+import org.asaman.engine.execution.action.MerkleTreeStore;
+import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.resource.Resource;
 
 /// Merges unpacked packages into one folder, and gives their programs the usual names.
-record ToolchainLayout(Store store) {
+record ToolchainLayout(CacheStore store) {
   /// The folder that builds have on their PATH.
   static final String PROGRAMS = "path";
 
@@ -21,9 +21,9 @@ record ToolchainLayout(Store store) {
   private static final List<String> RUST = List.of("cargo", "rustc", "rustdoc");
 
   Digest of(List<Digest> packages) {
-    Folders folders = new Folders(store);
+    MerkleTreeStore folders = new MerkleTreeStore(store);
     Digest merged = packages.stream().reduce(folders::merge).orElseThrow();
-    Tree added = new Tree();
+    MerkleTreeBuilder added = new MerkleTreeBuilder();
     if (folders.read(merged).get("bin") instanceof Node.Folder(Digest bin)) {
       for (String name : folders.read(bin).keySet()) {
         if (RUST.contains(name)) {

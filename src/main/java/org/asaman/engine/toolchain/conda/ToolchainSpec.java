@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.toolchain.cross.BuildMethod;
+import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
 import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.engine.toolchain.platform.PythonTarget;
 import org.asaman.formats.config.PackageDefaults;
@@ -27,7 +27,7 @@ import org.asaman.formats.requirements.ProjectName;
 ///
 /// @param platform the one that its wheels are for
 public record ToolchainSpec(
-    SortedMap<Component, String> versions, Platform platform, BuildRules rules) {
+    SortedMap<Component, String> versions, Platform platform, HermeticBuildRules rules) {
   private static final Pattern VERSION = Pattern.compile("[0-9]{1,4}(\\.[0-9]{1,4}){0,2}");
 
   private static final String RULES = ",rules=";
@@ -43,7 +43,7 @@ public record ToolchainSpec(
       new ToolchainSpec(
           new TreeMap<>(Map.of(Component.GCC, "14.2", Component.SYSROOT, "2.28")),
           Platform.BUILDER,
-          BuildRules.FIRST);
+          HermeticBuildRules.FIRST);
 
   /// A part of a toolchain whose version can be chosen.
   public enum Component {
@@ -98,7 +98,7 @@ public record ToolchainSpec(
   public static ToolchainSpec parse(String text) {
     String[] revision = text.split(RULES, 2);
     if (revision.length == 2) {
-      return parse(revision[0]).with(BuildRules.parse(revision[1]));
+      return parse(revision[0]).with(HermeticBuildRules.parse(revision[1]));
     }
     Matcher platforms = PLATFORMS.matcher(text);
     if (platforms.matches()) {
@@ -135,7 +135,7 @@ public record ToolchainSpec(
     return new ToolchainSpec(all, platform, rules);
   }
 
-  public ToolchainSpec with(BuildRules other) {
+  public ToolchainSpec with(HermeticBuildRules other) {
     return new ToolchainSpec(versions, platform, other);
   }
 
@@ -143,8 +143,8 @@ public record ToolchainSpec(
     return new ToolchainSpec(versions, other, rules);
   }
 
-  public BuildMethod method() {
-    return BuildMethod.of(platform);
+  public PlatformBuildStrategy method() {
+    return PlatformBuildStrategy.of(platform);
   }
 
   /// The settings that its build rules bring for its platform.
@@ -179,7 +179,7 @@ public record ToolchainSpec(
   public ToolchainSpec withoutPython() {
     SortedMap<Component, String> all = new TreeMap<>(versions);
     all.remove(Component.PYTHON);
-    return new ToolchainSpec(all, Platform.BUILDER, BuildRules.FIRST);
+    return new ToolchainSpec(all, Platform.BUILDER, HermeticBuildRules.FIRST);
   }
 
   /// What every build gets. In a hermetic toolchain, only some packages get compilers.

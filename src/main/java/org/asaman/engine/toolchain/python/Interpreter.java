@@ -7,12 +7,12 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.engine.toolchain.platform.PythonTarget;
-import org.asaman.engine.host.process.Site;
-import org.asaman.engine.host.cache.HostFiles;
+import org.asaman.engine.host.process.ExecutionContext;
+import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.wheel.Tag;
+import org.asaman.formats.wheel.WheelTag;
 
 /// A Python interpreter, as it described itself when it was started once.
 ///
@@ -34,7 +34,7 @@ public record Interpreter(
     Path binary,
     Path prefix,
     Path basePrefix,
-    Installation installation,
+    PythonInstallation installation,
     String sitePackages,
     String cacheTag,
     String platform,
@@ -43,20 +43,20 @@ public record Interpreter(
     SortedMap<String, String> variables,
     SortedMap<String, String> markers,
     String fingerprint,
-    Site site) {
+    ExecutionContext site) {
 
   /// Finds the interpreter that a path or a name on PATH means and asks it what it is.
   public static Interpreter probe(String pathOrName, Map<String, String> environment) {
-    return probe(pathOrName, environment, Site.HOST, HostFiles.read());
+    return probe(pathOrName, environment, ExecutionContext.HOST, HostFileCache.read());
   }
 
   /// The same on another site.
   ///
   /// @param files gives the digests of the interpreter's own files
   public static Interpreter probe(
-      String pathOrName, Map<String, String> environment, Site site, HostFiles files) {
+      String pathOrName, Map<String, String> environment, ExecutionContext site, HostFileCache files) {
     String asked = pathOrName.matches("3(\\.\\d+t?)?") ? "python" + pathOrName : pathOrName;
-    return new Probe(asked, environment, site, LibraryPath.NONE).run(files);
+    return new InterpreterProbe(asked, environment, site, PythonLibraryPath.NONE).run(files);
   }
 
   /// The same Python on another platform. Only its markers and tags describe that one.
@@ -90,13 +90,13 @@ public record Interpreter(
   }
 
   /// What every process needs that is this interpreter or starts it.
-  public LibraryPath libraryPath() {
+  public PythonLibraryPath libraryPath() {
     return installation.libraryPath();
   }
 
   /// The same for a process outside any root. A root must not choose libraries for this machine.
-  public LibraryPath hostLibraryPath() {
-    return site.isHost() ? libraryPath() : LibraryPath.NONE;
+  public PythonLibraryPath hostLibraryPath() {
+    return site.isHost() ? libraryPath() : PythonLibraryPath.NONE;
   }
 
   /// The paths that must lead to the same files in a sandbox as they do here.
@@ -136,11 +136,11 @@ public record Interpreter(
   /// The packages that are installed for this interpreter: sorted lines of name, version and the
   /// digest of RECORD.
   public String installed(Map<String, String> environment) {
-    return new Probe(executable.toString(), environment, site, libraryPath()).installed();
+    return new InterpreterProbe(executable.toString(), environment, site, libraryPath()).installed();
   }
 
   /// The tags of the wheels that can be installed for this interpreter here, best first.
-  public List<Tag> tags() {
+  public List<WheelTag> tags() {
     return SupportedTags.of(this).all();
   }
 

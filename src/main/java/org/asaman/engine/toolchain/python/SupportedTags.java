@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.config.PythonName;
-import org.asaman.formats.wheel.Tag;
+import org.asaman.formats.wheel.WheelTag;
 
 /// Computes the wheel tags that an interpreter supports, best first (PEP 425, 600 and 656).
 ///
@@ -74,16 +74,16 @@ public record SupportedTags(
                     markers, Map.of("platform_release", Integer.toString(release)))));
   }
 
-  public List<Tag> all() {
+  public List<WheelTag> all() {
     int minor = Integer.parseInt(minorVersion.substring("3.".length()));
     boolean cpython = implementation.equals("cpython");
     boolean pypy = implementation.equals("pypy");
     String own = (cpython ? "cp" : pypy ? "pp" : implementation) + "3" + minor;
     List<String> platforms = platforms();
-    List<Tag> tags = new ArrayList<>();
+    List<WheelTag> tags = new ArrayList<>();
     BiConsumer<String, String> add =
         (interpreter, abi) ->
-            platforms.forEach(platform -> tags.add(new Tag(interpreter, abi, platform)));
+            platforms.forEach(platform -> tags.add(new WheelTag(interpreter, abi, platform)));
     if (cpython) {
       String threading = isSet("Py_GIL_DISABLED") ? "t" : "";
       if (isSet("Py_DEBUG")) {
@@ -105,11 +105,11 @@ public record SupportedTags(
     List<String> languages = new ArrayList<>(List.of("py3" + minor, "py3"));
     down(minor - 1, 0).forEach(older -> languages.add("py3" + older));
     languages.forEach(language -> add.accept(language, "none"));
-    tags.add(new Tag(own, "none", "any"));
+    tags.add(new WheelTag(own, "none", "any"));
     if (pypy) {
-      tags.add(new Tag("pp3", "none", "any"));
+      tags.add(new WheelTag("pp3", "none", "any"));
     }
-    languages.forEach(language -> tags.add(new Tag(language, "none", "any")));
+    languages.forEach(language -> tags.add(new WheelTag(language, "none", "any")));
     return tags;
   }
 

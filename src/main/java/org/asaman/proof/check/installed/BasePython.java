@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.RealPath;
 import org.asaman.proof.rules.Ledger;
 import org.asaman.proof.tree.FilePaths;
@@ -115,7 +115,7 @@ public final class BasePython {
   /// detour.
   private boolean linksPlainly(String path, Interpreter python) {
     Path link = environment.files().file(path);
-    Path target = Attempt.read(link, () -> Files.readSymbolicLink(link));
+    Path target = ExceptionTranslator.read(link, () -> Files.readSymbolicLink(link));
     Path folder = target.getParent();
     return folder == null
         ? isProgram(VirtualEnvironment.bin() + target)
@@ -133,7 +133,7 @@ public final class BasePython {
 
   private boolean isSame(String path, Path original) {
     FolderTree files = environment.files();
-    return Attempt.read(
+    return ExceptionTranslator.read(
         files.file(path),
         () ->
             files.isLink(path)

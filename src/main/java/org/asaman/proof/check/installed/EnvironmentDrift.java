@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.host.concurrent.Parallel;
+import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Finding;
@@ -40,7 +40,7 @@ public record EnvironmentDrift(
       Interpreter python)
       throws InterruptedException {
     Map<Release, InstalledWheel> installed = new TreeMap<>();
-    Parallel.build(
+    ParallelTasks.build(
             Runtime.getRuntime().availableProcessors(),
             environment.releases().stream().filter(wheels::containsKey).toList(),
             release ->

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.formats.archive.Limits;
-import org.asaman.formats.project.DirectUrl;
+import org.asaman.formats.archive.ArchiveLimits;
+import org.asaman.formats.project.DirectUrlJson;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.DirectReference;
 import org.asaman.formats.requirements.PortablePath;
@@ -47,7 +47,7 @@ record InstalledPackage(Release release, FolderTree files, String site, String i
   Optional<DirectReference> origin() {
     return files
         .content(info + "direct_url.json")
-        .flatMap(note -> DirectUrl.folder(note, release.name()));
+        .flatMap(note -> DirectUrlJson.folder(note, release.name()));
   }
 
   /// Whether an installer writes this file itself, whatever the wheel has there.
@@ -88,7 +88,7 @@ record InstalledPackage(Release release, FolderTree files, String site, String i
     try {
       return files
           .content(info + "RECORD", MOST_RECORD)
-          .map(list -> RecordFile.parse(list, Limits.DEFAULT.members()))
+          .map(list -> RecordFile.parse(list, ArchiveLimits.DEFAULT.members()))
           .orElse(List.of());
     } catch (IllegalArgumentException _) {
       return List.of();

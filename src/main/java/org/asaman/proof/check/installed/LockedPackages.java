@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.host.files.Owners;
+import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.formats.config.SyncTable;
 import org.asaman.formats.applock.InputDiscovery;
-import org.asaman.formats.applock.InputReader;
-import org.asaman.formats.applock.Selection;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.project.LocalProjects;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.RealPath;
@@ -19,7 +19,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsReader;
-import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.model.Dependency;
 
@@ -40,17 +40,17 @@ public record LockedPackages(
     List<Path> files =
         Stream.concat(
                 InputDiscovery.ofAllGroups(project).stream(),
-                Owners.settingsIn(project).sync().stream()
+                FileOwnership.settingsIn(project).sync().stream()
                     .map(SyncTable::input)
                     .filter(Files::isRegularFile))
             .distinct()
-            .filter(file -> !InputReader.isGenerated(file))
+            .filter(file -> !DependencyFileReader.isGenerated(file))
             .toList();
     List<RequirementLine> lines =
-        files.stream().flatMap(file -> InputReader.allEntries(file).stream()).toList();
+        files.stream().flatMap(file -> DependencyFileReader.allEntries(file).stream()).toList();
     boolean locks =
         files.stream()
-                .anyMatch(file -> InputReader.isLock(file) || RequirementsReader.isExport(file))
+                .anyMatch(file -> DependencyFileReader.isLock(file) || RequirementsReader.isExport(file))
             || lines.stream()
                 .anyMatch(line -> Dependency.of(line).isPresent() || !line.hashes().isEmpty());
     return locks
@@ -69,16 +69,16 @@ public record LockedPackages(
         || linesOf(release.name())
             .anyMatch(line ->
                 switch (line.target()) {
-                  case Target.Elsewhere other ->
+                  case RequirementTarget.Elsewhere other ->
                       other.version().map(release.version()::equals).orElse(true);
-                  case Target.Odd odd -> odd.version().equals(Optional.of(release.version()));
+                  case RequirementTarget.Odd odd -> odd.version().equals(Optional.of(release.version()));
                   // Without hashes, `==1.0` also permits `1.0+cpu`.
-                  case Target.Named named ->
+                  case RequirementTarget.Named named ->
                       named.allows(release.version())
                           && Dependency.of(line)
                               .map(pin -> line.hashes().isEmpty() || pin.release().equals(release))
                               .orElse(!pinned);
-                  case Target.Url _, Target.ArchivePath _ ->
+                  case RequirementTarget.Url _, RequirementTarget.ArchivePath _ ->
                       new DirectReference(
                               line.project(),
                               line.target().fileName().orElseThrow(),
@@ -88,7 +88,7 @@ public record LockedPackages(
                           .version()
                           .map(release.version()::equals)
                           .orElse(true);
-                  case Target.Git _, Target.OwnProject _ -> line.target().allows(release.version());
+                  case RequirementTarget.Git _, RequirementTarget.OwnProject _ -> line.target().allows(release.version());
                 });
   }
 
@@ -105,19 +105,19 @@ public record LockedPackages(
   boolean hasOwn(ProjectName name) {
     return lines.stream()
         .map(RequirementLine::target)
-        .filter(Target.OwnProject.class::isInstance)
+        .filter(RequirementTarget.OwnProject.class::isInstance)
         .anyMatch(own -> own.name().map(name::equals).orElseGet(() -> !names(name)));
   }
 
   /// Whether a lock takes this package from this real path, wherever that lies.
   boolean hasFolder(ProjectName name, Path folder) {
-    InputReader reader = new InputReader(Map.of(), Map::of, Selection.TO_BUILD);
+    DependencyFileReader reader = new DependencyFileReader(Map.of(), Map::of, DependencySelection.TO_BUILD);
     return names(name)
         && files.stream()
-            .filter(InputReader::isLock)
+            .filter(DependencyFileReader::isLock)
             .flatMap(file -> reader.parse(file).buildable().stream())
             .anyMatch(line ->
-                line.target() instanceof Target.OwnProject own
+                line.target() instanceof RequirementTarget.OwnProject own
                     && own.name().equals(Optional.of(name))
                     && own.folder()
                         .filter(one -> RealPath.of(one.path()).equals(folder))

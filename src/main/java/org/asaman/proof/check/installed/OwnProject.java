@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.source.checkout.MadeFolders;
+import org.asaman.engine.source.checkout.GeneratedDirectories;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.project.LocalProjects;
 import org.asaman.formats.project.RealPath;
@@ -71,7 +71,7 @@ public record OwnProject(InstalledPackage installed, Path folder, Project settin
   }
 
   private static boolean isMadeByTools(Path folder) {
-    return folder.endsWith(".git") || MadeFolders.includes(folder);
+    return folder.endsWith(".git") || GeneratedDirectories.includes(folder);
   }
 
   private boolean computesName() {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.formats.problem.Attempt;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.proof.tree.FilePaths;
 
 /// A `.pth` file in `site-packages`. At each start, Python runs its imports and adds its other
@@ -48,6 +48,6 @@ record PthFile(Path site, List<String> lines) {
 
   /// A path from an untrusted file; empty if Python may read another one there.
   static Optional<Path> path(String text) {
-    return AMBIGUOUS.matcher(text).find() ? Optional.empty() : Attempt.parse(() -> Path.of(text));
+    return AMBIGUOUS.matcher(text).find() ? Optional.empty() : ExceptionTranslator.parse(() -> Path.of(text));
   }
 }

@@ -16,8 +16,8 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.toolchain.python.PythonRequest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Attempt;
-import org.asaman.formats.problem.Printable;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.project.FolderListing;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.LocalFolder;
@@ -75,7 +75,7 @@ public final class VirtualEnvironment {
           root, python.minor(), List.of("Lib/site-packages/", "lib/site-packages/"));
     }
     List<String> versions = new ArrayList<>();
-    Attempt.read(root, () -> FolderListing.matching(root.resolve("lib"), "python*"))
+    ExceptionTranslator.read(root, () -> FolderListing.matching(root.resolve("lib"), "python*"))
         .forEach(folder -> versions.add(String.valueOf(folder.getFileName())));
     if (versions.size() > 1) {
       throw AsamanException.badFile(
@@ -201,6 +201,6 @@ public final class VirtualEnvironment {
   /// A finding that shows the line at fault.
   Finding finding(Rule rule, String path, Optional<String> line) {
     return finding(rule, path)
-        .naming(line.map(text -> new Fact.AddedLine(Printable.cut(text.strip(), 1000))));
+        .naming(line.map(text -> new Fact.AddedLine(PrintableText.cut(text.strip(), 1000))));
   }
 }

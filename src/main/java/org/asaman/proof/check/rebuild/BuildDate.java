@@ -9,9 +9,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.buildenv.resolver.ReleaseDates;
+import org.asaman.engine.buildenv.resolver.ReleaseDateFinder;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.service.request.Settings;
+import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.source.sdist.SdistListing;
 
 /// When a wheel was built, which decides the versions of its build tools.
@@ -33,7 +33,7 @@ record BuildDate(Instant moment, Basis basis) {
     Instant now = Instant.now();
     return Stream.of(
             sdist.uploadTime(),
-            ReleaseDates.newest(Stream.concat(wheel.times().stream(), listing.times()))
+            ReleaseDateFinder.newest(Stream.concat(wheel.times().stream(), listing.times()))
                 .map(time -> time.plus(Duration.ofDays(1))))
         .flatMap(Optional::stream)
         .max(Comparator.naturalOrder())
@@ -66,8 +66,8 @@ record BuildDate(Instant moment, Basis basis) {
   /// The date that `asaman build --release` gives all files of the source distribution. Its wheel
   /// keeps the default time, which ZIP rounds to an even second.
   static Optional<Instant> ofRelease(long wheelTime, SdistListing listing) {
-    return wheelTime / 2 == Settings.DEFAULT_EPOCH / 2 && listing.times().distinct().count() == 1
-        ? ReleaseDates.newest(listing.times())
+    return wheelTime / 2 == BuildSettings.DEFAULT_EPOCH / 2 && listing.times().distinct().count() == 1
+        ? ReleaseDateFinder.newest(listing.times())
         : Optional.empty();
   }
 }

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.asaman.engine.source.crates.Crate;
-import org.asaman.engine.source.sdist.CargoFiles;
+import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.proof.compare.BuildTraces;
 import org.asaman.proof.model.Fact;
 import org.asaman.proof.model.Finding;
@@ -21,7 +21,7 @@ import org.asaman.proof.tree.WheelTree;
 /// crate.
 ///
 /// @param upload as the user, the index or the lock states it; without one, crates are the newest
-record CrateChoice(CargoFiles cargo, Optional<Instant> upload) {
+record CrateChoice(CargoFilePaths cargo, Optional<Instant> upload) {
   private static final int MOST_NAMED = 5;
 
   /// A crate may have had a release between the publisher's build and the upload.

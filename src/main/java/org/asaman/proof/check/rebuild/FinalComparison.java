@@ -4,13 +4,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.toolchain.hermetic.SourceNeeds;
-import org.asaman.engine.lock.file.LockTargets;
+import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
+import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.build.rebuild.RecipeBuilds;
-import org.asaman.formats.problem.Wording;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.input.Original;
 import org.asaman.proof.model.Cause;
@@ -28,7 +28,7 @@ import org.asaman.proof.recipe.Recipe;
 /// Compares the wheel with its nearest rebuild: it proves machine code, and checks that the recipe
 /// changed nothing that gets installed.
 record FinalComparison(
-    RebuildTask task, RebuildState state, Pythons pythons, boolean machineCode, Listener listener) {
+    RebuildTask task, RebuildState state, Pythons pythons, boolean machineCode, ProgressListener listener) {
   /// What is said of the wheel that was asked about, which may be another than the hosted one.
   VerificationResult of(Optional<HostedWheel> hosted, HostedWheel wheel, Rebuild result)
       throws InterruptedException {
@@ -78,7 +78,7 @@ record FinalComparison(
     }
     wheel
         .refusal()
-        .map(problem -> "contradicts itself: " + Wording.oneLine(problem))
+        .map(problem -> "contradicts itself: " + ProblemFormatter.oneLine(problem))
         .ifPresent(remarks::add);
     if (!result.leftOut().isEmpty()) {
       String tools = String.join(", ", result.leftOut());
@@ -109,9 +109,9 @@ record FinalComparison(
   private Judged heldToItsPins(Judged judged, List<String> remarks) {
     Optional<Finding> unproven =
         judged.members().stream().filter(Finding::isMachineCode).findFirst();
-    Optional<LockTargets> lock =
+    Optional<MultiTargetLock> lock =
         unproven
-            .flatMap(_ -> new SourceNeeds(task.source(), task.judge().store()).lock())
+            .flatMap(_ -> new NativeDependencyScanner(task.source(), task.judge().store()).lock())
             .filter(all -> all.first().hermetic().isPresent());
     if (lock.isEmpty()) {
       return judged;
@@ -134,7 +134,7 @@ record FinalComparison(
 
   private ProofSearch.Outcome prove(HostedWheel wheel, Recipe recipe, Judged judged)
       throws InterruptedException {
-    RecipeBuilds builds = pythons.of(recipe.pythonMinor()).orElseThrow();
+    RecipeRebuilder builds = pythons.of(recipe.pythonMinor()).orElseThrow();
     ProofSearch proof =
         new ProofSearch(
             task.judge().of(wheel),

@@ -11,16 +11,16 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.buildenv.resolver.PythonReleases;
+import org.asaman.engine.buildenv.resolver.PythonReleaseDates;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.build.rebuild.RecipeBuilds.Tools;
-import org.asaman.engine.service.request.Settings;
+import org.asaman.engine.build.rebuild.RecipeRebuilder.Tools;
+import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.wheel.Tag;
+import org.asaman.formats.wheel.WheelTag;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Finding;
@@ -98,7 +98,7 @@ record Guesses(
                 .lastTime()
                 .filter(time -> wheel.times().size() == 1 && !CONSTANT_TIMES.contains(time))
                 // ZIP has even seconds only, and the time of asaman is odd.
-                .map(time -> time + 1 == Settings.DEFAULT_EPOCH ? time + 1 : time),
+                .map(time -> time + 1 == BuildSettings.DEFAULT_EPOCH ? time + 1 : time),
             permissions.umask(),
             permissions.sourceFiles(),
             wheel.zipSystem(),
@@ -133,7 +133,7 @@ record Guesses(
   /// The platform that the wheel was repaired for: the newest of those that it names.
   static Optional<String> platform(WheelName name) {
     return name.tags().stream()
-        .map(Tag::platform)
+        .map(WheelTag::platform)
         .filter(platform -> platform.matches(Imitation.PLATFORM))
         .max(Comparator.comparing(Guesses::libc));
   }
@@ -162,7 +162,7 @@ record Guesses(
       next.add(guess.with(guess.imitation().withoutRepair()));
     }
     // Tools that are older than the Python here may not run on it.
-    PythonReleases.first(guess.python())
+    PythonReleaseDates.first(guess.python())
         .filter(guess.tools().asOf()::isBefore)
         .map(guess::withAsOf)
         .ifPresent(later -> {
@@ -307,7 +307,7 @@ record Guesses(
 
   /// A wheel for Python 2 and 3 was asked for as such; one for a certain Python built by it.
   private Optional<List<String>> tagOptions(String madeName) {
-    Set<String> languages = name.tags().stream().map(Tag::interpreter).collect(Collectors.toSet());
+    Set<String> languages = name.tags().stream().map(WheelTag::interpreter).collect(Collectors.toSet());
     if (languages.equals(Set.of("py2", "py3"))) {
       return Optional.of(List.of("--universal"));
     }

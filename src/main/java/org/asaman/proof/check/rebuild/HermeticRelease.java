@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.LockTargets;
+import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.service.request.Settings;
-import org.asaman.engine.toolchain.Repair;
+import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.config.PythonName;
@@ -20,7 +20,7 @@ final class HermeticRelease {
 
   /// The part of a lock that is for a wheel. If the Python of its tag has no pins for it, that is
   /// another which has some.
-  static BuildLock target(LockTargets lock, WheelName wheel) {
+  static BuildLock target(MultiTargetLock lock, WheelName wheel) {
     return Stream.of(false, true)
         .flatMap(anyPlatform ->
             Stream.concat(Stream.of(lock.nearest(wheel)), lock.all().stream())
@@ -53,8 +53,8 @@ final class HermeticRelease {
     }
     // ZIP has even seconds only, and the time of asaman is odd.
     long epoch =
-        time.filter(even -> even + 1 != Settings.DEFAULT_EPOCH).orElse(Settings.DEFAULT_EPOCH);
-    return Stream.concat(Stream.of(Repair.AUTO), Guesses.platform(wheel).stream())
+        time.filter(even -> even + 1 != BuildSettings.DEFAULT_EPOCH).orElse(BuildSettings.DEFAULT_EPOCH);
+    return Stream.concat(Stream.of(WheelRepairSettings.AUTO), Guesses.platform(wheel).stream())
         .flatMap(platform ->
             Stream.of(false, true)
                 .map(strip ->

@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.asaman.engine.host.cache.Store;
-import org.asaman.formats.archive.Limits;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.wheel.Wheel;
+import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.formats.wheel.WheelName;
 
 /// A wheel that what is made is held against.
@@ -20,7 +20,7 @@ record HostedWheel(
     WheelName name, Path file, Digest digest, WheelFacts facts, Optional<Problem> refusal) {
 
   /// @param folder is made, and holds the file
-  static HostedWheel of(Digest digest, WheelName name, Path folder, Store store) {
+  static HostedWheel of(Digest digest, WheelName name, Path folder, CacheStore store) {
     try {
       Path file = Files.createDirectory(folder).resolve(name.fileName());
       store.place(digest, file);
@@ -33,7 +33,7 @@ record HostedWheel(
   }
 
   private static Optional<Problem> refusal(Path file, WheelName name) {
-    try (Wheel _ = Wheel.open(file, Limits.DEFAULT)) {
+    try (ValidatedWheel _ = ValidatedWheel.open(file, ArchiveLimits.DEFAULT)) {
       return Optional.empty();
     } catch (AsamanException e) {
       return Optional.of(named(e.problem(), name));

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.asaman.engine.build.rebuild.RecipeBuilds;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Fact;
 import org.asaman.proof.model.Finding;
@@ -29,18 +29,18 @@ final class InstallerBuild {
   /// @param found what the wheel has against its rebuild. Machine code that only looks like the
   ///   rebuild need not equal this build
   static List<Finding> notes(
-      RebuildTask task, Rebuild rebuild, List<Finding> found, RecipeBuilds builds)
+      RebuildTask task, Rebuild rebuild, List<Finding> found, RecipeRebuilder builds)
       throws InterruptedException {
     Recipe recipe = rebuild.recipe();
     Imitation way = recipe.imitation();
     if (way.equals(way.asInstaller())) {
       return List.of();
     }
-    RecipeBuilds.Made made = rebuild.judged().made();
-    Store store = builds.store();
+    RecipeRebuilder.Made made = rebuild.judged().made();
+    CacheStore store = builds.store();
     try {
 
-      RecipeBuilds.Made usual =
+      RecipeRebuilder.Made usual =
           (way.switches().isEmpty() && way.mypyc().isEmpty()
                   ? way.asInstaller()
                   : way.asInstaller().withoutRepair())
@@ -81,7 +81,7 @@ final class InstallerBuild {
       }
       return List.of(
           Finding.of(Rule.OTHER_RECIPE, made.fileName())
-              .naming(new Fact.Remark(Ledger.shown(Wording.oneLine(e.problem()))))
+              .naming(new Fact.Remark(Ledger.shown(ProblemFormatter.oneLine(e.problem()))))
               .asNote());
     }
   }

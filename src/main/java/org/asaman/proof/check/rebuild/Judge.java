@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.asaman.engine.build.rebuild.RecipeBuilds;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.compare.Comparer;
@@ -21,7 +21,7 @@ import org.asaman.proof.same.WheelComparison;
 import org.asaman.proof.tree.WheelTree;
 
 /// Holds wheels that were made against a hosted one.
-record Judge(Store store, HostedWheel hosted, SdistContent sdist, Supplier<Project> source) {
+record Judge(CacheStore store, HostedWheel hosted, SdistContent sdist, Supplier<Project> source) {
   /// More files than these are not named by a grade.
   private static final int MOST_NAMED = 3;
 
@@ -32,16 +32,16 @@ record Judge(Store store, HostedWheel hosted, SdistContent sdist, Supplier<Proje
 
   /// Grades a wheel of the store. One that is named otherwise is for other interpreters, whatever
   /// it holds, and never the same.
-  Judged judge(RecipeBuilds.Made result) {
+  Judged judge(RecipeRebuilder.Made result) {
     return judge(result, false);
   }
 
   /// The same, with a proof of its machine code where one succeeds.
-  Judged prove(RecipeBuilds.Made result) {
+  Judged prove(RecipeRebuilder.Made result) {
     return judge(result, true);
   }
 
-  private Judged judge(RecipeBuilds.Made result, boolean proves) {
+  private Judged judge(RecipeRebuilder.Made result, boolean proves) {
     Path folder = store.temporaryFolder("reproduce");
     try {
       Path file = folder.resolve("made.whl");
@@ -58,10 +58,10 @@ record Judge(Store store, HostedWheel hosted, SdistContent sdist, Supplier<Proje
     }
   }
 
-  private Judged judge(RecipeBuilds.Made built, Path file, WheelPair wheels, boolean proves)
+  private Judged judge(RecipeRebuilder.Made built, Path file, WheelPair wheels, boolean proves)
       throws IOException {
     // A hermetic release has the normalized name, whatever its backend called the wheel.
-    RecipeBuilds.Made result =
+    RecipeRebuilder.Made result =
         WheelName.tryParse(built.fileName())
             .map(name -> name.normalized().fileName())
             .filter(name ->

@@ -10,15 +10,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.Event;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.build.rebuild.RecipeBuilds;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.proof.machine.CodeComparison;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.CodeReport;
@@ -32,10 +32,10 @@ import org.asaman.proof.recipe.Recipe;
 /// Builds a wheel again with the toolchains nearest to its publisher's, until its machine code is
 /// proven.
 record ProofSearch(
-    Judge judge, RecipeBuilds builds, Rebuilder rebuilder, CrateChoice crates, Listener listener) {
+    Judge judge, RecipeRebuilder builds, Rebuilder rebuilder, CrateChoice crates, ProgressListener listener) {
   /// Builds as a recipe says.
   interface Rebuilder {
-    RecipeBuilds.Made build(Recipe recipe, Optional<Instant> cratesAsOf)
+    RecipeRebuilder.Made build(Recipe recipe, Optional<Instant> cratesAsOf)
         throws InterruptedException;
   }
 
@@ -73,7 +73,7 @@ record ProofSearch(
           recipe,
           ordinary,
           failure
-              .map(problem -> "no rebuild with its compiler: " + Wording.oneLine(problem))
+              .map(problem -> "no rebuild with its compiler: " + ProblemFormatter.oneLine(problem))
               .orElse("its machine code does not name GCC, Clang or rustc"),
           temporary);
     }
@@ -146,7 +146,7 @@ record ProofSearch(
 
   private Outcome build(Recipe recipe, Compilation way, Optional<Instant> cratesAsOf)
       throws InterruptedException {
-    RecipeBuilds.Made made = rebuilder.build(recipe.with(way), cratesAsOf);
+    RecipeRebuilder.Made made = rebuilder.build(recipe.with(way), cratesAsOf);
     return compare(recipe.with(way.withCratesOf(made, crates.cargo())), made);
   }
 
@@ -176,7 +176,7 @@ record ProofSearch(
     return conclude(recipe, built, compare(recipe, built.made()), false);
   }
 
-  private Outcome compare(Recipe recipe, RecipeBuilds.Made made) {
+  private Outcome compare(Recipe recipe, RecipeRebuilder.Made made) {
     phase("prove");
     Judged judged = judge.prove(made);
     List<CodeReport> reports = reports(judged).toList();
@@ -260,6 +260,6 @@ record ProofSearch(
   }
 
   private void phase(String name) {
-    listener.on(new Event.Phase(judge.hosted().name().release().subject(), name));
+    listener.on(new ProgressEvent.Phase(judge.hosted().name().release().subject(), name));
   }
 }

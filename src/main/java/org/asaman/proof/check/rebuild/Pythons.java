@@ -6,32 +6,32 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.engine.buildenv.resolver.PythonReleases;
+import org.asaman.engine.buildenv.resolver.PythonReleaseDates;
 import org.asaman.engine.index.SdistFinder;
-import org.asaman.engine.build.rebuild.RecipeBuilds;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.wheel.Tag;
+import org.asaman.formats.wheel.WheelTag;
 import org.asaman.formats.wheel.WheelName;
 
 /// The interpreters that wheels can be made again with, each with what builds for it.
 public final class Pythons {
-  private final SortedMap<Version, RecipeBuilds> byVersion = new TreeMap<>();
+  private final SortedMap<Version, RecipeRebuilder> byVersion = new TreeMap<>();
   private final String preferred;
 
   /// @param builds one for each interpreter, the preferred one first; of one minor version the
   ///   first counts
-  public Pythons(List<RecipeBuilds> builds) {
+  public Pythons(List<RecipeRebuilder> builds) {
     builds.forEach(b -> byVersion.putIfAbsent(Version.parse(b.interpreter().minorVersion()), b));
     this.preferred = builds.getFirst().interpreter().minorVersion();
   }
 
-  Optional<RecipeBuilds> of(String minorVersion) {
+  Optional<RecipeRebuilder> of(String minorVersion) {
     return Optional.ofNullable(byVersion.get(Version.parse(minorVersion)));
   }
 
-  RecipeBuilds any() {
+  RecipeRebuilder any() {
     return of(preferred).orElseThrow();
   }
 
@@ -43,7 +43,7 @@ public final class Pythons {
     }
     String system = any().interpreter().platform();
     String machine = system.substring(system.lastIndexOf('-') + 1).replaceFirst(".*(?=x86_64)", "");
-    List<Tag> ours =
+    List<WheelTag> ours =
         wheel.tags().stream()
             .filter(tag ->
                 tag.isAnyPlatform()
@@ -90,11 +90,11 @@ public final class Pythons {
   private List<String> likeliest(Instant moment, Optional<String> requiresPython) {
     List<String> then = new ArrayList<>();
     List<String> later = new ArrayList<>();
-    for (RecipeBuilds builds : byVersion.values()) {
+    for (RecipeRebuilder builds : byVersion.values()) {
       String minor = builds.interpreter().minorVersion();
       Version version = Version.parse(builds.interpreter().version());
       if (requiresPython.map(text -> SdistFinder.allows(text, version)).orElse(true)) {
-        if (PythonReleases.first(minor).filter(first -> first.isAfter(moment)).isEmpty()) {
+        if (PythonReleaseDates.first(minor).filter(first -> first.isAfter(moment)).isEmpty()) {
           then.addFirst(minor);
         } else {
           later.add(minor);
@@ -110,7 +110,7 @@ public final class Pythons {
 
   /// The Python of a moment, if all that are here are newer.
   Optional<String> missingAt(Instant moment) {
-    return Optional.of(PythonReleases.newestAt(moment))
+    return Optional.of(PythonReleaseDates.newestAt(moment))
         .filter(minor -> Version.parse(minor).compareTo(byVersion.firstKey()) < 0);
   }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.Original;
 import org.asaman.proof.model.Artifact;
@@ -54,7 +54,7 @@ final class RebuildState {
     Cause cause = failure.cause();
     boolean other = failure.contradicts();
     published &= !(other && original instanceof Original.Published);
-    List<String> lines = new ArrayList<>(Wording.lines(problem));
+    List<String> lines = new ArrayList<>(ProblemFormatter.lines(problem));
     olderPython
         .filter(_ -> cause == Cause.BUILD_FAILS || cause == Cause.NO_TOOLS)
         .ifPresent(minor ->

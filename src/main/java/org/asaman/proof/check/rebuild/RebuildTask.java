@@ -2,7 +2,7 @@ package org.asaman.proof.check.rebuild;
 
 import java.util.Optional;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.build.rebuild.RecipeBuilds;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.engine.source.sdist.SdistListing;
 import org.asaman.proof.check.rebuild.Guesses.Guess;
 import org.asaman.proof.input.HostedWheels;
@@ -17,14 +17,14 @@ record RebuildTask(
     CrateChoice crates,
     Judge judge) {
 
-  RecipeBuilds.Made build(RecipeBuilds builds, Guess guess, Optional<Compilation> compilation)
+  RecipeRebuilder.Made build(RecipeRebuilder builds, Guess guess, Optional<Compilation> compilation)
       throws InterruptedException {
     return guess
         .imitation()
         .build(builds, source, listing, guess.tools(), crates.upload(), compilation);
   }
 
-  RecipeBuilds.Made build(RecipeBuilds builds, Original.ByRecipe stated)
+  RecipeRebuilder.Made build(RecipeRebuilder builds, Original.ByRecipe stated)
       throws InterruptedException {
     new RecipeLimits(source, listing, judge.hosted()).require(stated, builds);
     return stated

@@ -10,19 +10,19 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.buildenv.resolver.AsOf;
-import org.asaman.engine.service.event.Event;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.toolchain.hermetic.SourceNeeds;
+import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.build.rebuild.RecipeBuilds;
-import org.asaman.engine.build.rebuild.RecipeBuilds.Tools;
-import org.asaman.engine.toolchain.conda.CondaForge;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.RecipeRebuilder.Tools;
+import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.problem.AsamanException;
@@ -47,7 +47,7 @@ record RecipeSearch(
     Pythons pythons,
     int mostTries,
     boolean machineCode,
-    Listener listener) {
+    ProgressListener listener) {
   /// After so many tries that came no nearer none will.
   private static final int MOST_IN_VAIN = 12;
 
@@ -55,12 +55,12 @@ record RecipeSearch(
   Rebuild exact(Original.ByRecipe byRecipe) throws InterruptedException {
     Recipe recipe = byRecipe.recipe();
     state.tries = 1;
-    listener.on(new Event.Phase(byRecipe.release().subject(), "recipe"));
+    listener.on(new ProgressEvent.Phase(byRecipe.release().subject(), "recipe"));
     if (recipe.hermetic().isPresent()) {
       return new Rebuild(
           recipe, task.judge().judge(task.build(pythons.any(), byRecipe)), List.of());
     }
-    RecipeBuilds builds =
+    RecipeRebuilder builds =
         pythons
             .of(recipe.pythonMinor())
             .orElseThrow(() ->
@@ -87,7 +87,7 @@ record RecipeSearch(
 
     Optional<Long> canonicalTime =
         CanonicalWheel.timeOf(wheel.file(), wheel.file().resolveSibling("canonical"));
-    SourceNeeds hints = new SourceNeeds(task.source(), task.judge().store());
+    NativeDependencyScanner hints = new NativeDependencyScanner(task.source(), task.judge().store());
     // Of build tools, only the date and the constraints are taken. So the lock of a source can
     // add no tool.
     Optional<BuildLock> lock = hints.lock().map(all -> HermeticRelease.target(all, wheel.name()));
@@ -99,7 +99,7 @@ record RecipeSearch(
                 .or(() ->
                     lock.filter(found -> canonicalTime.isPresent() || found.hermetic().isPresent())
                         .flatMap(found -> found.project().asOf())
-                        .map(AsOf::instant))
+                        .map(ResolutionCutoff::instant))
                 .or(() -> canonicalTime.flatMap(time -> BuildDate.ofRelease(time, task.listing())))
                 .or(() -> state.uploaded)
                 .or(state::lockedTime),
@@ -165,7 +165,7 @@ record RecipeSearch(
       }
       PublisherCompiler publisher = PublisherCompiler.of(wheel);
       state.unstableRust = publisher.lacksRust();
-      CondaForge channel = pythons.any().condaForge();
+      CondaToolchainProvider channel = pythons.any().condaForge();
       ToolchainSpec spec =
           publisher.toolchains(channel::versions).stream().findFirst().orElseThrow(() -> e);
       state.tries = 0;
@@ -186,8 +186,8 @@ record RecipeSearch(
       throws InterruptedException {
     List<Rebuild> tried = new ArrayList<>();
     for (HermeticBuild build : candidates) {
-      listener.on(new Event.Phase(task.source().subject(), "recipe " + ++state.tries));
-      RecipeBuilds.Made made;
+      listener.on(new ProgressEvent.Phase(task.source().subject(), "recipe " + ++state.tries));
+      RecipeRebuilder.Made made;
       try {
         made = build.build(pythons.any(), source, new Tools.Resolved(List.of(), asOf));
       } catch (AsamanException e) {
@@ -227,7 +227,7 @@ record RecipeSearch(
             recipe.imitation());
     try {
       state.tries++;
-      RecipeBuilds.Made made =
+      RecipeRebuilder.Made made =
           task.build(pythons.of(guess.python()).orElseThrow(), guess, recipe.compilation());
       return new Rebuild(
           recipe(guess, made, recipe.compilation()), task.judge().judge(made), found.leftOut());
@@ -264,7 +264,7 @@ record RecipeSearch(
     return new Recipe.ListedFile(
         wheel.name().fileName(),
         wheel.digest().hash(),
-        task.files().wheel().flatMap(file -> PackageIndex.publicUrl(file.url())));
+        task.files().wheel().flatMap(file -> IndexClient.publicUrl(file.url())));
   }
 
   /// Tries guesses, from the likeliest on, always further from the one that came nearest.
@@ -287,8 +287,8 @@ record RecipeSearch(
       }
       state.tries++;
       boolean byStyle = styled.equals(Optional.of(guess));
-      listener.on(new Event.Phase(source.subject(), "recipe " + state.tries));
-      RecipeBuilds builds = pythons.of(guess.python()).orElseThrow();
+      listener.on(new ProgressEvent.Phase(source.subject(), "recipe " + state.tries));
+      RecipeRebuilder builds = pythons.of(guess.python()).orElseThrow();
       try {
         Judged judged = task.judge().judge(task.build(builds, guess, compilation));
         if (best.isEmpty() || Judged.NEAREST_FIRST.compare(judged, best.get().judged()) < 0) {
@@ -320,7 +320,7 @@ record RecipeSearch(
     return best.orElseThrow(failure::get);
   }
 
-  private Recipe recipe(Guess guess, RecipeBuilds.Made made, Optional<Compilation> compilation) {
+  private Recipe recipe(Guess guess, RecipeRebuilder.Made made, Optional<Compilation> compilation) {
     String python = pythons.of(guess.python()).orElseThrow().interpreter().version();
     return recipe(
         python, guess.tools().asOf(), made, guess.imitation(), compilation, Optional.empty());
@@ -329,7 +329,7 @@ record RecipeSearch(
   private Recipe recipe(
       String python,
       Instant asOf,
-      RecipeBuilds.Made made,
+      RecipeRebuilder.Made made,
       Imitation imitation,
       Optional<Compilation> compilation,
       Optional<HermeticBuild> hermetic) {

@@ -5,13 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.service.event.Listener;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SdistRequest;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.source.sdist.SdistListing;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -34,12 +34,12 @@ import org.asaman.proof.tree.SdistTree;
 /// @param mostTries how many recipes are tried for one wheel; with none it is only looked for
 /// @param machineCode whether to prove machine code with the publisher's compiler
 public record Reproducer(
-    Store store,
+    CacheStore store,
     HostedWheels hostedWheels,
     Pythons pythons,
     int mostTries,
     boolean machineCode,
-    Listener listener) {
+    ProgressListener listener) {
 
   /// Says of a wheel only what the index knows.
   public Reproducer withoutBuilds() {

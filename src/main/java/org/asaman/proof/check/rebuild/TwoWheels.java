@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.asaman.engine.build.rebuild.RecipeBuilds;
-import org.asaman.engine.source.sdist.BuildSystem;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.source.sdist.BuildSystemTable;
 import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Finding;
@@ -22,9 +22,9 @@ public final class TwoWheels {
   public static List<Finding> compare(
       WheelName name,
       Digest published,
-      RecipeBuilds.Made built,
+      RecipeRebuilder.Made built,
       Supplier<Project> source,
-      Store store) {
+      CacheStore store) {
     try (ScratchFolder folder = store.scratchFolder("compare")) {
       HostedWheel wheel = HostedWheel.of(published, name, folder.resolve("published"), store);
       return new Judge(store, wheel, new SdistContent(Map.of()), source)
@@ -35,7 +35,7 @@ public final class TwoWheels {
   }
 
   /// The versions of the backend that a wheel says it was written by.
-  public static List<String> hintedTools(Path wheel, BuildSystem system) {
+  public static List<String> hintedTools(Path wheel, BuildSystemTable system) {
     return WheelFacts.of(wheel).generator().map(one -> one.pins(system)).orElse(List.of());
   }
 }

@@ -18,12 +18,12 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.asaman.formats.archive.Limits;
+import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.wheel.WheelMetadata;
+import org.asaman.formats.wheel.WheelMetadataReader;
 import org.asaman.proof.tree.Content;
 
 /// What a wheel holds, and what that tells of its making; read loosely, since a wheel need not
@@ -57,7 +57,7 @@ record WheelFacts(
   }
 
   static WheelFacts of(Path wheel) {
-    try (ZipArchive archive = ZipArchive.open(wheel, Limits.DEFAULT)) {
+    try (ZipArchive archive = ZipArchive.open(wheel, ArchiveLimits.DEFAULT)) {
       List<ZipMember> members = archive.members().stream().filter(m -> !m.directory()).toList();
       SortedMap<String, String> files = new TreeMap<>();
       SortedMap<String, Integer> modes = new TreeMap<>();
@@ -117,7 +117,7 @@ record WheelFacts(
 
   /// A file of `.dist-info`; empty if there is none.
   private static String text(ZipArchive archive, String name, int most) throws IOException {
-    Optional<ZipMember> member = WheelMetadata.member(archive, name);
+    Optional<ZipMember> member = WheelMetadataReader.member(archive, name);
     if (member.isEmpty()) {
       return "";
     }

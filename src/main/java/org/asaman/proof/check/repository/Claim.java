@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.source.git.CodeHosts;
-import org.asaman.engine.source.git.Remote;
+import org.asaman.engine.source.git.GitHostAllowlist;
+import org.asaman.engine.source.git.GitRemote;
 import org.asaman.engine.index.Attestation;
 import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
@@ -18,8 +18,8 @@ import org.asaman.proof.tree.FilePaths;
 /// A repository, and who says that a release comes from it.
 ///
 /// @param commit the one that an attestation names
-record Claim(Remote remote, ClaimedBy by, Optional<String> commit) {
-  Claim(Remote remote, ClaimedBy by) {
+record Claim(GitRemote remote, ClaimedBy by, Optional<String> commit) {
+  Claim(GitRemote remote, ClaimedBy by) {
     this(remote, by, Optional.empty());
   }
 
@@ -35,7 +35,7 @@ record Claim(Remote remote, ClaimedBy by, Optional<String> commit) {
           .toList();
 
   /// That of the attestation, then that of the metadata, as far as they are on known hosts.
-  static List<Claim> of(Optional<Attestation> attestation, List<String> links, CodeHosts hosts) {
+  static List<Claim> of(Optional<Attestation> attestation, List<String> links, GitHostAllowlist hosts) {
     Map<String, Claim> claims = new LinkedHashMap<>();
     Stream.of(
             attestation
@@ -43,13 +43,13 @@ record Claim(Remote remote, ClaimedBy by, Optional<String> commit) {
                 .flatMap(hosts::repository)
                 .map(address ->
                     new Claim(
-                        Remote.fromPackage(address),
+                        GitRemote.fromPackage(address),
                         ClaimedBy.ATTESTATION,
                         attestation.flatMap(Attestation::commit))),
             links.stream()
                 .flatMap(link -> hosts.repository(link).stream())
                 .findFirst()
-                .map(address -> new Claim(Remote.fromPackage(address), ClaimedBy.METADATA)))
+                .map(address -> new Claim(GitRemote.fromPackage(address), ClaimedBy.METADATA)))
         .flatMap(Optional::stream)
         .forEach(claim -> claims.putIfAbsent(claim.remote().identity(), claim));
     return List.copyOf(claims.values());
@@ -62,7 +62,7 @@ record Claim(Remote remote, ClaimedBy by, Optional<String> commit) {
   }
 
   /// The repository that a description links to, if it is the only one with the project's name.
-  static Optional<String> inDescription(String text, ProjectName project, CodeHosts hosts) {
+  static Optional<String> inDescription(String text, ProjectName project, GitHostAllowlist hosts) {
     List<String> named =
         LINK.matcher(text)
             .results()

@@ -10,18 +10,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.asaman.engine.source.git.Clone;
-import org.asaman.engine.source.git.Commit;
+import org.asaman.engine.source.git.CachedClone;
+import org.asaman.engine.source.git.GitCommit;
 import org.asaman.engine.source.git.CommitTree;
-import org.asaman.engine.source.git.Refs;
-import org.asaman.engine.source.git.Refs.Ref;
+import org.asaman.engine.source.git.GitRefs;
+import org.asaman.engine.source.git.GitRefs.Ref;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.proof.check.repository.Overlap.Score;
 import org.asaman.proof.check.repository.ReleaseTags.Prefix;
 
 /// Finds the commits that a release may come from, and a branch that holds them.
 record CommitSearch(
-    Clone copy, Refs refs, ReleaseTags tags, Overlap overlap, Optional<Instant> uploaded) {
+    CachedClone copy, GitRefs refs, ReleaseTags tags, Overlap overlap, Optional<Instant> uploaded) {
   /// How many commits before the upload are searched: first on the main branch, then on all.
   private static final int NEAR = 100;
 
@@ -33,7 +33,7 @@ record CommitSearch(
   /// @param place the folder that corresponds to the top of the release
   /// @param branch holds the commit, or another one with the same tree
   record Candidate(
-      Commit commit, Optional<String> tag, Optional<Ref> branch, String place, Score score) {
+      GitCommit commit, Optional<String> tag, Optional<Ref> branch, String place, Score score) {
     Candidate on(Optional<Ref> other) {
       return new Candidate(commit, tag, other, place, score);
     }
@@ -42,7 +42,7 @@ record CommitSearch(
   private static final Comparator<Candidate> BEST_FIRST =
       Comparator.comparing(Candidate::score, Score.BEST_FIRST);
 
-  private Candidate scored(Commit commit, Optional<String> tag, String place) {
+  private Candidate scored(GitCommit commit, Optional<String> tag, String place) {
     return new Candidate(commit, tag, Optional.empty(), place, overlap.score(commit, place));
   }
 
@@ -124,20 +124,20 @@ record CommitSearch(
         .isPresent();
   }
 
-  private Optional<Ref> mainBranch(Commit commit) {
+  private Optional<Ref> mainBranch(GitCommit commit) {
     return refs.mainBranches().stream()
         .filter(branch -> copy.isAncestor(commit.id(), branch.commit()))
         .findFirst();
   }
 
-  private Optional<Ref> branch(Commit wanted) {
+  private Optional<Ref> branch(GitCommit wanted) {
     return mainBranch(wanted)
         .or(() -> search(commit -> commit.tree().equals(wanted.tree())).map(Map.Entry::getValue));
   }
 
   /// The newest such commit of the main branches, or else of any, with its branch.
-  private Optional<Map.Entry<Commit, Ref>> search(Predicate<Commit> wanted) {
-    LinkedHashMap<Commit, Ref> found = new LinkedHashMap<>();
+  private Optional<Map.Entry<GitCommit, Ref>> search(Predicate<GitCommit> wanted) {
+    LinkedHashMap<GitCommit, Ref> found = new LinkedHashMap<>();
     for (List<Ref> branches : List.of(refs.mainBranches(), refs.branches())) {
       if (found.isEmpty()) {
         copy.history(
@@ -177,7 +177,7 @@ record CommitSearch(
   }
 
   private Optional<Candidate> closest(List<Ref> branches, int most) {
-    LinkedHashMap<Commit, Ref> commits = new LinkedHashMap<>();
+    LinkedHashMap<GitCommit, Ref> commits = new LinkedHashMap<>();
     copy.history(branches, uploaded.map(time -> time.plus(LATE)), most, commits::put);
     if (commits.isEmpty()) {
       copy.history(branches, Optional.empty(), most, commits::put);
@@ -185,8 +185,8 @@ record CommitSearch(
     if (commits.isEmpty()) {
       return Optional.empty();
     }
-    List<Commit> all = List.copyOf(commits.keySet());
-    copy.fetchObjects(all.stream().map(Commit::tree).toList());
+    List<GitCommit> all = List.copyOf(commits.keySet());
+    copy.fetchObjects(all.stream().map(GitCommit::tree).toList());
     List<String> places =
         Stream.of(all.getFirst(), all.get(all.size() / 2), all.getLast())
             .distinct()

@@ -17,16 +17,16 @@ import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.source.git.Clone;
+import org.asaman.engine.source.git.CachedClone;
 import org.asaman.engine.source.git.GitCache;
-import org.asaman.engine.source.git.Refs.Ref;
-import org.asaman.engine.source.git.Remote;
+import org.asaman.engine.source.git.GitRefs.Ref;
+import org.asaman.engine.source.git.GitRemote;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.index.Project;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.IndexProjectListing;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -41,7 +41,7 @@ import org.asaman.proof.tree.ReleaseFiles;
 /// A takeover often brings several releases. So it asks the release before, and also the last one
 /// that is 30 days older. Of a younger project it takes the first, and without dates the fifth
 /// before.
-record EarlierReleases(PackageIndex index, GitCache git) {
+record EarlierReleases(IndexClient index, GitCache git) {
   private static final Duration SETTLED = Duration.ofDays(30);
   private static final int SETTLED_RELEASES = 5;
   private static final int MOST_SEARCHED = 10;
@@ -51,7 +51,7 @@ record EarlierReleases(PackageIndex index, GitCache git) {
   Optional<Obstacle> check(
       Release release,
       Optional<Instant> uploaded,
-      Remote claimed,
+      GitRemote claimed,
       Optional<Ref> branch,
       Consumer<String> notes) {
     Set<String> same = new HashSet<>(Set.of(claimed.identity()));
@@ -60,7 +60,7 @@ record EarlierReleases(PackageIndex index, GitCache git) {
     for (DistributionFile file : witnesses) {
       MetadataHeaders links = links(release.name(), file);
       Version version = file.version(release.name()).orElseThrow();
-      List<Remote> earlier =
+      List<GitRemote> earlier =
           Claim.of(
                   index.attestation(
                       file, why -> notes.accept("an earlier attestation was not used: " + why)),
@@ -75,7 +75,7 @@ record EarlierReleases(PackageIndex index, GitCache git) {
           return Optional.of(
               new Obstacle(
                   Reason.OTHER_REPOSITORY,
-                  version + " names " + Remote.withoutCredentials(elsewhere.get())));
+                  version + " names " + GitRemote.withoutCredentials(elsewhere.get())));
         }
         unconfirmed =
             Optional.of(
@@ -85,10 +85,10 @@ record EarlierReleases(PackageIndex index, GitCache git) {
                         + " names none; if it is the right one, add it to [tool.asaman.verify.repositories]"));
         continue;
       }
-      if (earlier.stream().map(Remote::identity).anyMatch(same::contains)) {
+      if (earlier.stream().map(GitRemote::identity).anyMatch(same::contains)) {
         continue;
       }
-      Remote old = earlier.getLast();
+      GitRemote old = earlier.getLast();
       String fact = version + " names " + old;
       // A host forwards the old name of a repository. A fork cannot change the original's branches.
       try {
@@ -102,7 +102,7 @@ record EarlierReleases(PackageIndex index, GitCache git) {
                 "the earlier release "
                     + version
                     + " names another one, "
-                    + Wording.oneLine(e.problem())));
+                    + ProblemFormatter.oneLine(e.problem())));
       }
       same.add(old.identity());
       notes.accept("the repository was renamed or mirrored: " + fact);
@@ -114,9 +114,9 @@ record EarlierReleases(PackageIndex index, GitCache git) {
   }
 
   /// Whether two addresses have the same branch. It may have advanced since this run listed them.
-  static boolean share(GitCache git, Remote old, Remote claimed, Ref branch) {
-    try (Clone before = git.open(old);
-        Clone copy = git.open(claimed)) {
+  static boolean share(GitCache git, GitRemote old, GitRemote claimed, Ref branch) {
+    try (CachedClone before = git.open(old);
+        CachedClone copy = git.open(claimed)) {
       if (before.refs().branches().contains(branch)) {
         return true;
       }
@@ -160,7 +160,7 @@ record EarlierReleases(PackageIndex index, GitCache git) {
             .thenComparingLong(file -> file.size().orElse(file.isWheel() ? 0 : 1));
     SortedMap<Version, DistributionFile> earlier = new TreeMap<>();
     for (DistributionFile file :
-        index.project(release.name()).map(Project::files).orElse(List.of())) {
+        index.project(release.name()).map(IndexProjectListing::files).orElse(List.of())) {
       file.version(release.name())
           .filter(version -> !version.equals(release.version()))
           .filter(version ->

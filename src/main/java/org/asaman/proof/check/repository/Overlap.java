@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.asaman.engine.source.git.Clone;
-import org.asaman.engine.source.git.Commit;
+import org.asaman.engine.source.git.CachedClone;
+import org.asaman.engine.source.git.GitCommit;
 import org.asaman.engine.source.git.CommitTree;
 import org.asaman.engine.source.git.CommitTree.Entry;
 import org.asaman.engine.source.git.CommitTree.Mode;
@@ -44,7 +44,7 @@ final class Overlap {
     final Map<String, Score> scores = new HashMap<>();
   }
 
-  private final Clone copy;
+  private final CachedClone copy;
   private final Map<String, List<String>> ids = new HashMap<>();
   private final ProjectFolders projects;
   private final FileTree files;
@@ -52,7 +52,7 @@ final class Overlap {
   private int count;
 
   /// @param like any id of the repository
-  Overlap(Clone copy, Release release, ReleaseFiles files, String like) {
+  Overlap(CachedClone copy, Release release, ReleaseFiles files, String like) {
     this.copy = copy;
     this.files = files.files();
     this.projects = new ProjectFolders(release, files);
@@ -76,7 +76,7 @@ final class Overlap {
   }
 
   /// The folder of the commit that best corresponds to the top of the release.
-  String place(Commit commit) {
+  String place(GitCommit commit) {
     List<String> named = projects.in(copy.files(commit, Optional.empty()));
     for (String usual : List.of("", "src")) {
       if (mayHold(named, usual) && score(commit, usual).points() >= 0.9 * EQUAL * count) {
@@ -108,7 +108,7 @@ final class Overlap {
 
   /// Whether a commit declares the project, or has the path of one of its Python files. A read-me
   /// or a licence is in any repository. A `setup.py` may compute any name.
-  boolean hasProject(Commit commit) {
+  boolean hasProject(GitCommit commit) {
     CommitTree tree = copy.files(commit, Optional.empty());
     String folder = FilePaths.asFolder(place(commit));
     List<String> paths = new ArrayList<>();
@@ -133,7 +133,7 @@ final class Overlap {
 
   /// The folder that declares the release's name. Without one, the nearest at or above a place that
   /// describes a project, or else the place.
-  String project(Commit commit, String place) {
+  String project(GitCommit commit, String place) {
     Optional<String> named =
         projects.in(copy.files(commit, Optional.empty())).stream()
             .max(
@@ -157,7 +157,7 @@ final class Overlap {
     }
   }
 
-  Score score(Commit commit, String place) {
+  Score score(GitCommit commit, String place) {
     return tree(commit, place).map(tree -> score(top, tree)).orElse(Score.NONE);
   }
 
@@ -181,7 +181,7 @@ final class Overlap {
     return score;
   }
 
-  private Optional<String> tree(Commit commit, String path) {
+  private Optional<String> tree(GitCommit commit, String path) {
     Optional<String> tree = Optional.of(commit.tree());
     for (String name : path.isEmpty() ? new String[0] : path.split("/", -1)) {
       tree =

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.asaman.engine.source.git.Refs.Ref;
+import org.asaman.engine.source.git.GitRefs.Ref;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 

@@ -8,23 +8,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.Listener;
-import org.asaman.engine.source.git.Clone;
-import org.asaman.engine.source.git.CodeHosts;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.source.git.CachedClone;
+import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.CommitTree;
 import org.asaman.engine.source.git.GitCache;
-import org.asaman.engine.source.git.Refs;
-import org.asaman.engine.source.git.Remote;
+import org.asaman.engine.source.git.GitRefs;
+import org.asaman.engine.source.git.GitRemote;
 import org.asaman.engine.index.Attestation;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.host.process.SearchPath;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.host.process.ExecutableSearchPath;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.config.RepositoryConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.repository.CommitSearch.Candidate;
 import org.asaman.proof.check.source.SourceComparison;
@@ -39,10 +39,10 @@ import org.asaman.proof.tree.ReleaseFiles;
 ///
 /// Threads may share it. It remembers no outcome: branches and tags can change at any time.
 public final class RepositoryCheck {
-  private final PackageIndex index;
+  private final IndexClient index;
   private final RepositoryConfig config;
   private final GitCache git;
-  private final Listener listener;
+  private final ProgressListener listener;
 
   /// One of the ways of [SourceComparison]: with or without a build.
   public interface FileComparison {
@@ -65,20 +65,20 @@ public final class RepositoryCheck {
 
   /// @throws SetupException if git is not installed
   public RepositoryCheck(
-      Store store,
-      PackageIndex index,
+      CacheStore store,
+      IndexClient index,
       RepositoryConfig config,
       Map<String, String> environment,
-      Listener listener) {
+      ProgressListener listener) {
 
-    if (SearchPath.of(environment).find("git").isEmpty()) {
+    if (ExecutableSearchPath.of(environment).find("git").isEmpty()) {
       throw new SetupException(
           AsamanException.badFile("git", "not found", "install it, or add it to PATH"));
     }
     this.index = index;
     this.config = config;
     this.listener = listener;
-    this.git = new GitCache(store, environment, new CodeHosts(config.hosts()));
+    this.git = new GitCache(store, environment, new GitHostAllowlist(config.hosts()));
   }
 
   /// Checks one release. What keeps it from comparing becomes an obstacle of the outcome.
@@ -92,7 +92,7 @@ public final class RepositoryCheck {
     try {
       files = ReleaseFiles.read(file.filename(), archive, git.store());
     } catch (AsamanException e) {
-      return RepositoryOutcome.stopped(Reason.UNREADABLE, Wording.oneLine(e.problem()));
+      return RepositoryOutcome.stopped(Reason.UNREADABLE, ProblemFormatter.oneLine(e.problem()));
     }
     try (files) {
       return check(new Subject(release, file.uploadTime(), files, comparison), file);
@@ -104,7 +104,7 @@ public final class RepositoryCheck {
 
     String configured = config.repositories().get(subject.release().name());
     if (configured != null) {
-      return follow(new Claim(Remote.fromUser(configured), ClaimedBy.SETTINGS), subject).outcome();
+      return follow(new Claim(GitRemote.fromUser(configured), ClaimedBy.SETTINGS), subject).outcome();
     }
     List<String> unused = new ArrayList<>();
     RepositoryOutcome outcome =
@@ -122,7 +122,7 @@ public final class RepositoryCheck {
 
   /// Whoever uploads an sdist by hand must not escape the attestation of the release's wheels.
   private DistributionFile attested(Release release, DistributionFile file) {
-    if (file.provenance().isPresent() || PackageIndex.publicUrl(file.url()).isEmpty()) {
+    if (file.provenance().isPresent() || IndexClient.publicUrl(file.url()).isEmpty()) {
       return file;
     }
     return index.project(release.name()).stream()
@@ -145,10 +145,10 @@ public final class RepositoryCheck {
         .flatMap(Attestation::repository)
         .filter(url -> git.hosts().repository(url).isEmpty())
         .ifPresent(
-            url -> unused.accept(Remote.withoutCredentials(url) + " is not on a known code host"));
+            url -> unused.accept(GitRemote.withoutCredentials(url) + " is not on a known code host"));
     List<Claim> claims = Claim.of(attestation, Claim.links(files.metadata()), git.hosts());
     if (claims.isEmpty()) {
-      Optional<String> link = Claim.sourceLink(files.metadata()).map(Remote::withoutCredentials);
+      Optional<String> link = Claim.sourceLink(files.metadata()).map(GitRemote::withoutCredentials);
       return link.isPresent()
           ? RepositoryOutcome.stopped(Reason.HOST_NOT_ALLOWED, link.get())
           : followEarlierRelease(subject);
@@ -177,7 +177,7 @@ public final class RepositoryCheck {
     } catch (AsamanException e) {
       return RepositoryOutcome.stopped(
           e.problem().mayPass() ? Reason.UNREACHABLE : Reason.NO_REPOSITORY,
-          Wording.oneLine(e.problem()));
+          ProblemFormatter.oneLine(e.problem()));
     }
     return claim.isPresent()
         ? follow(claim.get(), subject).outcome()
@@ -194,8 +194,8 @@ public final class RepositoryCheck {
     Source source = Source.of(claim.remote().toString(), claim.by());
     Optional<Compared> found = Optional.empty();
     boolean lacksProject = false;
-    try (Clone copy = git.open(claim.remote())) {
-      Refs refs = copy.refs();
+    try (CachedClone copy = git.open(claim.remote())) {
+      GitRefs refs = copy.refs();
       CommitSearch search =
           new CommitSearch(
               copy,
@@ -206,7 +206,7 @@ public final class RepositoryCheck {
                   subject.release(),
                   subject.files(),
                   refs.branches().stream()
-                      .map(Refs.Ref::commit)
+                      .map(GitRefs.Ref::commit)
                       .findFirst()
                       .orElse("0".repeat(40))),
               subject.uploaded());
@@ -246,7 +246,7 @@ public final class RepositoryCheck {
                 claim.by(),
                 Optional.of(chosen.commit().id()),
                 chosen.tag(),
-                chosen.branch().map(Refs.Ref::name),
+                chosen.branch().map(GitRefs.Ref::name),
                 search.folder(chosen));
         boolean attested = claim.commit().equals(source.commit());
         claim
@@ -270,7 +270,7 @@ public final class RepositoryCheck {
         notes.addAll(found.get().files().notes());
       }
       if (claim.by() == ClaimedBy.ATTESTATION || claim.by() == ClaimedBy.METADATA) {
-        Optional<Refs.Ref> branch =
+        Optional<GitRefs.Ref> branch =
             found
                 .flatMap(one -> one.candidate().branch())
                 .or(() -> refs.branches().stream().findFirst());
@@ -280,7 +280,7 @@ public final class RepositoryCheck {
       }
     } catch (AsamanException e) {
       obstacles.add(
-          new Obstacle(reason(claim.remote(), e.problem()), Wording.oneLine(e.problem())));
+          new Obstacle(reason(claim.remote(), e.problem()), ProblemFormatter.oneLine(e.problem())));
     }
     Optional<SourceComparison.Outcome> files = found.map(Compared::files);
     return new Followed(
@@ -350,7 +350,7 @@ public final class RepositoryCheck {
                 "compared with the closest of up to " + CommitSearch.FAR + " commits"));
   }
 
-  private static Reason reason(Remote remote, Problem problem) {
+  private static Reason reason(GitRemote remote, Problem problem) {
     if (remote.isOverLimit(problem)) {
       return Reason.TOO_LARGE;
     }

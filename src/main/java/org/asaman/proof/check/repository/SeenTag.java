@@ -3,10 +3,10 @@ package org.asaman.proof.check.repository;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Optional;
-import org.asaman.engine.source.git.Refs;
-import org.asaman.engine.source.git.Refs.Ref;
-import org.asaman.engine.source.git.Remote;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.source.git.GitRefs;
+import org.asaman.engine.source.git.GitRefs.Ref;
+import org.asaman.engine.source.git.GitRemote;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.RepositoryOutcome.Obstacle;
@@ -14,9 +14,9 @@ import org.asaman.proof.model.RepositoryOutcome.Reason;
 
 /// Remembers where a release's tag first pointed. A move fails every later run, so that a retry
 /// cannot hide it.
-record SeenTag(Store store, Remote remote, Release release) {
+record SeenTag(CacheStore store, GitRemote remote, Release release) {
   /// @param tagged the release's tag today
-  Optional<Obstacle> check(Refs refs, Optional<CommitSearch.Candidate> tagged) {
+  Optional<Obstacle> check(GitRefs refs, Optional<CommitSearch.Candidate> tagged) {
     Digest key = Digest.ofUtf8("tag of a release 1 " + remote.identity() + " " + release);
     Optional<byte[]> stored = store.cached(key);
     if (stored.isEmpty()) {

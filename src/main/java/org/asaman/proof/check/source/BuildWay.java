@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import org.asaman.engine.buildenv.resolver.PythonReleases;
+import org.asaman.engine.buildenv.resolver.PythonReleaseDates;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.build.frontend.BuildVariant;
-import org.asaman.engine.build.rebuild.RecipeBuilds;
-import org.asaman.engine.build.rebuild.RecipeBuilds.Tools;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.RecipeRebuilder.Tools;
 import org.asaman.engine.source.sdist.SdistListing;
 import org.asaman.proof.recipe.Imitation;
 import org.asaman.proof.recipe.Recipe;
@@ -20,17 +20,17 @@ import org.asaman.proof.recipe.ToolVersions;
 /// How a source is built: by the recipe of a rebuild, or else as an installer does it.
 ///
 /// @param tools the versions of its build tools
-record BuildWay(Tools.Resolved tools, RecipeBuilds builds, Optional<Recipe> recipe) {
+record BuildWay(Tools.Resolved tools, RecipeRebuilder builds, Optional<Recipe> recipe) {
   private static final SdistListing PLAIN_FILES = new SdistListing(new TreeMap<>(), Set.of());
 
   /// The way that takes nothing from the release: with the tools of the day after the commit. Tools
   /// that are older than the Python here may not run on it.
-  static BuildWay plain(SourcePackage commit, RecipeBuilds builds) {
+  static BuildWay plain(SourcePackage commit, RecipeRebuilder builds) {
     Instant day = commit.sdist().uploadTime().orElseThrow().plus(Duration.ofDays(1));
     return new BuildWay(
         new Tools.Resolved(
             List.of(),
-            PythonReleases.first(builds.interpreter().minorVersion())
+            PythonReleaseDates.first(builds.interpreter().minorVersion())
                 .filter(day::isBefore)
                 .orElse(day)),
         builds,
@@ -46,11 +46,11 @@ record BuildWay(Tools.Resolved tools, RecipeBuilds builds, Optional<Recipe> reci
     return withVersions(List.of());
   }
 
-  RecipeBuilds.Made build(SourcePackage source) throws InterruptedException {
+  RecipeRebuilder.Made build(SourcePackage source) throws InterruptedException {
     return build(source, PLAIN_FILES);
   }
 
-  RecipeBuilds.Made build(SourcePackage source, SdistListing listing) throws InterruptedException {
+  RecipeRebuilder.Made build(SourcePackage source, SdistListing listing) throws InterruptedException {
     return recipe.isPresent()
         ? recipe.get().build(builds, source, listing, tools)
         : Imitation.ofInstaller()

@@ -9,14 +9,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.build.frontend.BuildVariant;
-import org.asaman.engine.build.rebuild.RecipeBuilds;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.config.PackageSetting;
 import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.CoreMetadata;
 import org.asaman.formats.wheel.EntryPoints;
@@ -34,7 +34,7 @@ import org.asaman.proof.tree.ReleaseFiles;
 ///
 /// The release decides only two inputs of the build: its version, and the version of Cython.
 record CommitBuild(
-    Release release, ReleaseFiles files, CommitFiles project, RecipeBuilds builds, Leftovers left) {
+    Release release, ReleaseFiles files, CommitFiles project, RecipeRebuilder builds, Leftovers left) {
 
   void run(Config config) throws InterruptedException {
     Path work = builds.store().temporaryFolder("commit");
@@ -66,18 +66,18 @@ record CommitBuild(
     if (e.problem().mayPass()) {
       throw e;
     }
-    left.buildFailed(Wording.lines(e.problem()).getFirst());
+    left.buildFailed(ProblemFormatter.lines(e.problem()).getFirst());
   }
 
   private ReleaseFiles build(SourcePackage source, Path work) throws InterruptedException {
 
-    RecipeBuilds.Tools.Resolved tools =
-        new RecipeBuilds.Tools.Resolved(
+    RecipeRebuilder.Tools.Resolved tools =
+        new RecipeRebuilder.Tools.Resolved(
             Stream.concat(source.config().extraBuildRequires().stream(), cython().stream())
                 .toList(),
             project.commit().time().plus(Duration.ofDays(1)));
     if (files.isWheel()) {
-      RecipeBuilds.Made made = builds.build(source, tools, BuildVariant.NONE);
+      RecipeRebuilder.Made made = builds.build(source, tools, BuildVariant.NONE);
       return ReleaseFiles.read(made.fileName(), builds.store().path(made.wheel()), builds.store());
     }
     Path made = builds.sdist(source, tools, BuildVariant.NONE, work);

@@ -12,16 +12,16 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.git.CommitTree;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
-import org.asaman.engine.build.rebuild.RecipeBuilds;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.rebuild.TwoWheels;
@@ -52,11 +52,11 @@ public record CommitProof(
     Digest content,
     Supplier<SourcePackage> commit,
     ScreenedFiles screened,
-    List<RecipeBuilds> pythons,
+    List<RecipeRebuilder> pythons,
     Config config) {
   /// Reads a commit while its repository is open.
   public static Supplier<SourcePackage> read(
-      CommitTree tree, String folder, Release release, RecipeBuilds builds, Config config) {
+      CommitTree tree, String folder, Release release, RecipeRebuilder builds, Config config) {
     try {
       SourcePackage source =
           builds.source(tree, release, CommitBuild.settings(config, release, folder));
@@ -93,16 +93,16 @@ public record CommitProof(
                   .distinct()
                   .toList()));
     } catch (AsamanException e) {
-      return notBuilt(Wording.oneLine(unlessTemporary(e)));
+      return notBuilt(ProblemFormatter.oneLine(unlessTemporary(e)));
     }
   }
 
-  private record Built(BuildWay way, RecipeBuilds.Made wheel) {}
+  private record Built(BuildWay way, RecipeRebuilder.Made wheel) {}
 
   /// Takes the first way that gives a readable wheel of the release.
   private Built build(SourcePackage source, List<BuildWay> ways) throws InterruptedException {
     try {
-      RecipeBuilds.Made made = ways.getFirst().build(source);
+      RecipeRebuilder.Made made = ways.getFirst().build(source);
       open(made).close();
       if (WheelName.tryParse(made.fileName())
           .filter(name -> name.release().isBuildOf(release))
@@ -160,7 +160,7 @@ public record CommitProof(
 
   private Finding broken(AsamanException e) {
     return Finding.of(Rule.BROKEN_SDIST, file)
-        .naming(new Fact.Remark(Ledger.shown(Wording.oneLine(unlessTemporary(e)))));
+        .naming(new Fact.Remark(Ledger.shown(ProblemFormatter.oneLine(unlessTemporary(e)))));
   }
 
   /// The note that leaves the answer to the screen.
@@ -173,7 +173,7 @@ public record CommitProof(
 
   private ReleaseBuild reference(RebuildAttempt attempt, BuildWay plain, SourcePackage source)
       throws InterruptedException {
-    RecipeBuilds first = pythons.getFirst();
+    RecipeRebuilder first = pythons.getFirst();
     if (!Artifact.isSdist(file)) {
       return ReleaseBuild.ofWheel(file, content, source, plain);
     }
@@ -237,12 +237,12 @@ public record CommitProof(
     }
   }
 
-  private WheelTree open(RecipeBuilds.Made made) {
+  private WheelTree open(RecipeRebuilder.Made made) {
     return new WheelTree(made.fileName(), store().path(made.wheel()));
   }
 
   private List<Finding> differences(
-      ReleaseBuild reference, RecipeBuilds.Made made, Supplier<Project> project) {
+      ReleaseBuild reference, RecipeRebuilder.Made made, Supplier<Project> project) {
     return TwoWheels.compare(reference.name(), reference.wheel(), made, project, store()).stream()
         .filter(one -> !screened.reports(one, project.get().plan()))
         // The rebuild of the published wheel has reported it.
@@ -273,7 +273,7 @@ public record CommitProof(
     return e.problem();
   }
 
-  private Store store() {
+  private CacheStore store() {
     return pythons.getFirst().store();
   }
 }

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.commons.io.FilenameUtils;
 import org.asaman.engine.build.frontend.BuildVariant;
-import org.asaman.engine.build.rebuild.RecipeBuilds;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
@@ -31,7 +31,7 @@ import org.asaman.proof.tree.SdistTree;
 ///
 /// The release decides only the version of Cython, and which of a few fixed commands runs.
 record CythonRun(
-    Release release, ReleaseFiles files, CommitFiles project, RecipeBuilds builds, Leftovers left) {
+    Release release, ReleaseFiles files, CommitFiles project, RecipeRebuilder builds, Leftovers left) {
   /// Cython cannot take such a path for an option or a pattern.
   private static final Pattern OUTPUT = Pattern.compile("\\w[\\w./-]*\\.(c|cpp)");
 
@@ -57,8 +57,8 @@ record CythonRun(
     // One version only, or a release could ask for any number of builds.
     Version cython = jobs.getFirst().cython();
     jobs.removeIf(job -> !job.cython().equals(cython));
-    RecipeBuilds.Tools.Resolved tools =
-        new RecipeBuilds.Tools.Resolved(
+    RecipeRebuilder.Tools.Resolved tools =
+        new RecipeRebuilder.Tools.Resolved(
             List.of("cython==" + cython, "setuptools"),
             project.commit().time().plus(Duration.ofDays(1)));
     Path wrapper = wrap(work);

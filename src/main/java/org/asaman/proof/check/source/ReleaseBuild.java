@@ -4,8 +4,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.build.rebuild.RecipeBuilds;
-import org.asaman.engine.build.rebuild.RecipeBuilds.Tools;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.RecipeRebuilder.Tools;
 import org.asaman.engine.source.sdist.SdistListing;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.wheel.WheelName;
@@ -27,7 +27,7 @@ record ReleaseBuild(WheelName name, Digest wheel, BuildWay way) {
 
   /// Builds the sdist of a release without a wheel.
   static ReleaseBuild ofSdist(SourcePackage sdist, BuildWay plain) throws InterruptedException {
-    RecipeBuilds.Made made = plain.build(sdist, listing(sdist, plain.builds()));
+    RecipeRebuilder.Made made = plain.build(sdist, listing(sdist, plain.builds()));
     return new ReleaseBuild(
         WheelName.parse(made.fileName()),
         made.wheel(),
@@ -38,11 +38,11 @@ record ReleaseBuild(WheelName name, Digest wheel, BuildWay way) {
   /// Builds again if the cache has lost the rebuilt wheel, or if the compiler may have changed
   /// since.
   static ReleaseBuild ofRebuild(
-      RebuildAttempt attempt, SourcePackage sdist, BuildWay plain, List<RecipeBuilds> pythons)
+      RebuildAttempt attempt, SourcePackage sdist, BuildWay plain, List<RecipeRebuilder> pythons)
       throws InterruptedException {
     Recipe recipe = attempt.recipe().orElseThrow();
     Rebuilt rebuilt = attempt.rebuilt().orElseThrow();
-    RecipeBuilds builds =
+    RecipeRebuilder builds =
         pythons.stream()
             .filter(one -> one.interpreter().minorVersion().equals(recipe.pythonMinor()))
             .findFirst()
@@ -61,7 +61,7 @@ record ReleaseBuild(WheelName name, Digest wheel, BuildWay way) {
         new BuildWay(recipe.versions(plain.tools().asOf()), builds, attempt.recipe()));
   }
 
-  private static SdistListing listing(SourcePackage source, RecipeBuilds builds) {
+  private static SdistListing listing(SourcePackage source, RecipeRebuilder builds) {
     return SdistListing.read(source.sdist().fileName(), source.sdist().digest(), builds.store());
   }
 }

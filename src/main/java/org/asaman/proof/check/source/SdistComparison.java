@@ -4,11 +4,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.lock.file.LockFile;
-import org.asaman.engine.lock.file.LockSummary;
+import org.asaman.engine.lock.file.BuildLockFile;
+import org.asaman.engine.lock.file.LockHeader;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Wording;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.project.EggInfo;
@@ -52,7 +52,7 @@ record SdistComparison(SdistTree sdist, CommitFiles commit, Project trusted, Lef
     try {
       return Project.read(sdist, trusted.release());
     } catch (AsamanException e) {
-      left.ledger.undeclared("pyproject.toml", Wording.oneLine(e.problem()));
+      left.ledger.undeclared("pyproject.toml", ProblemFormatter.oneLine(e.problem()));
       return trusted.withFiles(sdist);
     }
   }
@@ -183,20 +183,20 @@ record SdistComparison(SdistTree sdist, CommitFiles commit, Project trusted, Lef
 
   /// Without the commit's hermetic lock, a rebuild would not compare machine code byte for byte.
   private void requirePins() {
-    String path = LockFile.OF_PROJECT;
+    String path = BuildLockFile.OF_PROJECT;
     if (!sdist.has(path)
         && commit.has(path)
         && commit
             .content(path)
             .map(bytes -> new String(bytes, StandardCharsets.ISO_8859_1))
-            .map(LockSummary::isHermetic)
+            .map(LockHeader::isHermetic)
             .orElse(true)) {
       left.ledger.missing(Rule.ONLY_IN_COMMIT, path);
     }
   }
 
   private boolean decides(String settings) {
-    Table pyproject = trusted.pyproject();
+    TomlTableReader pyproject = trusted.pyproject();
     return settings.equals("pyproject.toml")
         ? pyproject.has("project") || pyproject.at("build-system").has("build-backend")
         : settings.equals("setup.cfg") || settings.equals("hatch.toml");

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.asaman.engine.source.git.CommitTree;
-import org.asaman.engine.build.rebuild.RecipeBuilds;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
@@ -52,7 +52,7 @@ public final class SourceComparison {
       ReleaseFiles files,
       CommitTree tree,
       String folder,
-      List<RecipeBuilds> builds,
+      List<RecipeRebuilder> builds,
       Config config)
       throws InterruptedException {
     CommitFiles commit = new CommitFiles(tree, folder, files);
@@ -63,7 +63,7 @@ public final class SourceComparison {
     } else if (files.files() instanceof SdistTree sdist) {
       new SdistComparison(sdist, commit, project, left).run();
     }
-    for (RecipeBuilds python : builds) {
+    for (RecipeRebuilder python : builds) {
       if (left.ledger.all().isEmpty()) {
         break;
       }

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.Original;
@@ -72,7 +72,7 @@ public record UpdateCheck(HostedWheels hosted) {
       }
     } catch (AsamanException e) {
       addPlain.accept(
-          "could not be compared with " + before.version() + ": " + Wording.oneLine(e.problem()));
+          "could not be compared with " + before.version() + ": " + ProblemFormatter.oneLine(e.problem()));
     }
     Set<List<?>> seen = new HashSet<>();
     return news.stream().filter(one -> seen.add(List.of(one.member(), one.fact()))).toList();

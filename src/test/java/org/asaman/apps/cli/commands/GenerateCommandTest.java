@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.sync.verified.OutputFormat;
 import org.asaman.sync.verified.TestWheels;
 import org.asaman.testing.Needed;
@@ -235,7 +235,7 @@ class GenerateCommandTest {
     requirements("foo==1.0\nbar==1.0\n");
     assertThatExceptionOfType(AsamanException.class)
         .isThrownBy(() -> generate("--check", second.toString()))
-        .satisfies(e -> assertThat(Wording.lines(e.problem())).hasSize(3))
+        .satisfies(e -> assertThat(ProblemFormatter.lines(e.problem())).hasSize(3))
         .satisfies(e -> assertThat(ExitCode.of(e.problem())).isEqualTo(ExitCode.FAILED));
     assertThat(verified).hasContent(before);
     assertThat(folder.resolve("verified-second file.txt")).doesNotExist();

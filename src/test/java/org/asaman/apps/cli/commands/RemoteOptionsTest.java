@@ -8,13 +8,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.execution.sandbox.SandboxChoice;
+import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.service.request.ServerChoice.Server;
-import org.asaman.engine.host.files.Owners;
-import org.asaman.engine.host.cache.Store;
-import org.asaman.engine.toolchain.BuildHost;
+import org.asaman.engine.service.request.RemoteServerOptions.Server;
+import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.toolchain.BuildContext;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
@@ -39,7 +39,7 @@ final class RemoteOptionsTest {
   private List<Config> settings(String toml) throws Exception {
     Path requirements = Files.writeString(folder.resolve("requirements.txt"), "");
     Path _ = Files.writeString(folder.resolve("asaman.toml"), toml);
-    return List.of(Owners.settings(requirements));
+    return List.of(FileOwnership.settings(requirements));
   }
 
   private Optional<Server> one(String toml, Map<String, String> environment, String... args)
@@ -185,11 +185,11 @@ final class RemoteOptionsTest {
   }
 
   private TargetSystem system() {
-    try (Store store = Store.open(folder.resolve("store"))) {
+    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       return TargetSystem.of(
           Interpreter.probe("python3", System.getenv()),
-          new BuildHost("asaman", Path.of("uv"), store, Map.of()),
-          SandboxChoice.AUTO);
+          new BuildContext("asaman", Path.of("uv"), store, Map.of()),
+          SandboxKind.AUTO);
     }
   }
 }

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.asaman.engine.service.event.Event;
+import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,7 +20,7 @@ class ProgressTest {
     public static void main(String[] args) {
       Console console = new Console(Map.of("TERM", "xterm"), System.out, System.err);
       Progress progress = Progress.of(console, false, false);
-      progress.on(new Event.Note(progress.getClass().getSimpleName() + "\u001b]0;title\u0007"));
+      progress.on(new ProgressEvent.Note(progress.getClass().getSimpleName() + "\u001b]0;title\u0007"));
       Runtime.getRuntime().halt(0);
     }
   }

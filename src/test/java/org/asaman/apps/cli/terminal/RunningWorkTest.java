@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicLong;
-import org.asaman.engine.service.event.Event;
+import org.asaman.engine.service.event.ProgressEvent;
 import org.junit.jupiter.api.Test;
 
 final class RunningWorkTest {
@@ -13,33 +13,33 @@ final class RunningWorkTest {
   private final AtomicLong now = new AtomicLong();
   private final RunningWork work = new RunningWork(now::get);
 
-  private String after(int seconds, Event event) {
+  private String after(int seconds, ProgressEvent event) {
     now.addAndGet(Duration.ofSeconds(seconds).toNanos());
     work.on(event);
     RunningWork.Row row = work.rows().iterator().next();
     return row.phase() + row.estimate();
   }
 
-  private static Event step(int done, int total) {
-    return new Event.Step(NUMPY, done, OptionalInt.of(total));
+  private static ProgressEvent step(int done, int total) {
+    return new ProgressEvent.Step(NUMPY, done, OptionalInt.of(total));
   }
 
   @Test
   void onlyRisingCountsGiveAnEstimate() {
-    assertThat(after(0, new Event.Phase(NUMPY, "build"))).isEqualTo("build");
+    assertThat(after(0, new ProgressEvent.Phase(NUMPY, "build"))).isEqualTo("build");
     assertThat(after(90, step(1, 301))).isEqualTo("build 1/301");
     assertThat(after(60, step(61, 301))).isEqualTo("build 61/301, about 4m left");
     assertThat(after(600, step(61, 301))).isEqualTo("build 61/301");
     assertThat(after(1, step(1, 5))).isEqualTo("build 1/5");
-    assertThat(after(1, new Event.Phase(NUMPY, "repair"))).isEqualTo("repair");
+    assertThat(after(1, new ProgressEvent.Phase(NUMPY, "repair"))).isEqualTo("repair");
   }
 
   @Test
   void anEarlierBuildGivesAnEstimateUntilItsTimeHasPassed() {
-    work.on(new Event.Phase(NUMPY, "build"));
+    work.on(new ProgressEvent.Phase(NUMPY, "build"));
 
-    assertThat(after(0, new Event.Expected(NUMPY, Duration.ofMinutes(5))))
+    assertThat(after(0, new ProgressEvent.Expected(NUMPY, Duration.ofMinutes(5))))
         .isEqualTo("build, about 5m left");
-    assertThat(after(301, new Event.Step(NUMPY, 7, OptionalInt.empty()))).isEqualTo("build 7");
+    assertThat(after(301, new ProgressEvent.Step(NUMPY, 7, OptionalInt.empty()))).isEqualTo("build 7");
   }
 }

@@ -9,7 +9,7 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
-import org.asaman.engine.service.event.Event;
+import org.asaman.engine.service.event.ProgressEvent;
 import org.jline.terminal.impl.DumbTerminal;
 import org.junit.jupiter.api.Test;
 
@@ -39,11 +39,11 @@ class ScreenTest {
   void eachPartOfARunCountsForItself() throws IOException {
     try (LiveProgress progress =
         new LiveProgress(new DumbTerminal(InputStream.nullInputStream(), out), false, false)) {
-      progress.on(new Event.Download("a.tar.gz", 2_000_000, 9_000_000));
-      progress.on(new Event.Note("draws the screen"));
-      for (Event.Outcome outcome : List.of(Event.Outcome.LOCKED, Event.Outcome.BUILT)) {
-        progress.on(new Event.Planned(1));
-        progress.on(new Event.Finished("a 1", outcome, ""));
+      progress.on(new ProgressEvent.Download("a.tar.gz", 2_000_000, 9_000_000));
+      progress.on(new ProgressEvent.Note("draws the screen"));
+      for (ProgressEvent.Outcome outcome : List.of(ProgressEvent.Outcome.LOCKED, ProgressEvent.Outcome.BUILT)) {
+        progress.on(new ProgressEvent.Planned(1));
+        progress.on(new ProgressEvent.Finished("a 1", outcome, ""));
       }
     }
     assertThat(out.toString(UTF_8))

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.toolchain.platform.SystemPackages;
+import org.asaman.engine.toolchain.platform.DistroPackageNames;
 import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.config.PackageConfig;
-import org.asaman.formats.config.SettingsFile;
-import org.asaman.formats.problem.BuildAdvice;
+import org.asaman.formats.config.PackageSettingsFile;
+import org.asaman.formats.problem.SuggestedBuildSettings;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.SpecifierSet;
@@ -25,7 +25,7 @@ final class AdviceTest {
   private static final Path FILE = Path.of("asaman.toml");
   private static final Release DEMO = Release.parse("demo==1.0");
 
-  private static Optional<BuildAdvice> advice(String log, String settings, String... declared) {
+  private static Optional<SuggestedBuildSettings> advice(String log, String settings, String... declared) {
     PackageConfig config = ConfigReader.parse(FILE, settings).of(DEMO.name(), DEMO.version());
     Map<ProjectName, SpecifierSet> locked =
         Map.of(
@@ -35,16 +35,16 @@ final class AdviceTest {
             SpecifierSet.parse("==5.2"),
             ProjectName.of("python-slugify"),
             SpecifierSet.ANY);
-    Hint hint =
-        LogExplanation.of(
+    BuildFailureHint hint =
+        BuildFailureExplanation.of(
                 log,
-                new Advisor(
+                new BuildFixAdvisor(
                     DEMO,
                     config,
                     config.environment(),
                     List.of(declared),
-                    Advisor.Tools.PACKAGE,
-                    SystemPackages.CONDA_FORGE,
+                    BuildFixAdvisor.Tools.PACKAGE,
+                    DistroPackageNames.CONDA_FORGE,
                     locked))
             .hint();
     assertThat(hint.text()).doesNotContain("...");
@@ -52,7 +52,7 @@ final class AdviceTest {
   }
 
   private static String followed(String log, String settings, String... declared) {
-    return SettingsFile.withTable(FILE.toString())
+    return PackageSettingsFile.withTable(FILE.toString())
         .edit(advice(log, settings, declared).orElseThrow())
         .applyTo(FILE, settings);
   }
@@ -114,7 +114,7 @@ final class AdviceTest {
     assertThat(followed("fatal error: openssl/marker.h: No such file or directory", ""))
         .contains("openssl")
         .doesNotContain("marker");
-    LogCause.ALL.stream()
+    BuildFailurePattern.ALL.stream()
         .filter(cause ->
             Set.of("bound", "older", "link", "folder", "flag", "cflag").contains(cause.kind()))
         .forEach(cause -> assertThat(cause.names()).doesNotContain("$"));

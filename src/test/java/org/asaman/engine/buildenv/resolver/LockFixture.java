@@ -18,16 +18,16 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.asaman.engine.index.http.CaCertificates;
-import org.asaman.engine.index.settings.Index;
+import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.settings.IndexOptions;
-import org.asaman.engine.index.settings.IndexRoutes;
+import org.asaman.engine.index.settings.IndexRouter;
 import org.asaman.engine.index.auth.Keyring;
-import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.index.UsualIndex;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.testing.Needed;
@@ -36,7 +36,7 @@ import org.asaman.testing.Needed;
 public final class LockFixture {
   public static final Interpreter PYTHON = Interpreter.probe("python3", System.getenv());
   public static final Instant NOW = Instant.parse("2030-06-15T13:14:15Z");
-  public static final List<AsOf> NEW = List.of(new AsOf(NOW, AsOf.Reason.ASKED));
+  public static final List<ResolutionCutoff> NEW = List.of(new ResolutionCutoff(NOW, ResolutionCutoff.Reason.ASKED));
 
   private LockFixture() {}
 
@@ -48,13 +48,13 @@ public final class LockFixture {
     Needed.require(there, what);
   }
 
-  public static UvTool uv(Store store, Supplier<IndexConfiguration> indexes) {
-    return new UvTool(uvBinary(), "test", store, indexes, System.getenv());
+  public static UvRunner uv(CacheStore store, Supplier<IndexConfiguration> indexes) {
+    return new UvRunner(uvBinary(), "test", store, indexes, System.getenv());
   }
 
   /// A uv that cannot be started, and an index that may not be asked for.
-  public static UvTool noUv(Store store, Supplier<IndexConfiguration> indexes) {
-    return new UvTool(Path.of("/no/such/uv"), "test", store, indexes, Map.of());
+  public static UvRunner noUv(CacheStore store, Supplier<IndexConfiguration> indexes) {
+    return new UvRunner(Path.of("/no/such/uv"), "test", store, indexes, Map.of());
   }
 
   public static IndexConfiguration folder(Path links) {
@@ -62,10 +62,10 @@ public final class LockFixture {
   }
 
   static IndexConfiguration index(String... urls) {
-    return configuration(Stream.of(urls).map(URI::create).map(Index::new).toList(), List.of());
+    return configuration(Stream.of(urls).map(URI::create).map(IndexUrl::new).toList(), List.of());
   }
 
-  private static IndexConfiguration configuration(List<Index> indexes, List<URI> findLinks) {
+  private static IndexConfiguration configuration(List<IndexUrl> indexes, List<URI> findLinks) {
     return new IndexConfiguration(
         indexes,
         CaCertificates.USUAL,
@@ -77,12 +77,12 @@ public final class LockFixture {
         indexes.isEmpty(),
         findLinks,
         List.of(),
-        IndexRoutes.NONE,
+        IndexRouter.NONE,
         Keyring.NONE);
   }
 
   /// The wheels that stand for pins, fetched into the store.
-  public static List<ToolWheel> wheels(Store store, IndexConfiguration indexes, List<BuildPin> pins) {
+  public static List<BuildToolWheel> wheels(CacheStore store, IndexConfiguration indexes, List<PinnedBuildRequirement> pins) {
     IndexOptions options =
         new IndexOptions(
             Optional.empty(),
@@ -91,8 +91,8 @@ public final class LockFixture {
             indexes.noIndex(),
             indexes.findLinks(),
             List.of());
-    PackageIndex index = new PackageIndex(options, () -> indexes, System.getenv());
-    return new IndexWheels(store, index, PYTHON).of("foo 1.0", pins);
+    IndexClient index = new IndexClient(options, () -> indexes, System.getenv());
+    return new BuildToolDownloader(store, index, PYTHON).of("foo 1.0", pins);
   }
 
   public static List<Requirement> requirements(String... texts) {
@@ -148,11 +148,11 @@ public final class LockFixture {
   }
 
   /// A resolver with an index client of its own.
-  public static Resolver resolver(UvTool uv, InstantSource clock) {
-    PackageIndex index = new PackageIndex(UsualIndex.OPTIONS, uv.indexes(), uv.environment());
-    return new Resolver(uv, index, PYTHON, clock, CachePolicy.USE);
+  public static BuildRequirementResolver resolver(UvRunner uv, InstantSource clock) {
+    IndexClient index = new IndexClient(UsualIndex.OPTIONS, uv.indexes(), uv.environment());
+    return new BuildRequirementResolver(uv, index, PYTHON, clock, CachePolicy.USE);
   }
 
-  public static final ToolLimits NO_LIMITS =
-      new ToolLimits(InstallerSettings.NONE, List.of(), List.of(), List.of());
+  public static final BuildToolConstraints NO_LIMITS =
+      new BuildToolConstraints(InstallerSettings.NONE, List.of(), List.of(), List.of());
 }

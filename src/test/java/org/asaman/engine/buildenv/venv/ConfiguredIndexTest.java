@@ -1,11 +1,11 @@
 package org.asaman.engine.buildenv.venv;
 
-import org.asaman.engine.buildenv.resolver.AsOf;
-import org.asaman.engine.buildenv.resolver.BuildPin;
-import org.asaman.engine.buildenv.resolver.BuildRequirements;
+import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
+import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.buildenv.resolver.LockFixture;
-import org.asaman.engine.buildenv.resolver.ToolWheel;
-import org.asaman.engine.buildenv.resolver.UvTool;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
+import org.asaman.engine.buildenv.resolver.UvRunner;
 import static org.asaman.engine.buildenv.resolver.LockFixture.PYTHON;
 import static org.asaman.engine.buildenv.resolver.LockFixture.requirements;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,10 +17,10 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
-import org.asaman.engine.execution.action.InputFolder;
-import org.asaman.engine.execution.action.Tree;
+import org.asaman.engine.execution.action.LazyInputDirectory;
+import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.requirements.Version;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.AfterEach;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Against the index that pip is configured to use, where it can be reached.
 class ConfiguredIndexTest {
-  private static final List<AsOf> NEW_YEAR = List.of(AsOf.parse("2024-01-01"));
+  private static final List<ResolutionCutoff> NEW_YEAR = List.of(ResolutionCutoff.parse("2024-01-01"));
 
   @TempDir Path folder;
 
@@ -59,10 +59,10 @@ class ConfiguredIndexTest {
   @Test
   void realBackendsAreResolvedAsOfADateAndTheirEnvironmentIsTheSameInEveryStore() {
     IndexConfiguration indexes = indexes();
-    Environment one;
-    BuildRequirements resolved;
-    try (Store store = Store.open(folder.resolve("one"))) {
-      UvTool uv = LockFixture.uv(store, () -> indexes);
+    BuildEnvironment one;
+    ResolvedBuildRequirements resolved;
+    try (CacheStore store = CacheStore.open(folder.resolve("one"))) {
+      UvRunner uv = LockFixture.uv(store, () -> indexes);
       resolved =
           LockFixture.resolver(uv, InstantSource.system())
               .resolve(
@@ -71,56 +71,56 @@ class ConfiguredIndexTest {
                   () -> NEW_YEAR,
                   LockFixture.NO_LIMITS);
       one =
-          new Environments(uv, PYTHON)
+          new BuildEnvironmentFactory(uv, PYTHON)
               .create("foo 1.0", LockFixture.wheels(store, indexes, resolved.pins()));
     }
 
     assertThat(resolved.undated()).isEmpty();
     assertThat(resolved.pins())
         .filteredOn(pin -> pin.name().value().equals("setuptools"))
-        .extracting(BuildPin::version)
+        .extracting(PinnedBuildRequirement::version)
         .containsExactly(Version.parse("69.0.3"));
     assertThat(resolved.pins())
         .filteredOn(pin -> pin.name().value().equals("hatchling"))
-        .extracting(BuildPin::version)
+        .extracting(PinnedBuildRequirement::version)
         .containsExactly(Version.parse("1.21.0"));
     assertThat(resolved.satisfy(requirements("packaging", "wheel"), PYTHON.markers())).isFalse();
-    try (Store store = Store.open(folder.resolve("two"))) {
-      UvTool uv = LockFixture.uv(store, () -> indexes);
-      Environment two =
-          new Environments(uv, PYTHON)
+    try (CacheStore store = CacheStore.open(folder.resolve("two"))) {
+      UvRunner uv = LockFixture.uv(store, () -> indexes);
+      BuildEnvironment two =
+          new BuildEnvironmentFactory(uv, PYTHON)
               .create("bar 1.0", LockFixture.wheels(store, indexes, resolved.pins()));
       assertThat(two.entries()).isEqualTo(one.entries());
       assertThat(two.digest()).isEqualTo(one.digest());
-      List<ToolWheel> wheels = LockFixture.wheels(store, indexes, resolved.pins());
+      List<BuildToolWheel> wheels = LockFixture.wheels(store, indexes, resolved.pins());
       toolsAreSharedAndMended(
-          new Environments(LockFixture.noUv(store, () -> indexes), PYTHON), store, wheels);
-      assertThat(new ToolInstaller(uv, PYTHON).byUv("foo 1.0", wheels))
+          new BuildEnvironmentFactory(LockFixture.noUv(store, () -> indexes), PYTHON), store, wheels);
+      assertThat(new BuildToolInstaller(uv, PYTHON).byUv("foo 1.0", wheels))
           .as("what uv installs")
           .isEqualTo(two);
     }
   }
 
   private static void toolsAreSharedAndMended(
-      Environments withoutUv, Store store, List<ToolWheel> wheels) {
+      BuildEnvironmentFactory withoutUv, CacheStore store, List<BuildToolWheel> wheels) {
     String setuptools = PYTHON.sitePackages() + "/setuptools";
-    List<ToolWheel> alone =
+    List<BuildToolWheel> alone =
         wheels.stream().filter(wheel -> wheel.name().value().equals("setuptools")).toList();
     Path unpacked =
         withoutUv.onDisk("a", withoutUv.create("a", alone), alone).mounts().get(setuptools);
-    Environment all = withoutUv.create("b", wheels);
+    BuildEnvironment all = withoutUv.create("b", wheels);
     assertThat(withoutUv.onDisk("b", all, wheels).mounts()).containsEntry(setuptools, unpacked);
     assertThat(all.entries())
         .filteredOn(entry -> entry.path().endsWith(".py"))
-        .noneMatch(entry -> store.has(((Environment.Entry.File) entry).content()));
+        .noneMatch(entry -> store.has(((BuildEnvironment.Entry.File) entry).content()));
 
     assertThat(unpacked.resolve("dist.py").toFile().delete()).isTrue();
-    Environments later = new Environments(LockFixture.noUv(store, () -> null), PYTHON);
+    BuildEnvironmentFactory later = new BuildEnvironmentFactory(LockFixture.noUv(store, () -> null), PYTHON);
     assertThat(later.onDisk("b", all, wheels).mounts().get(setuptools).resolve("dist.py"))
         .isNotEmptyFile();
 
-    InputFolder input = later.input("b", later.of("b", wheels));
+    LazyInputDirectory input = later.input("b", later.of("b", wheels));
     input.storeFiles();
-    assertThat(Tree.isWhole(input.directory(), store)).as("for a cluster").isTrue();
+    assertThat(MerkleTreeBuilder.isWhole(input.directory(), store)).as("for a cluster").isTrue();
   }
 }

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.asaman.engine.execution.action.Directory.Node;
+import org.asaman.engine.execution.action.MerkleDirectory.Node;
 import org.asaman.formats.digest.Digest;
 import org.junit.jupiter.api.Test;
 
@@ -17,8 +17,8 @@ final class ActionTest {
 
   @Test
   void aFolderHasTheDigestThatItAlwaysHad() {
-    Directory folder =
-        new Directory(
+    MerkleDirectory folder =
+        new MerkleDirectory(
             new TreeMap<>(
                 Map.of(
                     "ü", new Node.File(X, /* executable= */ true),
@@ -33,8 +33,8 @@ final class ActionTest {
 
   @Test
   void aCommandHasTheDigestThatItAlwaysHad() {
-    Command command =
-        new Command(
+    ActionCommand command =
+        new ActionCommand(
             List.of("a", "", "c\n"),
             new TreeMap<>(Map.of("A", "", "B", "x y")),
             "tmp/w",
@@ -45,10 +45,10 @@ final class ActionTest {
 
   @Test
   void anActionHasTheDigestThatItAlwaysHad() {
-    Action action = new Action(X, EMPTY, "salt\nü", Conditions.USUAL, Duration.ofSeconds(4));
+    Action action = new Action(X, EMPTY, "salt\nü", ExecutionProperties.USUAL, Duration.ofSeconds(4));
     assertThat(action.digest())
         .hasToString("d7168c09585fe52a14802578f1841751358aa8e256d93a1172b057944fcb2f6f/147");
-    Conditions others = Conditions.USUAL.with("network", "").with("x", "true");
+    ExecutionProperties others = ExecutionProperties.USUAL.with("network", "").with("x", "true");
     Action other = new Action(X, X, "", others, Duration.ofSeconds(4));
     assertThat(other.digest())
         .hasToString("32ee5dfa4cbce715e70a7a5af0e5d31d6525f82a192ef08eea12c6c4e54f0518/166");

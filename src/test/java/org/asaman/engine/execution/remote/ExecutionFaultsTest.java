@@ -29,8 +29,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.asaman.engine.execution.action.Action;
 import org.asaman.engine.execution.action.ActionResult;
-import org.asaman.engine.execution.action.Directory;
-import org.asaman.engine.execution.action.Executor;
+import org.asaman.engine.execution.action.MerkleDirectory;
+import org.asaman.engine.execution.action.ActionExecutor;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.FakeServer;
 import org.junit.jupiter.api.AfterEach;
@@ -47,8 +47,8 @@ final class ExecutionFaultsTest {
           "grpc-status-details-bin",
           ProtoLiteUtils.metadataMarshaller(com.google.rpc.Status.getDefaultInstance()));
 
-  private static final Patience IMPATIENT =
-      new Patience(
+  private static final RetryPolicy IMPATIENT =
+      new RetryPolicy(
           5,
           5,
           Duration.ofMillis(1),
@@ -96,7 +96,7 @@ final class ExecutionFaultsTest {
           }
           return world.output(digest.toString().getBytes(UTF_8)).build();
         };
-    Executor executor = world.executor();
+    ActionExecutor executor = world.executor();
     Map<Digest, Future<ActionResult>> results = new HashMap<>();
     try (ExecutorService threads = Executors.newFixedThreadPool(16)) {
       actions.forEach((digest, action) ->
@@ -116,13 +116,13 @@ final class ExecutionFaultsTest {
     if (message == null) {
       return false;
     }
-    for (Directory.Node node : Directory.read(message).nodes().values()) {
+    for (MerkleDirectory.Node node : MerkleDirectory.read(message).nodes().values()) {
       boolean whole =
           switch (node) {
-            case Directory.Node.File(Digest content, boolean _) ->
+            case MerkleDirectory.Node.File(Digest content, boolean _) ->
                 fake.cas.blobs.containsKey(content);
-            case Directory.Node.Folder(Digest inner) -> isWhole(inner);
-            case Directory.Node.Link _ -> true;
+            case MerkleDirectory.Node.Folder(Digest inner) -> isWhole(inner);
+            case MerkleDirectory.Node.Link _ -> true;
           };
       if (!whole) {
         return false;
@@ -141,7 +141,7 @@ final class ExecutionFaultsTest {
 
   @Test
   void aServerThatGoesAwayInARunIsCalledFiveTimes() throws Exception {
-    Executor executor = world.executor();
+    ActionExecutor executor = world.executor();
     fake.fail("Execute", Status.UNAVAILABLE.withDescription("down for a while"));
     assertThat(world.refusal(() -> executor.execute(world.action(), _ -> {})))
         .contains("does not answer (down for a while)");
@@ -157,7 +157,7 @@ final class ExecutionFaultsTest {
 
   @Test
   void aServerThatNeverAnswersIsNotWaitedForLongerThanACallMayTake() throws Exception {
-    Server server = world.server(IMPATIENT);
+    RemoteServer server = world.server(IMPATIENT);
     CountDownLatch stuck = new CountDownLatch(1);
     fake.cas.altered =
         content -> {
@@ -167,7 +167,7 @@ final class ExecutionFaultsTest {
     Digest digest = fake.cas.put(World.WHEEL);
     assertThat(
             world.refusal(
-                () -> new Cas(server.connection, server.facts, world.store).fetch(List.of(digest))))
+                () -> new CasClient(server.connection, server.facts, world.store).fetch(List.of(digest))))
         .contains("gave no answer in time when asked for content");
     assertThat(fake.count("BatchReadBlobs")).isEqualTo(2);
     stuck.countDown();
@@ -185,8 +185,8 @@ final class ExecutionFaultsTest {
           answer.onNext(FakeServer.running(fake.newName(), ExecutionStage.Value.EXECUTING));
           Thread.ofPlatform().start(fake::restart); // the connection drops with it
         };
-    Patience longer =
-        new Patience(
+    RetryPolicy longer =
+        new RetryPolicy(
             5,
             5,
             Duration.ofMillis(500),
@@ -214,7 +214,7 @@ final class ExecutionFaultsTest {
 
   @Test
   void aServerThatRestartsWithoutEndIsLeft() throws Exception {
-    Executor executor = world.executor();
+    ActionExecutor executor = world.executor();
     fake.execute =
         (_, answer) -> {
           answer.onNext(FakeServer.running(fake.newName(), ExecutionStage.Value.EXECUTING));
@@ -269,7 +269,7 @@ final class ExecutionFaultsTest {
 
   @Test
   void aStreamThatFallsSilentIsTakenUpAgain() throws Exception {
-    Executor executor = world.executor(IMPATIENT);
+    ActionExecutor executor = world.executor(IMPATIENT);
     fake.execute =
         (_, answer) -> {
           String name = fake.newName();
@@ -344,7 +344,7 @@ final class ExecutionFaultsTest {
 
   @Test
   void evictionThatNeverEndsIsGivenUpAfterFiveAttempts() throws Exception {
-    Executor executor = world.executor();
+    ActionExecutor executor = world.executor();
     fake.execute = (_, answer) -> Where.STREAM.answer(fake, answer, missing(Digest.ofUtf8("x")));
     assertThat(world.refusal(() -> executor.execute(world.action(), _ -> {})))
         .contains("content that it had a moment ago");
@@ -353,7 +353,7 @@ final class ExecutionFaultsTest {
 
   @Test
   void anotherFailedPreconditionIsNotTriedAgain() throws Exception {
-    Executor executor = world.executor();
+    ActionExecutor executor = world.executor();
     fake.fail("Execute", Status.FAILED_PRECONDITION.withDescription("no worker has a moon"));
     assertThat(world.refusal(() -> executor.execute(world.action(), _ -> {})))
         .contains("refuses the build (no worker has a moon)");
@@ -370,7 +370,7 @@ final class ExecutionFaultsTest {
 
   @Test
   void outputsThatAreAlwaysGoneAreGivenUpAfterFiveAttempts() throws Exception {
-    Executor executor = world.executor();
+    ActionExecutor executor = world.executor();
     fake.work = _ -> World.file("out/a", Digest.ofUtf8("gone"));
     assertThat(world.refusal(() -> executor.execute(world.action(), _ -> {})))
         .contains("content that it had a moment ago");
@@ -405,7 +405,7 @@ final class ExecutionFaultsTest {
     fake.execute =
         (_, answer) -> answer.onNext(FakeServer.running("slow", ExecutionStage.Value.EXECUTING));
     ActionResult result = world.executor().execute(world.action(Duration.ofSeconds(1)), _ -> {});
-    assertThat(result.exitCode()).isEqualTo(Executor.TIMED_OUT);
+    assertThat(result.exitCode()).isEqualTo(ActionExecutor.TIMED_OUT);
     assertThat(fake.cancelled).containsExactly("slow");
   }
 
@@ -425,7 +425,7 @@ final class ExecutionFaultsTest {
           answer.onCompleted();
         };
     ActionResult result = world.execute();
-    assertThat(result.exitCode()).isEqualTo(Executor.TIMED_OUT);
+    assertThat(result.exitCode()).isEqualTo(ActionExecutor.TIMED_OUT);
     assertThat(result.outputs()).isEmpty();
   }
 
@@ -451,7 +451,7 @@ final class ExecutionFaultsTest {
     CountDownLatch runs = new CountDownLatch(1);
     fake.execute =
         (_, answer) -> answer.onNext(FakeServer.running("left", ExecutionStage.Value.EXECUTING));
-    Executor executor = world.executor();
+    ActionExecutor executor = world.executor();
     CompletableFuture<Object> end = new CompletableFuture<>();
     Thread thread =
         Thread.ofPlatform()
@@ -461,7 +461,7 @@ final class ExecutionFaultsTest {
                     executor.execute(
                         world.action(),
                         phase -> {
-                          if (phase.equals(Executor.RUNS)) {
+                          if (phase.equals(ActionExecutor.RUNS)) {
                             runs.countDown();
                           }
                         }));
@@ -479,13 +479,13 @@ final class ExecutionFaultsTest {
   void whatAnActionDoesIsToldInWords() throws Exception {
     List<String> phases = new java.util.ArrayList<>();
     world.requireWheel(world.executor().execute(world.action(), phases::add));
-    assertThat(phases).containsExactly("upload", "queue", Executor.RUNS, "download");
+    assertThat(phases).containsExactly("upload", "queue", ActionExecutor.RUNS, "download");
   }
 
   @ParameterizedTest
   @EnumSource
   void anOperationThatHoldsNoResultIsGivenUpAfterFiveAttempts(Nonsense nonsense) throws Exception {
-    Executor executor = world.executor();
+    ActionExecutor executor = world.executor();
     fake.execute =
         (_, answer) -> {
           answer.onNext(nonsense.operation(fake.newName(), world));
@@ -534,8 +534,8 @@ final class ExecutionFaultsTest {
       String secret = "Bearer a-very-secret-token";
       fake.fail(
           "GetCapabilities", code.toStatus().withDescription("'" + secret + "' is not good here"));
-      Access access =
-          new Access(
+      RemoteConnectionOptions access =
+          new RemoteConnectionOptions(
               world.access().address(),
               new java.util.TreeMap<>(java.util.Map.of("authorization", secret)),
               java.util.Optional.empty(),
@@ -562,7 +562,7 @@ final class ExecutionFaultsTest {
 
   @Test
   void credentialsThatExpireInARunAreSaidOnce() throws Exception {
-    Executor executor = world.executor();
+    ActionExecutor executor = world.executor();
     world.requireWheel(executor.execute(world.action(), _ -> {}));
     fake.fail("Execute", Status.UNAUTHENTICATED.withDescription("the token has expired"));
     assertThat(catchThrowable(() -> executor.execute(world.action().withSalt("other"), _ -> {})))
@@ -609,7 +609,7 @@ final class ExecutionFaultsTest {
                         .execute(
                             world.action(),
                             phase -> {
-                              if (phase.equals(Executor.RUNS)) {
+                              if (phase.equals(ActionExecutor.RUNS)) {
                                 heard.countDown();
                                 pause(Duration.ofMinutes(5)); // a consumer that is slow
                               }
@@ -641,7 +641,7 @@ final class ExecutionFaultsTest {
                   }
                 }
               });
-      Access access = FakeServer.access("grpc://127.0.0.1:" + socket.getLocalPort());
+      RemoteConnectionOptions access = FakeServer.access("grpc://127.0.0.1:" + socket.getLocalPort());
       assertThat(world.refusal(() -> world.connectToExecute(access).close()))
           .containsAnyOf("does not answer", "failed when asked for its capabilities");
     }
@@ -657,7 +657,7 @@ final class ExecutionFaultsTest {
 
   @Test
   void anExecuteStreamOfNonsenseIsSaidInOneLine() throws Exception {
-    Executor executor = world.executor();
+    ActionExecutor executor = world.executor();
     fake.garbled.add("Execute");
     assertThat(world.refusal(() -> executor.execute(world.action(), _ -> {})))
         .contains("failed when asked for the build");

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.asaman.engine.execution.action.Directory;
+import org.asaman.engine.execution.action.MerkleDirectory;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.FakeCas;
 import org.asaman.testing.FakeServer;
@@ -47,7 +47,7 @@ final class HostileResultsTest {
     Digest wheel = fake.cas.put("other".getBytes(UTF_8));
     fake.work = _ -> World.file(path, wheel);
     refused("an output file that lies nowhere");
-    Directory hidden = new Directory(new TreeMap<>(Map.of(path, new Directory.Node.File(wheel))));
+    MerkleDirectory hidden = new MerkleDirectory(new TreeMap<>(Map.of(path, new MerkleDirectory.Node.File(wheel))));
     if (!path.equals("out//x") && !path.startsWith("out/")) {
       fake.work = _ -> inFolder(hidden.toBytes());
       refused("an output file that lies nowhere");

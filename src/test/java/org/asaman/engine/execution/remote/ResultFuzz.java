@@ -9,7 +9,7 @@ import org.asaman.testing.FakeCas;
 /// Takes the result of an action from a server that may say anything.
 public final class ResultFuzz {
   private final World world;
-  private final Server server;
+  private final RemoteServer server;
 
   public ResultFuzz(Path folder) throws InterruptedException {
     this.world = new World(folder);
@@ -32,7 +32,7 @@ public final class ResultFuzz {
   private void take(Reapi.ActionResult told) throws InterruptedException {
     try {
       var _ = server.results.take(told);
-    } catch (MissingBlob _) {
+    } catch (MissingBlobException _) {
       // It names what is nowhere.
     }
   }

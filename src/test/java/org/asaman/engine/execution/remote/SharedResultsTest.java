@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.execution.action.Action;
 import org.asaman.engine.execution.action.ActionResult;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.FakeServer;
 import org.junit.jupiter.api.AfterEach;
@@ -47,12 +47,12 @@ final class SharedResultsTest {
     new ActionCache(world.store, Optional.of(world.optionalResults(world.server())))
         .put(action, built);
     assertThat(fake.cas.blobs).containsKeys(action.digest(), action.command(), built.log());
-    try (Store other = Store.open(folder.resolve("other"))) {
-      Server server = new Server(world.connection(World.QUICK), world.server().facts, other);
+    try (CacheStore other = CacheStore.open(folder.resolve("other"))) {
+      RemoteServer server = new RemoteServer(world.connection(World.QUICK), world.server().facts, other);
       ActionCache cache =
           new ActionCache(
               other,
-              Optional.of(new RemoteResults(server, /* needed= */ false, world.warnings::add)));
+              Optional.of(new RemoteActionCache(server, /* needed= */ false, world.warnings::add)));
       ActionResult got = cache.get(action).orElseThrow();
       assertThat(got.outputs()).isEqualTo(built.outputs());
       assertThat(other.read(got.outputs().getFirst().digest())).isEqualTo(World.WHEEL);
@@ -80,7 +80,7 @@ final class SharedResultsTest {
 
   @Test
   void aServerThatFailsInARunIsToldOnceAndTheRunGoesOn() throws Exception {
-    RemoteResults results = world.optionalResults(world.server());
+    RemoteActionCache results = world.optionalResults(world.server());
     fake.stop();
     for (int i = 0; i < 3; i++) {
       assertThat(results.get(world.action().withSalt("" + i))).isEmpty();
@@ -104,7 +104,7 @@ final class SharedResultsTest {
 
   @Test
   void aServerThatIsNeededIsNotDoneWithout() throws Exception {
-    RemoteResults results = world.requiredResults(world.server());
+    RemoteActionCache results = world.requiredResults(world.server());
     fake.fail("GetActionResult", Status.UNAVAILABLE);
     assertThat(world.refusal(() -> results.get(world.action()))).contains("does not answer");
     assertThat(fake.count("GetActionResult")).isEqualTo(5);
@@ -112,7 +112,7 @@ final class SharedResultsTest {
 
   @Test
   void anUpdateThatIsRefusedIsToldOnce() throws Exception {
-    RemoteResults results = world.optionalResults(world.server());
+    RemoteActionCache results = world.optionalResults(world.server());
     fake.fail("UpdateActionResult", Status.PERMISSION_DENIED.withDescription("read only"));
     for (int i = 0; i < 3; i++) {
       results.put(world.action().withSalt("" + i), built());
@@ -167,7 +167,7 @@ final class SharedResultsTest {
   @Test
   void aServerThatOnlySharesNeedsNotExecute() throws Exception {
     fake.capabilities = FakeServer.usual().toBuilder().clearExecutionCapabilities().build();
-    try (Cluster cluster = world.connectToCache(world.access())) {
+    try (RemoteCluster cluster = world.connectToCache(world.access())) {
       assertThat(cluster.executes()).isFalse();
       assertThat(cluster.results().get(world.action())).isEmpty();
     }

@@ -55,7 +55,7 @@ final class TransferFaultsTest {
   @Test
   void aServerWithoutRoomIsSaidInOneLine() throws Exception {
     fake.fail("BatchUpdateBlobs", Status.RESOURCE_EXHAUSTED.withDescription("disk full"));
-    Server server = world.server();
+    RemoteServer server = world.server();
     assertThat(
             world.refusal(
                 () -> world.executor(server, CachePolicy.USE).execute(world.action(), _ -> {})))
@@ -76,7 +76,7 @@ final class TransferFaultsTest {
   void smallContentThatIsNotTheDigestsIsRefused(Lie lie) throws Exception {
     Digest digest = fake.cas.put(World.WHEEL);
     fake.cas.altered = lie.change;
-    Cas cas = cas();
+    CasClient cas = cas();
     assertThat(world.refusal(() -> cas.fetch(List.of(digest))))
         .contains("it sends other bytes than those of " + digest.hash());
     assertThat(fake.count("BatchReadBlobs")).isEqualTo(5);
@@ -88,7 +88,7 @@ final class TransferFaultsTest {
   void largeContentThatIsNotTheDigestsIsRefused(Lie lie) throws Exception {
     Digest digest = fake.cas.put(LARGE);
     fake.cas.altered = lie.change;
-    Cas cas = cas();
+    CasClient cas = cas();
     assertThat(world.refusal(() -> cas.fetch(List.of(digest)))).contains("content");
     assertThat(fake.count("Read")).isBetween(1L, 5L);
     assertThat(world.store.has(digest)).isFalse();
@@ -128,9 +128,9 @@ final class TransferFaultsTest {
 
   @Test
   void contentThatIsGoneIsSaidToBeMissing() throws Exception {
-    Cas cas = cas();
+    CasClient cas = cas();
     for (Digest gone : List.of(Digest.ofUtf8("gone"), Digest.of(LARGE))) {
-      assertThatThrownBy(() -> cas.fetch(List.of(gone))).isInstanceOf(MissingBlob.class);
+      assertThatThrownBy(() -> cas.fetch(List.of(gone))).isInstanceOf(MissingBlobException.class);
     }
     assertThat(fake.count("BatchReadBlobs") + fake.count("Read")).isEqualTo(2);
   }
@@ -166,7 +166,7 @@ final class TransferFaultsTest {
     Digest digest = fake.cas.put(LARGE);
     fake.cas.breakReadAfter = 12;
     fake.cas.silent = true;
-    Cas cas = new Cas(impatient(), world.server().facts, world.store);
+    CasClient cas = new CasClient(impatient(), world.server().facts, world.store);
     assertThat(world.refusal(() -> cas.fetch(List.of(digest))))
         .contains("gave no answer in time when asked for content");
     assertThat(fake.count("Read")).isLessThanOrEqualTo(2);
@@ -175,7 +175,7 @@ final class TransferFaultsTest {
   @Test
   void aServerThatTakesNextToNothingIsLeftAfterTwoAttempts() throws Exception {
     fake.cas.silent = true;
-    Cas cas = new Cas(impatient(), world.server().facts, world.store);
+    CasClient cas = new CasClient(impatient(), world.server().facts, world.store);
     assertThat(world.refusal(() -> cas.send(List.of(blob(LARGE))))).contains("no answer in time");
     assertThat(fake.count("Write")).isLessThanOrEqualTo(2);
   }
@@ -186,7 +186,7 @@ final class TransferFaultsTest {
     fake.results.put(action.digest(), world.output(LARGE).build());
     fake.cas.breakReadAfter = 12;
     fake.cas.silent = true;
-    Server server = new Server(impatient(), world.server().facts, world.store);
+    RemoteServer server = new RemoteServer(impatient(), world.server().facts, world.store);
     assertThat(world.optionalResults(server).get(action)).isEmpty();
     assertThat(world.warnings)
         .singleElement()
@@ -207,9 +207,9 @@ final class TransferFaultsTest {
     assertThat(fake.count("Read")).isBetween(3L, 5L);
   }
 
-  private Connection impatient() {
+  private GrpcConnection impatient() {
     return world.connection(
-        new Patience(
+        new RetryPolicy(
             5,
             5,
             Duration.ofMillis(1),
@@ -239,9 +239,9 @@ final class TransferFaultsTest {
 
   @Test
   void contentIsAskedForAndSentOnceHoweverManyNeedIt() throws Exception {
-    Server server = world.server();
-    List<Blob> blobs =
-        IntStream.range(0, 300).mapToObj(i -> Blob.of(("content " + i).getBytes(UTF_8))).toList();
+    RemoteServer server = world.server();
+    List<UploadBlob> blobs =
+        IntStream.range(0, 300).mapToObj(i -> UploadBlob.of(("content " + i).getBytes(UTF_8))).toList();
     try (ExecutorService threads = Executors.newFixedThreadPool(8)) {
       List<Future<?>> all =
           IntStream.range(0, 8)
@@ -255,7 +255,7 @@ final class TransferFaultsTest {
         Object _ = each.get();
       }
     }
-    var digests = blobs.stream().map(Blob::digest).collect(Collectors.toSet());
+    var digests = blobs.stream().map(UploadBlob::digest).collect(Collectors.toSet());
     assertThat(fake.cas.blobs.keySet()).isEqualTo(digests);
     assertThat(fake.cas.asked).doesNotHaveDuplicates().hasSize(300);
     assertThat(fake.cas.stored).doesNotHaveDuplicates().hasSize(300);
@@ -265,9 +265,9 @@ final class TransferFaultsTest {
 
   @Test
   void whatOneThreadCouldNotSendAnotherOneSends() throws Exception {
-    Server server = world.server();
+    RemoteServer server = world.server();
     fake.fail("BatchUpdateBlobs", 1, Status.PERMISSION_DENIED);
-    Blob blob = Blob.of("content".getBytes(UTF_8));
+    UploadBlob blob = UploadBlob.of("content".getBytes(UTF_8));
     assertThat(world.refusal(() -> server.uploads.ensure(List.of(blob))))
         .contains("does not allow this");
     server.uploads.ensure(List.of(blob));
@@ -279,17 +279,17 @@ final class TransferFaultsTest {
     fake.capabilities =
         cache(
             FakeServer.usual().getCacheCapabilities().toBuilder().setMaxBatchTotalSizeBytes(1000));
-    Cas cas = cas();
-    List<Blob> blobs =
+    CasClient cas = cas();
+    List<UploadBlob> blobs =
         IntStream.of(10, 20, 300, 400, 500, 990, 2000)
-            .mapToObj(n -> Blob.of(World.random(n)))
+            .mapToObj(n -> UploadBlob.of(World.random(n)))
             .toList();
     cas.send(blobs);
     assertThat(fake.cas.blobs).hasSize(7);
     assertThat(fake.cas.batches).allMatch(size -> size <= 1000).hasSizeGreaterThan(1);
     assertThat(fake.count("Write")).isEqualTo(2);
     fake.cas.batches.clear();
-    cas.fetch(blobs.stream().map(Blob::digest).toList());
+    cas.fetch(blobs.stream().map(UploadBlob::digest).toList());
     assertThat(fake.cas.batches).allMatch(size -> size <= 1000);
     blobs.forEach(blob -> assertThat(world.store.has(blob.digest())).isTrue());
   }
@@ -308,7 +308,7 @@ final class TransferFaultsTest {
     zstd();
     byte[] text = "many of the same words ".repeat(400_000).getBytes(UTF_8);
     byte[] small = "few of the same words ".repeat(100).getBytes(UTF_8);
-    Cas cas = cas();
+    CasClient cas = cas();
     cas.send(List.of(blob(text), blob(small)));
     assertThat(fake.cas.blobs.get(Digest.of(text))).isEqualTo(text);
     assertThat(fake.cas.blobs.get(Digest.of(small))).isEqualTo(small);
@@ -344,7 +344,7 @@ final class TransferFaultsTest {
   @EnumSource
   void whatIsNoZstdOrTooMuchOfItIsRefused(BadZstd bad) throws Exception {
     zstd();
-    Cas cas = cas();
+    CasClient cas = cas();
     Digest small = fake.cas.put(World.WHEEL);
     Digest large = fake.cas.put(LARGE);
     fake.cas.altered = _ -> bad.bytes;
@@ -380,19 +380,19 @@ final class TransferFaultsTest {
     }
   }
 
-  private Blob blob(byte[] content) {
-    return Blob.of(world.store.put(content), world.store);
+  private UploadBlob blob(byte[] content) {
+    return UploadBlob.of(world.store.put(content), world.store);
   }
 
   private Digest send(byte[] content) throws InterruptedException {
-    Blob blob = blob(content);
+    UploadBlob blob = blob(content);
     cas().send(List.of(blob));
     return blob.digest();
   }
 
-  private Cas cas() throws InterruptedException {
-    Server server = world.server();
-    return new Cas(server.connection, server.facts, world.store);
+  private CasClient cas() throws InterruptedException {
+    RemoteServer server = world.server();
+    return new CasClient(server.connection, server.facts, world.store);
   }
 
   private void zstd() {

@@ -20,16 +20,16 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.asaman.engine.execution.action.Action;
 import org.asaman.engine.execution.action.ActionResult;
-import org.asaman.engine.execution.action.Command;
-import org.asaman.engine.execution.action.Conditions;
-import org.asaman.engine.execution.action.Directory;
-import org.asaman.engine.execution.action.Executor;
-import org.asaman.engine.execution.action.Tree;
+import org.asaman.engine.execution.action.ActionCommand;
+import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.execution.action.MerkleDirectory;
+import org.asaman.engine.execution.action.ActionExecutor;
+import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.testing.FakeCas;
 import org.asaman.testing.FakeServer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -38,8 +38,8 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 /// does not wait long.
 final class World implements AutoCloseable {
   /// Tells apart what comes in time on a slow machine and what never comes.
-  static final Patience QUICK =
-      new Patience(
+  static final RetryPolicy QUICK =
+      new RetryPolicy(
           5,
           5,
           Duration.ofMillis(1),
@@ -51,9 +51,9 @@ final class World implements AutoCloseable {
   static final String OUTPUT = "out/demo-1.0-py3-none-any.whl";
 
   final FakeServer fake;
-  final Store store;
+  final CacheStore store;
   final List<String> warnings = Collections.synchronizedList(new ArrayList<>());
-  private final List<Connection> connections = new ArrayList<>();
+  private final List<GrpcConnection> connections = new ArrayList<>();
 
   World(Path folder) {
     this(folder, new FakeServer());
@@ -61,7 +61,7 @@ final class World implements AutoCloseable {
 
   World(Path folder, FakeServer fake) {
     this.fake = fake;
-    this.store = Store.open(folder.resolve("store"));
+    this.store = CacheStore.open(folder.resolve("store"));
     fake.work = _ -> wheel();
   }
 
@@ -73,9 +73,9 @@ final class World implements AutoCloseable {
   /// The result of an action that wrote such a wheel, with its content on the server.
   Reapi.ActionResult.Builder output(byte[] wheel) {
     Digest digest = fake.cas.put(wheel);
-    Directory folder =
-        new Directory(
-            new TreeMap<>(Map.of("demo-1.0-py3-none-any.whl", new Directory.Node.File(digest))));
+    MerkleDirectory folder =
+        new MerkleDirectory(
+            new TreeMap<>(Map.of("demo-1.0-py3-none-any.whl", new MerkleDirectory.Node.File(digest))));
     return Reapi.ActionResult.newBuilder()
         .addOutputDirectories(
             OutputDirectory.newBuilder()
@@ -104,13 +104,13 @@ final class World implements AutoCloseable {
   }
 
   Action action(Duration timeout, byte[] input) {
-    Tree tree = new Tree();
+    MerkleTreeBuilder tree = new MerkleTreeBuilder();
     tree.file("tmp/work/input.txt", store.put(input));
-    Command command =
-        new Command(
+    ActionCommand command =
+        new ActionCommand(
             List.of("/bin/true"), new TreeMap<>(Map.of("A", "b")), "tmp/work", List.of("out"));
     return new Action(
-        store.put(command.toBytes()), tree.store(store), "salt", Conditions.USUAL, timeout);
+        store.put(command.toBytes()), tree.store(store), "salt", ExecutionProperties.USUAL, timeout);
   }
 
   static byte[] random(int size) {
@@ -119,65 +119,65 @@ final class World implements AutoCloseable {
     return bytes;
   }
 
-  Access access() {
+  RemoteConnectionOptions access() {
     return FakeServer.access(fake.address());
   }
 
-  Connection connection(Patience patience) {
+  GrpcConnection connection(RetryPolicy patience) {
     return connection(access(), patience);
   }
 
-  private Connection connection(Access access, Patience patience) {
-    Connection connection = new Connection(access, "asaman test", patience);
+  private GrpcConnection connection(RemoteConnectionOptions access, RetryPolicy patience) {
+    GrpcConnection connection = new GrpcConnection(access, "asaman test", patience);
     connections.add(connection);
     return connection;
   }
 
-  Server server() throws InterruptedException {
+  RemoteServer server() throws InterruptedException {
     return server(QUICK);
   }
 
-  Server server(Patience patience) throws InterruptedException {
+  RemoteServer server(RetryPolicy patience) throws InterruptedException {
     return server(connection(patience), /* executes= */ true);
   }
 
-  private Server server(Connection connection, boolean executes) throws InterruptedException {
-    return new Server(connection, ServerFacts.ask(connection, executes), store);
+  private RemoteServer server(GrpcConnection connection, boolean executes) throws InterruptedException {
+    return new RemoteServer(connection, RemoteCapabilities.ask(connection, executes), store);
   }
 
   /// Evaluates actions on the server, without a look at its workers.
-  Executor executor() throws InterruptedException {
+  ActionExecutor executor() throws InterruptedException {
     return executor(QUICK);
   }
 
-  Executor executor(Patience patience) throws InterruptedException {
+  ActionExecutor executor(RetryPolicy patience) throws InterruptedException {
     return executor(server(patience), CachePolicy.USE);
   }
 
-  Executor executor(Server server, CachePolicy cachePolicy) {
+  ActionExecutor executor(RemoteServer server, CachePolicy cachePolicy) {
     return new RemoteExecutor(server, Optional.empty(), requiredResults(server), cachePolicy, 1);
   }
 
-  RemoteResults requiredResults(Server server) {
-    return new RemoteResults(server, /* needed= */ true, warnings::add);
+  RemoteActionCache requiredResults(RemoteServer server) {
+    return new RemoteActionCache(server, /* needed= */ true, warnings::add);
   }
 
-  RemoteResults optionalResults(Server server) {
-    return new RemoteResults(server, /* needed= */ false, warnings::add);
+  RemoteActionCache optionalResults(RemoteServer server) {
+    return new RemoteActionCache(server, /* needed= */ false, warnings::add);
   }
 
-  Cluster connectToExecute(Access access) throws InterruptedException {
+  RemoteCluster connectToExecute(RemoteConnectionOptions access) throws InterruptedException {
     return connect(access, /* executes= */ true);
   }
 
-  Cluster connectToCache(Access access) throws InterruptedException {
+  RemoteCluster connectToCache(RemoteConnectionOptions access) throws InterruptedException {
     return connect(access, /* executes= */ false);
   }
 
-  private Cluster connect(Access access, boolean executes) throws InterruptedException {
-    return new Cluster(
+  private RemoteCluster connect(RemoteConnectionOptions access, boolean executes) throws InterruptedException {
+    return new RemoteCluster(
         server(connection(access, QUICK), executes),
-        new Cluster.Use(executes, CachePolicy.USE, 2),
+        new RemoteCluster.Use(executes, CachePolicy.USE, 2),
         warnings::add);
   }
 
@@ -197,7 +197,7 @@ final class World implements AutoCloseable {
   String refusal(ThrowingCallable call) {
     Throwable thrown = catchThrowable(call);
     assertThat(thrown).isInstanceOf(AsamanException.class);
-    List<String> lines = Wording.lines(((AsamanException) thrown).problem());
+    List<String> lines = ProblemFormatter.lines(((AsamanException) thrown).problem());
     assertThat(lines).hasSize(1);
     assertThat(lines.getFirst()).matches("grpcs?://[^ ]+: .*");
     assertThat(store.has(Digest.of(WHEEL))).as("a wheel of a failed call").isFalse();
@@ -210,7 +210,7 @@ final class World implements AutoCloseable {
 
   @Override
   public void close() {
-    connections.forEach(Connection::close);
+    connections.forEach(GrpcConnection::close);
     store.close();
     fake.close();
   }

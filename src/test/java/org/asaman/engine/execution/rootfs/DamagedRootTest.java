@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,8 +36,8 @@ final class DamagedRootTest {
   }
 
   private Path open(String source) {
-    try (Store store = Store.open(folder.resolve("store"))) {
-      return new Roots(store).open(folder.resolve(source).toString(), Map.of()).folder();
+    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+      return new RootfsCache(store).open(folder.resolve(source).toString(), Map.of()).folder();
     }
   }
 

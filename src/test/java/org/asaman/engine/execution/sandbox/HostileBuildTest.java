@@ -1,6 +1,6 @@
 package org.asaman.engine.execution.sandbox;
 
-import org.asaman.engine.execution.action.Conditions;
+import org.asaman.engine.execution.action.ExecutionProperties;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.asaman.engine.execution.sandbox.Box.Bind;
+import org.asaman.engine.execution.sandbox.SandboxSpec.Bind;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.host.files.Permissions;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.files.FilePermissions;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.Needed;
 import org.asaman.testing.Writable;
@@ -30,25 +30,25 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// What a hostile build tries in each sandbox, started by this user and, where that is root, by an
 /// ordinary one.
 final class HostileBuildTest {
-  private static final BoxLimits LIMITS = BoxLimits.ofThisMachine();
+  private static final SandboxLimits LIMITS = SandboxLimits.ofThisMachine();
 
   @TempDir Path folder;
   private final List<Bind> shown = new ArrayList<>();
-  private BoxLimits limits = LIMITS;
+  private SandboxLimits limits = LIMITS;
 
-  record Start(SandboxChoice form, boolean root) {}
+  record Start(SandboxKind form, boolean root) {}
 
   static Stream<Start> starts() {
     return Stream.of(false, true)
-        .filter(root -> !root || Unprivileged.isRoot())
+        .filter(root -> !root || UnprivilegedSandbox.isRoot())
         .flatMap(root ->
-            EnumSet.complementOf(EnumSet.of(SandboxChoice.AUTO, SandboxChoice.NONE)).stream()
+            EnumSet.complementOf(EnumSet.of(SandboxKind.AUTO, SandboxKind.NONE)).stream()
                 .map(form -> new Start(form, root)));
   }
 
-  /// [LandlockTest] tries the files of the machine, which a sandbox without mounts has.
+  /// [LandlockSandboxTest] tries the files of the machine, which a sandbox without mounts has.
   static Stream<Start> withMounts() {
-    return starts().filter(start -> start.form != SandboxChoice.LANDLOCK);
+    return starts().filter(start -> start.form != SandboxKind.LANDLOCK);
   }
 
   @ParameterizedTest
@@ -56,7 +56,7 @@ final class HostileBuildTest {
   void hasNoPrivilegeInLandlock(boolean root) throws Exception {
     assertThat(
             run(
-                new Start(SandboxChoice.LANDLOCK, root),
+                new Start(SandboxKind.LANDLOCK, root),
                 """
                 uname -n; [ "$(id -u)" != 0 ] || echo root
                 for descriptor in 3 4 5 6 7 8 9; do [ ! -e /proc/self/fd/$descriptor ] || echo $descriptor; done
@@ -73,13 +73,13 @@ final class HostileBuildTest {
   @ParameterizedTest
   @CsvSource({"false, :", "false, rm big", "true, rm big"})
   void isEndedInLandlockWhenItsFilesTakeTooMuch(boolean root, String hide) throws Exception {
-    limits = new BoxLimits(256L << 20, 1L << 30, 4096, 1, 1);
+    limits = new SandboxLimits(256L << 20, 1L << 30, 4096, 1, 1);
     // It keeps writing, as other tests free space on the same disk.
     String fill =
         "exec 3> big; "
             + hide
             + "; for i in $(seq 40); do head -c 20M /dev/zero >&3; sleep 0.1; done";
-    assertThatThrownBy(() -> run(new Start(SandboxChoice.LANDLOCK, root), fill))
+    assertThatThrownBy(() -> run(new Start(SandboxKind.LANDLOCK, root), fill))
         .hasMessageContaining("files take more than 128 MiB");
   }
 
@@ -126,8 +126,8 @@ final class HostileBuildTest {
   @ParameterizedTest
   @MethodSource("withMounts")
   void cannotWriteToADiskThatIsMountedBelowAReadOnlyFolder(Start start) throws Exception {
-    Needed.require(Unprivileged.isRoot(), "root, to mount a disk");
-    Path roots = Permissions.folder(folder.resolve("usr local"));
+    Needed.require(UnprivilegedSandbox.isRoot(), "root, to mount a disk");
+    Path roots = FilePermissions.folder(folder.resolve("usr local"));
     Path disk = Writable.folder(roots.resolve("a disk"));
     command("mount", "-t", "tmpfs", "-o", "mode=0777,nosuid", "decoy", disk.toString());
     try {
@@ -144,12 +144,12 @@ final class HostileBuildTest {
   @ParameterizedTest
   @MethodSource("withMounts")
   void cannotChangeAFileOfTheStoreThroughItsLink(Start start) throws Exception {
-    Path inputs = Permissions.folder(folder.resolve("inputs"));
-    try (Store store = Store.open(folder.resolve("store"))) {
+    Path inputs = FilePermissions.folder(folder.resolve("inputs"));
+    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       Digest digest = store.put("content".getBytes(UTF_8));
       store.place(digest, inputs.resolve("file"));
       Path file = store.path(digest);
-      if (Unprivileged.isRoot()) {
+      if (UnprivilegedSandbox.isRoot()) {
         Files.setAttribute(file, "unix:uid", 65534); // who builds are outside
       }
       Object before = Files.readAttributes(file, "unix:mode,uid,nlink,ino,lastModifiedTime,ctime");
@@ -210,7 +210,7 @@ final class HostileBuildTest {
   @ParameterizedTest
   @MethodSource("withMounts")
   void cannotHoldMoreSpaceThanItsFilesMayTake(Start start) throws Exception {
-    limits = new BoxLimits(256L << 20, 1L << 30, 4096, 1, 1);
+    limits = new SandboxLimits(256L << 20, 1L << 30, 4096, 1, 1);
     String hold =
         """
         cd %s; exec 3> hidden; rm hidden
@@ -225,7 +225,7 @@ final class HostileBuildTest {
   @ParameterizedTest
   @MethodSource("starts")
   void cannotHaveMoreProcessesThanItMay(Start start) throws Exception {
-    limits = new BoxLimits(LIMITS.memory(), 1L << 30, 50, 1, 1);
+    limits = new SandboxLimits(LIMITS.memory(), 1L << 30, 50, 1, 1);
     String bomb =
         """
         use POSIX; my $n = 0;
@@ -273,23 +273,23 @@ final class HostileBuildTest {
   private List<String> line(Start start, String script) throws Exception {
     Writable.make(folder);
     Path run = Files.createTempDirectory(folder, "run");
-    Permissions.enterable(run);
+    FilePermissions.enterable(run);
     List<Sandbox> forms =
         start.form.sandboxes(
             Map.of("PATH", Sandbox.TRUSTED_PATH),
             limits,
-            Permissions.folder(run.resolve("program")));
+            FilePermissions.folder(run.resolve("program")));
     Needed.require(!forms.isEmpty(), start.form.toString());
-    SystemCalls.giveUp();
+    SeccompFilter.giveUp();
     forms.getFirst().prepare();
     List<String> line = new ArrayList<>();
-    if (Unprivileged.isRoot() && !start.root) {
+    if (UnprivilegedSandbox.isRoot() && !start.root) {
       // Landlock counts all processes of a user, so it gets one that no other test has.
-      int user = start.form == SandboxChoice.LANDLOCK ? 54_319 : 65_534;
+      int user = start.form == SandboxKind.LANDLOCK ? 54_319 : 65_534;
       line.addAll(List.of("setpriv", "--reuid=" + user, "--regid=" + user, "--clear-groups", "--"));
     }
-    Box box =
-        new Box(
+    SandboxSpec box =
+        new SandboxSpec(
             forms.getFirst().hasMounts()
                 ? "/tmp/work"
                 : Writable.folder(run.resolve("work")).toString(),
@@ -298,10 +298,10 @@ final class HostileBuildTest {
             new TreeMap<>(Map.of("PATH", "/usr/bin:/bin")),
             List.of("sh", "-c", script),
             /* output= */ "",
-            Conditions.USUAL);
+            ExecutionProperties.USUAL);
     line.addAll(
-        new Unprivileged(HostSystem.of(List.of()), forms.getFirst(), limits, start.root)
-            .commandLine(box, Permissions.folder(run.resolve("it's a box"))));
+        new UnprivilegedSandbox(HostMounts.of(List.of()), forms.getFirst(), limits, start.root)
+            .commandLine(box, FilePermissions.folder(run.resolve("it's a box"))));
     return line;
   }
 

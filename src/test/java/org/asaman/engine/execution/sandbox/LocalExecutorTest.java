@@ -2,11 +2,11 @@ package org.asaman.engine.execution.sandbox;
 
 import org.asaman.engine.execution.action.Action;
 import org.asaman.engine.execution.action.ActionResult;
-import org.asaman.engine.execution.action.Command;
-import org.asaman.engine.execution.action.Conditions;
-import org.asaman.engine.execution.action.Executor;
-import org.asaman.engine.execution.action.TimeLimit;
-import org.asaman.engine.execution.action.Tree;
+import org.asaman.engine.execution.action.ActionCommand;
+import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.execution.action.ActionExecutor;
+import org.asaman.engine.execution.action.ActionTimeout;
+import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.remote.ActionCache;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.junit.jupiter.api.AfterEach;
@@ -41,13 +41,13 @@ final class LocalExecutorTest {
   private static final String WORK = "tmp/pip-wheel-build/demo-1.0";
 
   @TempDir Path folder;
-  private Store store;
+  private CacheStore store;
   private List<Path> roots = List.of();
-  private BoxLimits limits = BoxLimits.ofThisMachine();
+  private SandboxLimits limits = SandboxLimits.ofThisMachine();
 
   @BeforeEach
   void openStore() {
-    store = Store.open(folder.resolve("store"));
+    store = CacheStore.open(folder.resolve("store"));
   }
 
   @AfterEach
@@ -59,7 +59,7 @@ final class LocalExecutorTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"AUTO", "NONE", "LANDLOCK"})
-  void aBoxIsTheSameForEveryCaller(SandboxChoice choice) throws Exception {
+  void aBoxIsTheSameForEveryCaller(SandboxKind choice) throws Exception {
     String said =
         run(
             choice,
@@ -79,7 +79,7 @@ final class LocalExecutorTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"AUTO", "NONE", "LANDLOCK"})
-  void aBoxHasNoNetworkAndNothingOfTheHostCanBeWritten(SandboxChoice choice) throws Exception {
+  void aBoxHasNoNetworkAndNothingOfTheHostCanBeWritten(SandboxKind choice) throws Exception {
     String said =
         run(
             choice,
@@ -99,7 +99,7 @@ final class LocalExecutorTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"AUTO", "NONE", "LANDLOCK"})
-  void noProgramOfABuildRequirementRunsBeforeTheBoxIsClosed(SandboxChoice choice) throws Exception {
+  void noProgramOfABuildRequirementRunsBeforeTheBoxIsClosed(SandboxKind choice) throws Exception {
     String said =
         run(
             choice,
@@ -110,9 +110,9 @@ final class LocalExecutorTest {
 
   @ParameterizedTest
   @EnumSource
-  void aCommandReadsItsInputWhichIsStoredNowhere(SandboxChoice choice) throws Exception {
+  void aCommandReadsItsInputWhichIsStoredNowhere(SandboxKind choice) throws Exception {
     ActionResult result =
-        execute(choice, "tr a-z A-Z", Duration.ofSeconds(60), Conditions.USUAL, "password\n");
+        execute(choice, "tr a-z A-Z", Duration.ofSeconds(60), ExecutionProperties.USUAL, "password\n");
     assertThat(text(result.log())).isEqualTo("PASSWORD\n");
     try (Stream<Path> files = Files.walk(store.root())) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -123,7 +123,7 @@ final class LocalExecutorTest {
 
   @ParameterizedTest
   @EnumSource
-  void filesLeftInTheOutputFolderAreTheResult(SandboxChoice choice) throws Exception {
+  void filesLeftInTheOutputFolderAreTheResult(SandboxKind choice) throws Exception {
     ActionResult result =
         execute(
             choice,
@@ -138,53 +138,53 @@ final class LocalExecutorTest {
 
   @Test
   void aBuildThatPrintsOutlivesTheLimitOfSilence() throws Exception {
-    TimeLimit limit = new TimeLimit(Duration.ofSeconds(4), Duration.ofMinutes(5));
+    ActionTimeout limit = new ActionTimeout(Duration.ofSeconds(4), Duration.ofMinutes(5));
     String script = "for step in $(seq 25); do echo $step; sleep 0.2; done; sleep 200";
 
-    ActionResult result = execute(SandboxChoice.NONE, script, limit, Conditions.USUAL, "");
+    ActionResult result = execute(SandboxKind.NONE, script, limit, ExecutionProperties.USUAL, "");
 
-    assertThat(result.exitCode()).isEqualTo(Executor.TIMED_OUT);
+    assertThat(result.exitCode()).isEqualTo(ActionExecutor.TIMED_OUT);
     assertThat(text(result.log())).contains("25\n");
   }
 
   @ParameterizedTest
   @EnumSource
-  void nothingOutlivesItsTime(SandboxChoice choice) throws Exception {
+  void nothingOutlivesItsTime(SandboxKind choice) throws Exception {
     ActionResult result =
         execute(choice, "echo began; (sleep 300 &) ; sleep 300", Duration.ofSeconds(2));
-    assertThat(result.exitCode()).isEqualTo(Executor.TIMED_OUT);
+    assertThat(result.exitCode()).isEqualTo(ActionExecutor.TIMED_OUT);
     assertThat(text(result.log())).startsWith("began\n");
   }
 
   @ParameterizedTest
   @EnumSource
-  void aBuildThatSendsMoreThanItMayIsNoResultHoweverFastItEnds(SandboxChoice choice)
+  void aBuildThatSendsMoreThanItMayIsNoResultHoweverFastItEnds(SandboxKind choice)
       throws Exception {
-    limits = new BoxLimits(limits.memory(), limits.fileSize(), 4096, 1 << 20, 1 << 20);
+    limits = new SandboxLimits(limits.memory(), limits.fileSize(), 4096, 1 << 20, 1 << 20);
     ActionResult files =
         execute(choice, "truncate -s 700K out/a; truncate -s 700K out/b", Duration.ofMinutes(1));
-    assertThat(files.exitCode()).isEqualTo(Executor.TOO_MUCH_OUTPUT);
+    assertThat(files.exitCode()).isEqualTo(ActionExecutor.TOO_MUCH_OUTPUT);
     assertThat(files.outputs()).isEmpty();
     ActionResult log = execute(choice, "yes | head -c 2M", Duration.ofMinutes(1));
-    assertThat(log.exitCode()).isEqualTo(Executor.TOO_MUCH_OUTPUT);
+    assertThat(log.exitCode()).isEqualTo(ActionExecutor.TOO_MUCH_OUTPUT);
   }
 
   @ParameterizedTest
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"AUTO", "NONE"})
-  void processesTogetherHaveNoMoreMemoryThanOneMay(SandboxChoice choice) throws Exception {
-    limits = new BoxLimits(512L << 20, 1L << 30, 4096, 1 << 20, 1 << 20);
+  void processesTogetherHaveNoMoreMemoryThanOneMay(SandboxKind choice) throws Exception {
+    limits = new SandboxLimits(512L << 20, 1L << 30, 4096, 1 << 20, 1 << 20);
     String hungry = "perl -e '$x = \"x\" x (60 << 20); sleep 60' & ";
     assertThat(execute(choice, hungry.repeat(2) + "sleep 2", Duration.ofMinutes(1)).exitCode())
         .isZero();
     assertThat(execute(choice, hungry.repeat(8) + "wait", Duration.ofMinutes(1)).exitCode())
-        .isEqualTo(Executor.TOO_MUCH_USE);
+        .isEqualTo(ActionExecutor.TOO_MUCH_USE);
   }
 
   @ParameterizedTest
   @EnumSource
-  void onlyRegularFilesAreOutput(SandboxChoice choice) throws Exception {
+  void onlyRegularFilesAreOutput(SandboxKind choice) throws Exception {
     String odd =
         """
         cd out; mkfifo pipe; ln -s /etc/passwd link; mkdir folder; echo x > folder/deep
@@ -198,17 +198,17 @@ final class LocalExecutorTest {
 
   @Test
   void landlockShowsOtherConditionsToo() throws Exception {
-    Conditions other =
-        Conditions.USUAL
-            .with(Conditions.HOST_NAME, "elsewhere")
-            .with(Conditions.KERNEL, "2.6")
-            .with(Conditions.CALLER, "other");
+    ExecutionProperties other =
+        ExecutionProperties.USUAL
+            .with(ExecutionProperties.HOST_NAME, "elsewhere")
+            .with(ExecutionProperties.KERNEL, "2.6")
+            .with(ExecutionProperties.CALLER, "other");
     for (String count : List.of("1", "7")) {
       assertThat(
               run(
-                      SandboxChoice.LANDLOCK,
+                      SandboxKind.LANDLOCK,
                       "uname -n; nproc; getconf _NPROCESSORS_ONLN; uname -r | cut -c1-4; umask; echo ${CFLAGS-none}",
-                      other.with(Conditions.PROCESSORS, count))
+                      other.with(ExecutionProperties.PROCESSORS, count))
                   .lines())
           .containsExactly("elsewhere", count, count, "2.6.", "0022", "none");
     }
@@ -217,7 +217,7 @@ final class LocalExecutorTest {
   @Test
   void anOutputFolderThatBecameALinkGivesNothing() throws Exception {
     assertThat(
-            execute(SandboxChoice.LANDLOCK, "rmdir out && ln -s /etc out", Duration.ofMinutes(1)))
+            execute(SandboxKind.LANDLOCK, "rmdir out && ln -s /etc out", Duration.ofMinutes(1)))
         .satisfies(result -> {
           assertThat(result.exitCode()).isZero();
           assertThat(result.outputs()).isEmpty();
@@ -227,7 +227,7 @@ final class LocalExecutorTest {
   @Test
   void ofAVeryLongLogTheEndIsKept() throws Exception {
     ActionResult result =
-        execute(SandboxChoice.AUTO, "yes | head -c 50M; echo end", Duration.ofMinutes(1));
+        execute(SandboxKind.AUTO, "yes | head -c 50M; echo end", Duration.ofMinutes(1));
     assertThat(result.log().size()).isEqualTo(16L << 20);
     assertThat(text(result.log())).endsWith("y\nend\n");
   }
@@ -236,7 +236,7 @@ final class LocalExecutorTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"AUTO", "NONE"})
-  void anInterpreterInTheTemporaryFolderIsSeen(SandboxChoice choice) throws Exception {
+  void anInterpreterInTheTemporaryFolderIsSeen(SandboxKind choice) throws Exception {
     Path interpreter = Files.createTempDirectory(Path.of("/tmp"), "it's an interpreter ");
     try {
       Files.setPosixFilePermissions(interpreter, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -261,7 +261,7 @@ final class LocalExecutorTest {
           Thread.ofPlatform()
               .start(() -> {
                 try {
-                  ends.add(execute(SandboxChoice.NONE, alone, Duration.ofMinutes(1)).exitCode());
+                  ends.add(execute(SandboxKind.NONE, alone, Duration.ofMinutes(1)).exitCode());
                 } catch (Exception e) {
                   ends.add(e);
                 }
@@ -275,28 +275,28 @@ final class LocalExecutorTest {
 
   @Test
   void aFolderIsWholeAsLongAsAllThatIsInItIsThere() throws IOException {
-    Tree tree = new Tree();
+    MerkleTreeBuilder tree = new MerkleTreeBuilder();
     Digest deep = store.put(new byte[] {1});
     tree.file("a/b/c", deep);
     Digest root = tree.store(store);
-    assertThat(Tree.isWhole(root, store)).isTrue();
+    assertThat(MerkleTreeBuilder.isWhole(root, store)).isTrue();
     Files.delete(store.path(deep));
-    assertThat(Tree.isWhole(root, store)).isFalse();
+    assertThat(MerkleTreeBuilder.isWhole(root, store)).isFalse();
   }
 
   @Test
   void withoutASandboxNothingIsLeftAtTheBuildPath() throws Exception {
-    String said = run(SandboxChoice.NONE, "pwd; cat input/a.txt; echo $GREETING");
+    String said = run(SandboxKind.NONE, "pwd; cat input/a.txt; echo $GREETING");
     assertThat(said.lines()).containsExactly("/" + WORK, "content of a", "hello");
     assertThat(Path.of("/" + WORK)).doesNotExist();
   }
 
   @Test
   void actionsAreEqualWhateverTheOrderOfTheirMaking() {
-    Tree one = new Tree();
+    MerkleTreeBuilder one = new MerkleTreeBuilder();
     one.file("b/c", store.put(new byte[] {1}));
     one.executableFile("a", store.put(new byte[] {2}));
-    Tree two = new Tree();
+    MerkleTreeBuilder two = new MerkleTreeBuilder();
     two.executableFile("a", store.put(new byte[] {2}));
     two.file("b/c", store.put(new byte[] {1}));
     assertThat(one.store(store)).isEqualTo(two.store(store));
@@ -304,15 +304,15 @@ final class LocalExecutorTest {
 
   @Test
   void theEmptyDirectoryHasTheDigestOfTheEmptyMessage() {
-    assertThat(new Tree().store(store).hash())
+    assertThat(new MerkleTreeBuilder().store(store).hash())
         .isEqualTo("e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855");
   }
 
   @Test
   void aResultWhoseContentIsGoneIsNoResult() throws IOException, InterruptedException {
     ActionCache cache = new ActionCache(store, Optional.empty());
-    Digest nothing = new Tree().store(store);
-    Action action = new Action(nothing, nothing, "", Conditions.USUAL, Duration.ZERO);
+    Digest nothing = new MerkleTreeBuilder().store(store);
+    Action action = new Action(nothing, nothing, "", ExecutionProperties.USUAL, Duration.ZERO);
     ActionResult result =
         new ActionResult(List.of(), 0, store.put("log".getBytes(UTF_8)), "none", 7);
     cache.put(action, result);
@@ -323,7 +323,7 @@ final class LocalExecutorTest {
 
   @Test
   void aSandboxThatIsNotThereIsSaidInOneLine() {
-    assertThatThrownBy(() -> start(SandboxChoice.BWRAP, Map.of("PATH", "/nowhere")))
+    assertThatThrownBy(() -> start(SandboxKind.BWRAP, Map.of("PATH", "/nowhere")))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("bwrap) is not on PATH; install bubblewrap");
   }
@@ -332,14 +332,14 @@ final class LocalExecutorTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"AUTO", "NONE", "LANDLOCK"})
-  void otherConditionsAreSeenInTheBoxAndNotInItsEnvironment(SandboxChoice choice) throws Exception {
-    Conditions other =
-        Conditions.USUAL
-            .with(Conditions.HOST_NAME, "elsewhere")
-            .with(Conditions.USER, "someone:4321")
-            .with(Conditions.PROCESSORS, "1")
-            .with(Conditions.KERNEL, "2.6")
-            .with(Conditions.CALLER, "other");
+  void otherConditionsAreSeenInTheBoxAndNotInItsEnvironment(SandboxKind choice) throws Exception {
+    ExecutionProperties other =
+        ExecutionProperties.USUAL
+            .with(ExecutionProperties.HOST_NAME, "elsewhere")
+            .with(ExecutionProperties.USER, "someone:4321")
+            .with(ExecutionProperties.PROCESSORS, "1")
+            .with(ExecutionProperties.KERNEL, "2.6")
+            .with(ExecutionProperties.CALLER, "other");
     String said =
         run(
             choice,
@@ -356,7 +356,7 @@ final class LocalExecutorTest {
             run(
                 choice,
                 "getconf _NPROCESSORS_ONLN",
-                Conditions.USUAL.with(Conditions.PROCESSORS, "7")))
+                ExecutionProperties.USUAL.with(ExecutionProperties.PROCESSORS, "7")))
         .isEqualTo("7\n");
   }
 
@@ -364,63 +364,63 @@ final class LocalExecutorTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"AUTO", "NONE"})
-  void aBoxCanHaveAnotherClock(SandboxChoice choice) throws Exception {
+  void aBoxCanHaveAnotherClock(SandboxKind choice) throws Exception {
     assumeTrue(
-        FakeTime.library().isPresent() || "true".equals(System.getenv("CI")),
+        Libfaketime.library().isPresent() || "true".equals(System.getenv("CI")),
         "install libfaketime");
     assertThat(
-            run(choice, "date +%Y; sleep 0.1", Conditions.USUAL.with(Conditions.CLOCK, "+36500d")))
+            run(choice, "date +%Y; sleep 0.1", ExecutionProperties.USUAL.with(ExecutionProperties.CLOCK, "+36500d")))
         .startsWith("21");
     List<String> still =
         run(choice, "date +%s; sleep 1; date +%s", clock("2027-03-01 12:34:56")).lines().toList();
     assertThat(still).containsExactly("1803904496", "1803904496");
     // Without mounts, only variables can load libfaketime.
-    String added = choice == SandboxChoice.LANDLOCK ? "FAKETIME|LD_PRELOAD" : "FAKETIME_SHARED";
+    String added = choice == SandboxKind.LANDLOCK ? "FAKETIME|LD_PRELOAD" : "FAKETIME_SHARED";
     assertThat(run(choice, "/usr/bin/env | grep -Ev '" + added + "' | sort", clock("+1d")))
         .isEqualTo(run(choice, "/usr/bin/env | sort"));
   }
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "AUTO")
-  void theCacheMayHaveAnyPath(SandboxChoice choice) throws Exception {
+  void theCacheMayHaveAnyPath(SandboxKind choice) throws Exception {
     Path odd = Files.createDirectory(folder.resolve("a b #c,d\\e\\040'f\"$g%s\th\ni\rj=k"));
     Path link = Files.createSymbolicLink(folder.resolve("link"), odd);
     for (Path parent : List.of(odd, link)) {
       store.close();
-      store = Store.open(parent.resolve("store"));
+      store = CacheStore.open(parent.resolve("store"));
       assertThat(run(choice, "cat input/a.txt")).isEqualTo("content of a\n");
     }
   }
 
-  private static Conditions clock(String clock) {
-    return Conditions.USUAL.with(Conditions.CLOCK, clock);
+  private static ExecutionProperties clock(String clock) {
+    return ExecutionProperties.USUAL.with(ExecutionProperties.CLOCK, clock);
   }
 
-  private String run(SandboxChoice choice, String script, Conditions conditions) throws Exception {
+  private String run(SandboxKind choice, String script, ExecutionProperties conditions) throws Exception {
     ActionResult result = execute(choice, script, Duration.ofSeconds(60), conditions, "");
     assertThat(result.exitCode()).as(text(result.log())).isZero();
     return text(result.log());
   }
 
-  private String run(SandboxChoice choice, String script) throws Exception {
+  private String run(SandboxKind choice, String script) throws Exception {
     ActionResult result = execute(choice, script, Duration.ofSeconds(60));
     assertThat(result.exitCode()).as(text(result.log())).isZero();
     return text(result.log());
   }
 
-  private ActionResult execute(SandboxChoice choice, String script, Duration timeout)
+  private ActionResult execute(SandboxKind choice, String script, Duration timeout)
       throws Exception {
-    return execute(choice, script, timeout, Conditions.USUAL, "");
+    return execute(choice, script, timeout, ExecutionProperties.USUAL, "");
   }
 
   private ActionResult execute(
-      SandboxChoice choice, String script, Duration timeout, Conditions conditions, String input)
+      SandboxKind choice, String script, Duration timeout, ExecutionProperties conditions, String input)
       throws Exception {
-    return execute(choice, script, TimeLimit.of(timeout), conditions, input);
+    return execute(choice, script, ActionTimeout.of(timeout), conditions, input);
   }
 
   private ActionResult execute(
-      SandboxChoice choice, String script, TimeLimit timeout, Conditions conditions, String input)
+      SandboxKind choice, String script, ActionTimeout timeout, ExecutionProperties conditions, String input)
       throws Exception {
     Optional<Path> bwrap =
         Stream.of(System.getenv("PATH").split(":"))
@@ -428,9 +428,9 @@ final class LocalExecutorTest {
             .filter(Files::isExecutable)
             .findFirst();
     assumeTrue(
-        choice != SandboxChoice.BWRAP || bwrap.isPresent() || "true".equals(System.getenv("CI")),
+        choice != SandboxKind.BWRAP || bwrap.isPresent() || "true".equals(System.getenv("CI")),
         "bubblewrap is not installed");
-    Tree tree = new Tree();
+    MerkleTreeBuilder tree = new MerkleTreeBuilder();
     tree.file(WORK + "/input/a.txt", store.put("content of a\n".getBytes(UTF_8)));
     for (String shadow :
         List.of("setpriv", "unshare", "prlimit", "env", "setsid", "sh", "taskset", "setarch")) {
@@ -438,8 +438,8 @@ final class LocalExecutorTest {
       tree.executableFile(WORK + "/env/bin/" + shadow, store.put(program));
     }
     tree.file(WORK + "/run.sh", store.put(script.getBytes(UTF_8)));
-    Command command =
-        new Command(
+    ActionCommand command =
+        new ActionCommand(
             List.of("/bin/sh", "run.sh"),
             new TreeMap<>(
                 Map.of("GREETING", "hello", "PATH", "/" + WORK + "/env/bin:/usr/bin:/bin")),
@@ -450,9 +450,9 @@ final class LocalExecutorTest {
     return start(choice, System.getenv()).execute(action, input);
   }
 
-  private LocalExecutor start(SandboxChoice choice, Map<String, String> environment)
+  private LocalExecutor start(SandboxKind choice, Map<String, String> environment)
       throws InterruptedException {
-    return LocalExecutor.start(store, choice, roots, Toolchains.NONE, environment, limits);
+    return LocalExecutor.start(store, choice, roots, SystemToolchain.NONE, environment, limits);
   }
 
   private String text(Digest digest) {

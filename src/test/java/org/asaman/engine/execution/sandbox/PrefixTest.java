@@ -2,9 +2,9 @@ package org.asaman.engine.execution.sandbox;
 
 import org.asaman.engine.execution.action.Action;
 import org.asaman.engine.execution.action.ActionResult;
-import org.asaman.engine.execution.action.Command;
-import org.asaman.engine.execution.action.Conditions;
-import org.asaman.engine.execution.action.Tree;
+import org.asaman.engine.execution.action.ActionCommand;
+import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +35,7 @@ final class PrefixTest {
     "BWRAP,/usr/bin/python3",
     "UNSHARE,/usr/bin/python3"
   })
-  void holdsNothingElseThatABuildCouldRead(SandboxChoice choice, String python) throws Exception {
+  void holdsNothingElseThatABuildCouldRead(SandboxKind choice, String python) throws Exception {
     Path project = folder.resolve("a project");
     command(python, "-m", "venv", "--without-pip", project.toString());
     for (String secret : List.of(".ssh/key", "share/keyrings/login", "ssl/private.pem", "notes")) {
@@ -74,12 +74,12 @@ final class PrefixTest {
     assertThat(ended.exitCode()).as(ended.output()).isZero();
   }
 
-  private String run(SandboxChoice choice, Interpreter python, String script) throws Exception {
-    try (Store store = Store.open(folder.resolve("store"))) {
-      Tree tree = new Tree();
+  private String run(SandboxKind choice, Interpreter python, String script) throws Exception {
+    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+      MerkleTreeBuilder tree = new MerkleTreeBuilder();
       tree.file("tmp/work/script.py", store.put(script.getBytes(UTF_8)));
-      Command command =
-          new Command(
+      ActionCommand command =
+          new ActionCommand(
               List.of(python.executable().toString(), "script.py"),
               new TreeMap<>(Map.of("PATH", "/usr/bin:/bin")),
               "tmp/work",
@@ -90,11 +90,11 @@ final class PrefixTest {
               store,
               choice,
               List.of(python.basePrefix(), python.prefix()),
-              Toolchains.NONE,
+              SystemToolchain.NONE,
               System.getenv());
       ActionResult result =
           executor.execute(
-              new Action(stored, tree.store(store), "", Conditions.USUAL, Duration.ofMinutes(1)),
+              new Action(stored, tree.store(store), "", ExecutionProperties.USUAL, Duration.ofMinutes(1)),
               "");
       return new String(store.read(result.log()), UTF_8);
     }

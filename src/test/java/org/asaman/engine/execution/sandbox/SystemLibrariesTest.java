@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.TimeoutException;
 import org.asaman.engine.execution.sandbox.SystemLibraries.SystemPackage;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.host.process.Site;
+import org.asaman.engine.host.process.ExecutionContext;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.Test;
@@ -50,7 +50,7 @@ final class SystemLibrariesTest {
   }
 
   /// A root whose database this machine's programs read.
-  private record Small(Path root) implements Site {
+  private record Small(Path root) implements ExecutionContext {
     @Override
     public ChildProcess.Ended run(ChildProcess process, List<Shown> shown)
         throws IOException, TimeoutException {
@@ -66,7 +66,7 @@ final class SystemLibrariesTest {
 
     @Override
     public Path outside(Path seen) {
-      return new RootFolder(root, Digest.ofUtf8("small")).at(seen.toString());
+      return new RootfsDirectory(root, Digest.ofUtf8("small")).at(seen.toString());
     }
 
     @Override

@@ -26,7 +26,7 @@ public record JavaProcess(Path classes) {
     Path classes = folder.resolve("classes");
     for (Class<?> each :
         List.of(
-            Store.class, Digest.class, Problem.class, OperatingSystem.class, JavaProcess.class)) {
+            CacheStore.class, Digest.class, Problem.class, OperatingSystem.class, JavaProcess.class)) {
       Path root = Path.of(each.getProtectionDomain().getCodeSource().getLocation().toURI());
       copy(root, root.resolve(each.getPackageName().replace('.', '/')), classes);
     }

@@ -14,9 +14,9 @@ final class StoreUser {
   static void main(String[] arguments) throws IOException {
     Path folder = Path.of(arguments[0]);
     for (int round = 0; round < Integer.parseInt(arguments[1]); round++) {
-      try (Store store = Store.open(folder)) {
+      try (CacheStore store = CacheStore.open(folder)) {
         Path used = store.temporaryFolder("used");
-        try (Store second = Store.open(folder)) {
+        try (CacheStore second = CacheStore.open(folder)) {
           byte[] content =
               (ProcessHandle.current().pid() + " " + round).getBytes(StandardCharsets.UTF_8);
           Digest digest = second.put(content);

@@ -1,7 +1,7 @@
 package org.asaman.engine.host.cache;
 
-import org.asaman.engine.host.files.Deletion;
-import org.asaman.engine.host.files.Permissions;
+import org.asaman.engine.host.files.RecursiveDeleter;
+import org.asaman.engine.host.files.FilePermissions;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -29,7 +29,7 @@ public final class Survivor {
 
   private Survivor(Path folder) throws IOException {
     this.decoy = files(folder.resolve("decoy"), FILES);
-    Permissions.enterable(decoy);
+    FilePermissions.enterable(decoy);
   }
 
   /// Usage: FOLDER ROUNDS.
@@ -44,7 +44,7 @@ public final class Survivor {
   /// Swaps a folder for a link and back, as fast as it can, in each of many folders that go.
   static void swapsWhileAllIsDeleted(Path folder, int rounds) throws Exception {
     Survivor survivor = new Survivor(Files.createDirectories(folder));
-    try (Store store = Store.open(folder.resolve("store"))) {
+    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       for (int round = 0; round < rounds; round++) {
         Path left = store.temporaryFolder("left");
         Path held = Files.createDirectory(left.resolve("held"));
@@ -68,7 +68,7 @@ public final class Survivor {
   /// @param alone whether only that folder is deleted, and not the one that it lies in
   static void swapsTheFolderThatIsBeingEmptied(Path folder, boolean alone) throws Exception {
     Survivor survivor = new Survivor(Files.createDirectories(folder));
-    try (Store store = Store.open(folder.resolve("store"))) {
+    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       Path left = store.temporaryFolder("left");
       Path real = files(left.resolve(REAL), FILES);
       Files.createSymbolicLink(left.resolve(LINK), survivor.decoy);
@@ -88,7 +88,7 @@ public final class Survivor {
                   move(outer, LINK, REAL);
                 });
         if (alone) {
-          Deletion.of(real);
+          RecursiveDeleter.of(real);
         } else {
           store.discard(left);
         }
@@ -102,7 +102,7 @@ public final class Survivor {
   /// Folders that nobody may write to, names that are no text, and more levels than a path, a stack
   /// or the open files of a process can have.
   private static void leavesWhatIsHardToDelete(Path folder) throws Exception {
-    try (Store store = Store.open(folder)) {
+    try (CacheStore store = CacheStore.open(folder)) {
       Path left = store.temporaryFolder("left");
       String script =
           """

@@ -1,7 +1,7 @@
 package org.asaman.engine.index.http;
 
-import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.index.settings.Index;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.settings.IndexUrl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -73,14 +73,14 @@ class UrlsTest {
         "a"
       })
   void whatMayBeThisMachineIsNotAskedForOthers(String address) {
-    assertThat(PackageIndex.stated(Optional.of(URI.create(address))))
+    assertThat(IndexClient.stated(Optional.of(URI.create(address))))
         .isEqualTo(URI.create("file:///nowhere/"));
   }
 
   @Test
   void otherMachinesAreAskedOverHttps() {
     URI address = URI.create("https://files.example.org/a.tar.gz");
-    assertThat(PackageIndex.stated(Optional.of(address))).isEqualTo(address);
+    assertThat(IndexClient.stated(Optional.of(address))).isEqualTo(address);
   }
 
   @Test
@@ -103,15 +103,15 @@ class UrlsTest {
 
   @Test
   void whatMayBeToldHoldsNoCredentialsAndNoPathOfThisMachine() {
-    assertThat(PackageIndex.publicUrl(URI.create("https://u:secret@h/a/b.zip?token=secret#x")))
+    assertThat(IndexClient.publicUrl(URI.create("https://u:secret@h/a/b.zip?token=secret#x")))
         .contains(URI.create("https://h/a/b.zip"));
-    assertThat(PackageIndex.publicUrl(URI.create("file:///home/me/b.zip"))).isEmpty();
+    assertThat(IndexClient.publicUrl(URI.create("file:///home/me/b.zip"))).isEmpty();
   }
 
   @Test
   void anIndexEndsWithASlash() {
-    assertThat(Index.of("http://h/simple").url()).isEqualTo(URI.create("http://h/simple/"));
-    assertThat(Index.of("http://u:secret@h/simple")).hasToString("http://h/simple/");
+    assertThat(IndexUrl.of("http://h/simple").url()).isEqualTo(URI.create("http://h/simple/"));
+    assertThat(IndexUrl.of("http://u:secret@h/simple")).hasToString("http://h/simple/");
   }
 
   @ParameterizedTest

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Map;
-import org.asaman.engine.toolchain.conda.BuildRules;
+import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Release;
@@ -30,7 +30,7 @@ public class HermeticLockTest {
       """;
 
   public static BuildLock read(String text) {
-    return LockReader.readProject(text.replace("@", "1 sha256:" + "0".repeat(64))).first();
+    return BuildLockReader.readProject(text.replace("@", "1 sha256:" + "0".repeat(64))).first();
   }
 
   @Test
@@ -39,7 +39,7 @@ public class HermeticLockTest {
     assertThat(lock.hermetic().orElseThrow().with(lock.project().pins()).packages())
         .extracting(CondaPackage::subject)
         .containsExactly("openssl 3.6", "python 3.11.17", "sysroot_linux-64 2.28");
-    assertThat(LockReader.readProject(LockWriter.portable(lock)).first()).isEqualTo(lock);
+    assertThat(BuildLockReader.readProject(BuildLockWriter.portable(lock)).first()).isEqualTo(lock);
   }
 
   @Test
@@ -71,9 +71,9 @@ public class HermeticLockTest {
             from-project = true
             """;
     BuildLock lock = read(text);
-    assertThat(lock.rules()).isEqualTo(BuildRules.SECOND);
+    assertThat(lock.rules()).isEqualTo(HermeticBuildRules.SECOND);
     assertThat(lock.project().buildRequirements()).containsExactly(Release.parse("tool==1"));
-    assertThat(LockReader.readProject(LockWriter.portable(lock)).first()).isEqualTo(lock);
+    assertThat(BuildLockReader.readProject(BuildLockWriter.portable(lock)).first()).isEqualTo(lock);
     Map.of(
             text.replace("rules = 2", "rules = 4"),
             "not 4; upgrade asaman",

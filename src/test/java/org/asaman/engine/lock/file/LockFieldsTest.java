@@ -30,7 +30,7 @@ final class LockFieldsTest {
   @Test
   void everyFieldThatTheReaderAcceptsIsClassified() throws IOException {
     Set<String> fields = new TreeSet<>();
-    for (LockTable table : LockTable.values()) {
+    for (LockTableSchema table : LockTableSchema.values()) {
       for (String parent : parents(table)) {
         Stream.of(table.keys.split(" ")).map(parent::concat).forEach(fields::add);
       }
@@ -43,7 +43,7 @@ final class LockFieldsTest {
     assertThat(LockField.all()).map(LockField::name).containsExactlyInAnyOrderElementsOf(leaves);
   }
 
-  private static List<String> parents(LockTable table) {
+  private static List<String> parents(LockTableSchema table) {
     return switch (table) {
       case TOP, TOP_WITH_TARGETS, TOP_WITHOUT_TARGETS, TARGET, PROJECT_TARGET -> List.of("");
       case INTERPRETER -> List.of("interpreter.");
@@ -90,13 +90,13 @@ final class LockFieldsTest {
 
   /// Any one-word string in these classes may be a key, also if it is written as a comment.
   @ParameterizedTest
-  @ValueSource(strings = {"LockReader", "LockWriter", "LockSummary"})
+  @ValueSource(strings = {"BuildLockReader", "BuildLockWriter", "LockHeader"})
   void noClassUsesAKeyOutsideTheTables(String name) throws IOException {
     String source =
         Files.readString(Path.of("src/main/java/org/asaman/engine/lock/file", name + ".java"));
     Set<String> known =
         new HashSet<>(Set.of("source", "seed", "allowed", "true", "file", "python"));
-    Stream.of(LockTable.values()).forEach(table -> known.addAll(List.of(table.keys.split(" "))));
+    Stream.of(LockTableSchema.values()).forEach(table -> known.addAll(List.of(table.keys.split(" "))));
     assertThat(matches("\"(?:# )?([a-z][\\w-]*)(?:\"| = )", source)).isNotEmpty().isSubsetOf(known);
     assertThat(source).doesNotContain("allowOnly");
   }

@@ -55,7 +55,7 @@ final class LockedInterpreterTest {
   @Test
   void newPythonsComeLastWithTheOldestFirst() {
     assertThat(
-            LockKind.PLAIN
+            LockOptions.PLAIN
                 .withPythons(List.of("3.15"))
                 .forMinors(List.of("3.14t", "3.15", "3.14", "3.9"))
                 .pythons())

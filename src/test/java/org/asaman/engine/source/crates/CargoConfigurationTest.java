@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlTableReader;
 import org.junit.jupiter.api.Test;
 
 class CargoConfigurationTest {
@@ -35,12 +35,12 @@ class CargoConfigurationTest {
 
   private static String text(String own) {
     byte[] text = configuration(own).text(List.of("-C", "x"), "");
-    assertThat(Table.parse("", new String(text, UTF_8), "").table("source").keys())
+    assertThat(TomlTableReader.parse("", new String(text, UTF_8), "").table("source").keys())
         .containsExactly("crates-io", "asaman");
     return new String(text, UTF_8);
   }
 
   private static CargoConfiguration configuration(String own) {
-    return new CargoConfiguration(List.of(Table.parse("config.toml", own, "")));
+    return new CargoConfiguration(List.of(TomlTableReader.parse("config.toml", own, "")));
   }
 }

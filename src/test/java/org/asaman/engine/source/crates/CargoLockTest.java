@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Wording;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.junit.jupiter.api.Test;
 
 class CargoLockTest {
@@ -97,6 +97,6 @@ class CargoLockTest {
                 CargoLock.read("p.tar.gz: Cargo.lock", text),
                 CargoLock.fromGit("p.tar.gz: Cargo.lock", text)))
         .isInstanceOfSatisfying(
-            AsamanException.class, e -> assertThat(Wording.oneLine(e.problem())).contains(words));
+            AsamanException.class, e -> assertThat(ProblemFormatter.oneLine(e.problem())).contains(words));
   }
 }

@@ -244,7 +244,7 @@ insteadOf = ssh://
     }
     git(name, "add", "--ignore-removal", ".");
     git(name, "commit", "--allow-empty", "-qm", name);
-    return new Git(folder, Map.of("PATH", System.getenv("PATH")), Duration.ofMinutes(1), 100)
+    return new GitRunner(folder, Map.of("PATH", System.getenv("PATH")), Duration.ofMinutes(1), 100)
         .text("rev-parse", "HEAD");
   }
 

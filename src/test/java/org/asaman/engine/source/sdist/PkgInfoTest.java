@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.asaman.engine.source.sdist.SourceTree.Entry;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -22,11 +22,11 @@ import org.junit.jupiter.api.io.TempDir;
 class PkgInfoTest {
   @TempDir Path folder;
 
-  private Store store;
+  private CacheStore store;
 
   @BeforeEach
   void open() {
-    store = Store.open(folder);
+    store = CacheStore.open(folder);
   }
 
   @AfterEach

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeMap;
 import org.asaman.engine.source.sdist.SourceTree.Entry;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.junit.jupiter.api.AfterEach;
@@ -24,11 +24,11 @@ class PyprojectTest {
 
   @TempDir Path folder;
 
-  private Store store;
+  private CacheStore store;
 
   @BeforeEach
   void open() {
-    store = Store.open(folder);
+    store = CacheStore.open(folder);
   }
 
   @AfterEach
@@ -38,7 +38,7 @@ class PyprojectTest {
 
   @Test
   void looksThroughItsOwnBackend() {
-    BuildSystem system =
+    BuildSystemTable system =
         read(
             """
             [build-system]
@@ -52,7 +52,7 @@ class PyprojectTest {
 
     assertThat(system)
         .isEqualTo(
-            new BuildSystem(
+            new BuildSystemTable(
                 List.of("hatchling"), "local:backend", List.of("tools"), /* canonical= */ true));
   }
 
@@ -66,7 +66,7 @@ class PyprojectTest {
 
   @Test
   void readsTheTable() {
-    BuildSystem system =
+    BuildSystemTable system =
         read(
             """
             [project]
@@ -88,7 +88,7 @@ class PyprojectTest {
 
   @Test
   void readsABackendInTheTree() {
-    BuildSystem system =
+    BuildSystemTable system =
         read(
             """
             [build-system]
@@ -104,7 +104,7 @@ class PyprojectTest {
 
   @Test
   void withoutABackendItIsSetuptoolsTheOldWay() {
-    BuildSystem system = read("[build-system]\nrequires = ['setuptools', 'Cython']\n");
+    BuildSystemTable system = read("[build-system]\nrequires = ['setuptools', 'Cython']\n");
 
     assertThat(system.backend()).isEqualTo(LEGACY);
     assertThat(system.requires()).containsExactly("setuptools", "Cython");
@@ -112,12 +112,12 @@ class PyprojectTest {
 
   @Test
   void withoutATableItIsSetuptoolsTheOldWay() {
-    assertThat(read("[tool.black]\nline-length = 88\n")).isEqualTo(BuildSystem.LEGACY);
-    assertThat(read("")).isEqualTo(BuildSystem.LEGACY);
-    assertThat(BuildSystem.read(tree("setup.py", "x"), store, "p.zip"))
-        .isEqualTo(BuildSystem.LEGACY);
-    assertThat(BuildSystem.LEGACY.backend()).isEqualTo(LEGACY);
-    assertThat(BuildSystem.LEGACY.requires()).containsExactly("setuptools >= 40.8.0");
+    assertThat(read("[tool.black]\nline-length = 88\n")).isEqualTo(BuildSystemTable.LEGACY);
+    assertThat(read("")).isEqualTo(BuildSystemTable.LEGACY);
+    assertThat(BuildSystemTable.read(tree("setup.py", "x"), store, "p.zip"))
+        .isEqualTo(BuildSystemTable.LEGACY);
+    assertThat(BuildSystemTable.LEGACY.backend()).isEqualTo(LEGACY);
+    assertThat(BuildSystemTable.LEGACY.requires()).containsExactly("setuptools >= 40.8.0");
   }
 
   @Test
@@ -187,7 +187,7 @@ class PyprojectTest {
   private void assertProblem(SourceTree tree, String member, String what) {
     AsamanException refused =
         catchThrowableOfType(
-            AsamanException.class, () -> BuildSystem.read(tree, store, "p-1.tar.gz"));
+            AsamanException.class, () -> BuildSystemTable.read(tree, store, "p-1.tar.gz"));
     assertThat(refused).isNotNull();
     assertThat(refused.problem())
         .isInstanceOfSatisfying(
@@ -199,8 +199,8 @@ class PyprojectTest {
             });
   }
 
-  private BuildSystem read(String text) {
-    return BuildSystem.read(tree("pyproject.toml", text), store, "p-1.tar.gz");
+  private BuildSystemTable read(String text) {
+    return BuildSystemTable.read(tree("pyproject.toml", text), store, "p-1.tar.gz");
   }
 
   private SourceTree tree(String path, String text) {

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.engine.source.sdist.SourceTree.Entry;
-import org.asaman.engine.host.cache.Store;
-import org.asaman.formats.archive.CanonicalZip;
-import org.asaman.formats.archive.CanonicalZip.Content;
-import org.asaman.formats.archive.CanonicalZip.Item;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.formats.archive.CanonicalZipWriter;
+import org.asaman.formats.archive.CanonicalZipWriter.Content;
+import org.asaman.formats.archive.CanonicalZipWriter.Item;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.testing.PathStyle;
@@ -30,11 +30,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SdistReaderTest {
   @TempDir Path folder;
 
-  private Store store;
+  private CacheStore store;
 
   @BeforeEach
   void open() {
-    store = Store.open(folder.resolve("store"));
+    store = CacheStore.open(folder.resolve("store"));
   }
 
   @AfterEach
@@ -71,11 +71,11 @@ class SdistReaderTest {
   void readsTheSameTreeWithThePathsOfEverySystem(PathStyle style) throws IOException {
     Path other = style.newFolder();
     Path sdist = new SdistBuilder("demo", "1.0").file("sub/folder/file", "x").write(other);
-    try (Store kept = Store.open(other.resolve("store"))) {
+    try (CacheStore kept = CacheStore.open(other.resolve("store"))) {
       SourceTree tree = SdistReader.read("demo-1.0.tar.gz", "demo", kept.putFile(sdist), kept);
 
       assertThat(tree.entries().keySet()).contains("backend/own.py", "sub/folder/file");
-      assertThat(BuildSystem.read(tree, kept, "demo").backend()).isEqualTo("own");
+      assertThat(BuildSystemTable.read(tree, kept, "demo").backend()).isEqualTo("own");
     }
   }
 
@@ -155,7 +155,7 @@ class SdistReaderTest {
         Stream.of(names)
             .map(name -> new Item(name, Content.of(name.getBytes(StandardCharsets.UTF_8))))
             .toList();
-    CanonicalZip.write(file, items, 0);
+    CanonicalZipWriter.write(file, items, 0);
     return file;
   }
 

@@ -12,13 +12,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
-import org.asaman.engine.source.git.Clone;
-import org.asaman.engine.source.git.CodeHosts;
+import org.asaman.engine.source.git.CachedClone;
+import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.CommitTree;
 import org.asaman.engine.source.git.GitCache;
-import org.asaman.engine.source.git.Refs;
-import org.asaman.engine.source.git.Remote;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.source.git.GitRefs;
+import org.asaman.engine.source.git.GitRemote;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.content.ContentCheck;
@@ -49,11 +49,11 @@ public final class Chain {
     return path;
   }
 
-  public static SdistTree sdist(Store store, Path sdist) {
+  public static SdistTree sdist(CacheStore store, Path sdist) {
     return SdistTree.read(sdist.getFileName().toString(), sdist, store);
   }
 
-  public static List<Finding> quick(Store store, Path sdist, WheelName name, Path wheel) {
+  public static List<Finding> quick(CacheStore store, Path sdist, WheelName name, Path wheel) {
     try (SdistTree source = sdist(store, sdist);
         WheelTree files = new WheelTree(name.fileName(), wheel)) {
       return ContentCheck.compare(name, files, Project.read(source, RELEASE)).findings();
@@ -61,7 +61,7 @@ public final class Chain {
   }
 
   public static List<Finding> rebuild(
-      Store store, Path sdist, WheelName name, Path wheel, Path built) {
+      CacheStore store, Path sdist, WheelName name, Path wheel, Path built) {
     try (SdistTree source = sdist(store, sdist);
         WheelTree left = new WheelTree("published", wheel);
         WheelTree right = new WheelTree("rebuilt", built)) {
@@ -75,14 +75,14 @@ public final class Chain {
   }
 
   /// @param repository has one commit
-  public static List<Finding> repository(Store store, Path repository, Path sdist, Path wheel)
+  public static List<Finding> repository(CacheStore store, Path repository, Path sdist, Path wheel)
       throws Exception {
-    try (Clone copy =
-            new GitCache(store, Map.of("PATH", System.getenv("PATH")), new CodeHosts(List.of()))
-                .open(Remote.fromUser(repository.toString()));
+    try (CachedClone copy =
+            new GitCache(store, Map.of("PATH", System.getenv("PATH")), new GitHostAllowlist(List.of()))
+                .open(GitRemote.fromUser(repository.toString()));
         ReleaseFiles files = ReleaseFiles.read(sdist.getFileName().toString(), sdist, store);
         WheelTree installed = new WheelTree("wheel", wheel)) {
-      List<Refs.Ref> branches = copy.refs().branches();
+      List<GitRefs.Ref> branches = copy.refs().branches();
       copy.fetchHistory(branches);
       CommitTree tree =
           copy.files(copy.commit(branches.getFirst().commit()).orElseThrow(), Optional.empty());

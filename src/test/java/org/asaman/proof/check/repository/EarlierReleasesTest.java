@@ -5,30 +5,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.asaman.engine.source.git.Clone;
-import org.asaman.engine.source.git.CodeHosts;
+import org.asaman.engine.source.git.CachedClone;
+import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitCache;
 import org.asaman.engine.source.git.GitHost;
-import org.asaman.engine.source.git.Refs.Ref;
-import org.asaman.engine.source.git.Remote;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.source.git.GitRefs.Ref;
+import org.asaman.engine.source.git.GitRemote;
+import org.asaman.engine.host.cache.CacheStore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class EarlierReleasesTest {
-  private static final Remote OLD = Remote.fromPackage("https://github.com/o/old");
-  private static final Remote CLAIMED = Remote.fromPackage("https://github.com/o/new");
+  private static final GitRemote OLD = GitRemote.fromPackage("https://github.com/o/old");
+  private static final GitRemote CLAIMED = GitRemote.fromPackage("https://github.com/o/new");
 
   @Test
   void aBranchMayAdvanceDuringARunButNotDropTheRelease(@TempDir Path folder) throws Exception {
     try (GitHost host = new GitHost(folder);
-        Store store = Store.open(folder.resolve("cache"))) {
-      GitCache git = new GitCache(store, host.environment(""), new CodeHosts(List.of()));
+        CacheStore store = CacheStore.open(folder.resolve("cache"))) {
+      GitCache git = new GitCache(store, host.environment(""), new GitHostAllowlist(List.of()));
       host.renamed.put("/o/old", "/o/new");
       host.commit("o/new", Map.of("a", "first"));
       host.commit("o/new", Map.of("a", "released"));
       Ref listed;
-      try (Clone copy = git.open(CLAIMED)) {
+      try (CachedClone copy = git.open(CLAIMED)) {
         listed = copy.refs().branches().getFirst();
         copy.fetchHistory(List.of(listed));
       }

@@ -15,14 +15,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.ZipFile;
-import org.asaman.engine.source.git.Git;
+import org.asaman.engine.source.git.GitRunner;
 import org.asaman.engine.source.git.Repositories;
 import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.index.Project;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.IndexProjectListing;
 import org.asaman.engine.index.UsualIndex;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.config.RepositoryConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
@@ -56,12 +56,12 @@ class ReleaseJobsTest {
   private final FakeIndex served = new FakeIndex();
   private Map<String, Object> listed = Map.of();
   private Path repository;
-  private Store store;
+  private CacheStore store;
 
   @BeforeEach
   void open() throws IOException {
     repository = Files.createDirectories(folder.resolve("o/demo"));
-    store = Store.open(folder.resolve("cache"));
+    store = CacheStore.open(folder.resolve("cache"));
   }
 
   @AfterEach
@@ -381,7 +381,7 @@ class ReleaseJobsTest {
   }
 
   private String head() {
-    return new Git(repository, System.getenv(), Duration.ofMinutes(1), 100)
+    return new GitRunner(repository, System.getenv(), Duration.ofMinutes(1), 100)
         .text("rev-parse", "HEAD");
   }
 
@@ -479,10 +479,10 @@ class ReleaseJobsTest {
     Release release = Chain.RELEASE;
     try (FakeIndex pages = new FakeIndex()) {
       pages.add("demo", "demo-1.0.zip", Files.readAllBytes(archive), listed);
-      PackageIndex index =
-          new PackageIndex(
+      IndexClient index =
+          new IndexClient(
               UsualIndex.OPTIONS, () -> IndexConfiguration.of(pages.index()), Map.of());
-      Project project = index.project(release.name()).orElseThrow();
+      IndexProjectListing project = index.project(release.name()).orElseThrow();
       RepositoryConfig config =
           new RepositoryConfig(
               listed.isEmpty() ? Map.of(release.name(), repository.toString()) : Map.of(),

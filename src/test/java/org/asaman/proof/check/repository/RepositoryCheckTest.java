@@ -15,13 +15,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
-import org.asaman.engine.service.event.Event;
+import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.source.git.GitHost;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.index.UsualIndex;
-import org.asaman.engine.host.cache.Store;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.config.RepositoryConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
@@ -51,15 +51,15 @@ class RepositoryCheckTest {
   private static final String MARKED = CLEAN + "print('marker')\n";
   @TempDir Path folder;
   private GitHost host;
-  private Store store;
-  private final List<Event> events = new ArrayList<>();
+  private CacheStore store;
+  private final List<ProgressEvent> events = new ArrayList<>();
   private final FakeIndex served = new FakeIndex();
   private RepositoryConfig config = RepositoryConfig.NONE;
 
   @BeforeEach
   void start() throws Exception {
     host = new GitHost(folder);
-    store = Store.open(folder.resolve("cache"));
+    store = CacheStore.open(folder.resolve("cache"));
   }
 
   @AfterEach
@@ -105,8 +105,8 @@ class RepositoryCheckTest {
 
   private RepositoryOutcome check(String version) throws Exception {
     Release release = Release.parse("demo==" + version);
-    PackageIndex index =
-        new PackageIndex(UsualIndex.OPTIONS, () -> IndexConfiguration.of(served.index()), Map.of());
+    IndexClient index =
+        new IndexClient(UsualIndex.OPTIONS, () -> IndexConfiguration.of(served.index()), Map.of());
     DistributionFile file =
         index.project(release.name()).orElseThrow().files().stream()
             .filter(one -> one.filename().equals("demo-" + version + ".tar.gz"))

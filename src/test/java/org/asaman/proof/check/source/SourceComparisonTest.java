@@ -14,19 +14,19 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.apache.commons.compress.archivers.zip.ZipArchiveEntry;
 import org.apache.commons.compress.archivers.zip.ZipArchiveOutputStream;
-import org.asaman.engine.source.git.Clone;
-import org.asaman.engine.source.git.CodeHosts;
+import org.asaman.engine.source.git.CachedClone;
+import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.CommitTree;
 import org.asaman.engine.source.git.GitCache;
-import org.asaman.engine.source.git.Refs;
-import org.asaman.engine.source.git.Remote;
+import org.asaman.engine.source.git.GitRefs;
+import org.asaman.engine.source.git.GitRemote;
 import org.asaman.engine.source.git.Repositories;
-import org.asaman.engine.plan.VerifyPythons;
-import org.asaman.engine.build.rebuild.RecipeBuilds;
+import org.asaman.engine.plan.VerificationInterpreters;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.BuildService;
 import org.asaman.formats.config.Config;
-import org.asaman.formats.applock.Selection;
+import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.source.SourceComparison.Outcome;
 import org.asaman.proof.model.Fact;
@@ -54,10 +54,10 @@ class SourceComparisonTest {
   private final Map<String, String> release = new TreeMap<>(Map.of("PKG-INFO", HEAD));
   private Path repository;
   private BuildService service;
-  private Clone copy;
+  private CachedClone copy;
   private Optional<CommitTree> tree = Optional.empty();
   private boolean wheel;
-  private Optional<RecipeBuilds> builds = Optional.empty();
+  private Optional<RecipeRebuilder> builds = Optional.empty();
 
   @BeforeEach
   void open() throws IOException {
@@ -72,7 +72,7 @@ class SourceComparisonTest {
   }
 
   /// A run lists the branches once.
-  private Clone newRun() {
+  private CachedClone newRun() {
     return new GitCache(
             service.store(),
             Map.of(
@@ -80,8 +80,8 @@ class SourceComparisonTest {
                 System.getenv("PATH"),
                 "GIT_CONFIG_GLOBAL",
                 folder.resolve("gitconfig").toString()),
-            new CodeHosts(List.of()))
-        .open(Remote.fromUser(repository.toString()));
+            new GitHostAllowlist(List.of()))
+        .open(GitRemote.fromUser(repository.toString()));
   }
 
   @AfterEach
@@ -419,7 +419,7 @@ class SourceComparisonTest {
     builds =
         Optional.of(
             service
-                .hosted(request, Selection.TO_BUILD, VerifyPythons.Scope.TARGET, _ -> {})
+                .hosted(request, DependencySelection.TO_BUILD, VerificationInterpreters.Scope.TARGET, _ -> {})
                 .builds()
                 .getFirst());
   }
@@ -463,7 +463,7 @@ class SourceComparisonTest {
       Repositories.commit(repository);
       copy.close();
       copy = newRun();
-      List<Refs.Ref> branches = copy.refs().branches();
+      List<GitRefs.Ref> branches = copy.refs().branches();
       copy.fetchHistory(branches);
       tree =
           copy.commit(branches.getFirst().commit())

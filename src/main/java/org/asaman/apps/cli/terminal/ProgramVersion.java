@@ -1,0 +1,19 @@
+package org.asaman.apps.cli.terminal;
+
+import org.asaman.formats.resource.Resource;
+
+/// The program's version, as the build wrote it into a resource.
+public final class ProgramVersion {
+  private ProgramVersion() {}
+
+  /// Such as `asaman 1.0.0`.
+  public static String text() {
+    return "asaman " + number();
+  }
+
+  public static String number() {
+    return Resource.text("apps/cli/terminal/version.properties")
+        .strip()
+        .substring("version=".length());
+  }
+}

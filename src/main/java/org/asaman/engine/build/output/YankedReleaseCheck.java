@@ -1,0 +1,49 @@
+package org.asaman.engine.build.output;
+
+import java.util.List;
+import org.asaman.engine.build.wheel.BuiltWheel;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.requirements.Hash;
+
+/// Warns if the index has yanked a release that was just built.
+public final class YankedReleaseCheck {
+  private static final int LONGEST_REASON = 200;
+
+  private final IndexClient index;
+  private final ProgressListener listener;
+
+  /// After one failure, no other package waits for the index.
+  private volatile boolean unreached;
+
+  public YankedReleaseCheck(IndexClient index, ProgressListener listener) {
+    this.index = index;
+    this.listener = listener;
+  }
+
+  void check(BuiltWheel wheel) {
+    SourcePackage source = wheel.source();
+    if (wheel.cached() || unreached || source.kind() != SourcePackage.Kind.ARCHIVE) {
+      return;
+    }
+    List<Hash> hash = List.of(Hash.sha256(source.sdist().digest().hash()));
+    try {
+      index.files(source.name()).stream()
+          .filter(file -> file.filename().equals(source.sdist().fileName()) && file.mayHave(hash))
+          .flatMap(file -> file.yanked().stream())
+          .findFirst()
+          .ifPresent(reason ->
+              listener.warn(
+                  wheel.subject()
+                      + ": the index has yanked this release"
+                      + (reason.isBlank() ? "" : " (" + PrintableText.cut(reason, LONGEST_REASON) + ")")
+                      + "; lock another version"));
+    } catch (AsamanException | SetupException _) {
+      unreached = true;
+    }
+  }
+}

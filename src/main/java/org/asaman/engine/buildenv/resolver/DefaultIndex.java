@@ -1,0 +1,49 @@
+package org.asaman.engine.buildenv.resolver;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+
+/// The index that installers use when none is configured. uv knows its address.
+public record DefaultIndex(Path uv, HostFileCache files) implements Supplier<IndexUrl> {
+  private static final Pattern ADDRESS =
+      Pattern.compile("--default-index\\s.*?(https://[\\w.-]+/simple)\\b", Pattern.DOTALL);
+
+  @Override
+  public IndexUrl get() {
+    return IndexUrl.of(
+        files.answer(
+            "default index of " + uv, () -> new HostFileCache.Answer(ask(), Optional.of(List.of(uv)))));
+  }
+
+  /// The help needs no interpreter, cache or network.
+  private String ask() {
+    List<String> command = List.of(uv.toString(), "pip", "compile", "--help");
+    try {
+      Matcher address =
+          ADDRESS.matcher(
+              new ChildProcess(command, Map.of(), Path.of(""), "", Duration.ofSeconds(30))
+                  .run()
+                  .output());
+      if (address.find()) {
+        return address.group(1);
+      }
+    } catch (IOException | TimeoutException e) {
+      throw UvRunner.cannotStart(uv, e);
+    }
+    throw new AsamanException(
+        new Problem.BadTool(uv.toString(), "names no default index", "pass --index-url URL"));
+  }
+}

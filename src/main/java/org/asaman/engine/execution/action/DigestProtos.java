@@ -1,0 +1,22 @@
+package org.asaman.engine.execution.action;
+
+import build.bazel.remote.execution.v2.Reapi;
+import com.google.protobuf.InvalidProtocolBufferException;
+import org.asaman.formats.digest.Digest;
+
+/// Digests as the messages of the protocol hold them.
+public final class DigestProtos {
+  private DigestProtos() {}
+
+  public static Reapi.Digest message(Digest digest) {
+    return Reapi.Digest.newBuilder().setHash(digest.hash()).setSizeBytes(digest.size()).build();
+  }
+
+  public static Digest digest(Reapi.Digest message) throws InvalidProtocolBufferException {
+    try {
+      return new Digest(message.getHash(), message.getSizeBytes());
+    } catch (IllegalArgumentException e) {
+      throw new InvalidProtocolBufferException(String.valueOf(e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,47 @@
+package org.asaman.engine.execution.sandbox;
+
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.apache.commons.io.function.Uncheck;
+import org.asaman.engine.host.files.ConfinedDirectory;
+import org.asaman.engine.host.files.FilePermissions;
+import org.asaman.formats.archive.ArchiveMemberSink;
+
+/// Writes the members of an archive to an empty folder, for everyone to read.
+public record ArchiveExtractor(ConfinedDirectory folder) implements ArchiveMemberSink {
+
+  @Override
+  public void directory(String path) {
+    Uncheck.run(() -> folder.folder(path));
+  }
+
+  @Override
+  public void file(String path, boolean executable, InputStream content) throws IOException {
+    // Unwrapped, Java would copy files with a call that Wine lacks.
+    try (OutputStream out = new BufferedOutputStream(newFile(path, executable))) {
+      long _ = content.transferTo(out);
+    }
+  }
+
+  public OutputStream newFile(String path, boolean executable) throws IOException {
+    Path file = folder.place(path);
+    OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW);
+    FilePermissions.set(file, executable ? "rwxr-xr-x" : "rw-r--r--");
+    return out;
+  }
+
+  @Override
+  public void symlink(String path, String target) {
+    Uncheck.run(() -> Files.createSymbolicLink(folder.place(path), Path.of(target)));
+  }
+
+  @Override
+  public void hardLink(String path, String existing) {
+    Uncheck.run(() -> Files.createLink(folder.place(path), folder.path().resolve(existing)));
+  }
+}

@@ -1,0 +1,89 @@
+package org.asaman.engine.index;
+
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.index.http.NetworkErrors;
+import org.asaman.engine.index.http.Urls;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.project.FolderListing;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.snapshot.FileSnapshot;
+
+/// Archives that lie in folders, or that pages link to: pip's `--find-links`.
+final class FindLinksReader {
+  private final List<URI> locations;
+  private final Supplier<IndexTransport> transport;
+  private final Lazy<List<DistributionFile>> files = new Lazy<>(this::list);
+
+  FindLinksReader(List<URI> locations, Supplier<IndexTransport> transport) {
+    this.locations = locations;
+    this.transport = transport;
+  }
+
+  /// The files of a project; those of this machine with their hashes.
+  List<DistributionFile> of(ProjectName project) {
+    return files.get().stream()
+        .filter(file -> file.version(project).isPresent())
+        .map(file -> Urls.isFile(file.url()) ? hashed(file) : file)
+        .toList();
+  }
+
+  boolean covers(List<URI> others) {
+    return locations.containsAll(others);
+  }
+
+  List<String> shown() {
+    return locations.stream().map(Urls::shown).toList();
+  }
+
+  private List<DistributionFile> list() {
+    return locations.stream().flatMap(location -> list(location).stream()).toList();
+  }
+
+  private List<DistributionFile> list(URI location) {
+    if (Urls.isFile(location)) {
+      Path path = Urls.path(location);
+      if (FileSnapshot.isDirectory(path)) {
+        return folder(path);
+      }
+      if (!FileSnapshot.isRegularFile(path)) {
+        throw AsamanException.badFile(path, "not found", "correct --find-links");
+      }
+      if (!path.toString().matches(".*\\.html?")) {
+        return List.of(DistributionFile.of(path.toUri()));
+      }
+    }
+    return transport
+        .get()
+        .page(location)
+        .map(SimpleApiReader.Listing::files)
+        .orElseThrow(() -> NetworkErrors.failed(location, "not found", "correct --find-links"));
+  }
+
+  static List<DistributionFile> folder(Path folder) {
+    return ExceptionTranslator.read(folder, () -> FolderListing.entries(folder)).stream()
+        .filter(FileSnapshot::isRegularFile)
+        .map(file -> DistributionFile.of(file.toUri()))
+        .toList();
+  }
+
+  private DistributionFile hashed(DistributionFile file) {
+    Path path = Urls.path(file.url());
+    if (!locations.contains(file.url())) {
+      FileOwnership.require(path, path.resolveSibling(""));
+    }
+    return new DistributionFile(
+        file.filename(),
+        file.url(),
+        FileHasher.of(path, FileHasher.ALGORITHMS),
+        Optional.empty(),
+        OptionalLong.of(path.toFile().length()));
+  }
+}

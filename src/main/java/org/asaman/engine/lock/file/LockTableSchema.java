@@ -1,0 +1,39 @@
+package org.asaman.engine.lock.file;
+
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.toml.TomlTableReader;
+
+/// The keys that each table of a lock may have.
+///
+/// Anybody may edit a lock, so each key must be checked against the reviewed files.
+/// `LockFieldsTest` fails until `lock-fields.txt` says whether a new key is derived from those
+/// files or a free choice.
+enum LockTableSchema {
+  TOP("lock-version created-by build-deps"),
+  TOP_WITH_TARGETS("build-rules options targets"),
+  TOP_WITHOUT_TARGETS("build-requirements"),
+  TARGET("interpreter toolchain packages only-binary"),
+  PROJECT_TARGET("interpreter toolchain project"),
+  INTERPRETER("implementation version platform free-threaded"),
+  TOOLCHAIN("spec packages"),
+  PACKAGE(
+      "name version requested sdist build-backend backend-path requires dynamic-requires"
+          + " as-of as-of-reason undated build-requirements settings crates cargo-locks"
+          + " toolchain switches wraps installer-settings"),
+  CARGO_LOCK("path text"),
+  BUILD_REQUIREMENT("name version binary from-project sdist wheels"),
+  FILE("name upload-time url path size hashes");
+
+  final String keys;
+
+  LockTableSchema(String keys) {
+    this.keys = keys;
+  }
+
+  /// Throws if the table has a key that none of these kinds has.
+  static void rejectUnknownKeys(TomlTableReader table, LockTableSchema... kinds) {
+    table.allowOnly(
+        Stream.of(kinds).map(kind -> kind.keys).collect(Collectors.joining(" ")), BuildLockReader.HINT);
+  }
+}

@@ -1,0 +1,81 @@
+package org.asaman.engine.plan;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import org.asaman.engine.buildenv.resolver.DefaultIndex;
+import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.LockedIndexPins;
+import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
+import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.engine.toolchain.BuildContext;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.requirements.RequirementLine;
+
+/// Collects the indexes that the projects of a run have configured.
+final class ProjectIndexCollector {
+  private ProjectIndexCollector() {}
+
+  static List<ConfiguredIndex> read(
+      BuildRequest request,
+      List<RequirementLine> lines,
+      BuildContext host,
+      Map<String, String> markers) {
+    if (request.index().noIndex() || request.bundle().isPresent()) {
+      return List.of();
+    }
+    DefaultIndex publicIndex = new DefaultIndex(host.uv(), host.files());
+    List<Path> files = new ArrayList<>();
+    request.requirements().stream().map(DependencyFileReader::withUsualName).forEach(files::add);
+    request.projects().forEach(folder -> files.add(folder.resolve("pyproject.toml")));
+    if (files.isEmpty()) {
+      files.add(Path.of("pyproject.toml"));
+    }
+    return LockedIndexPins.apply(
+        files.stream()
+            .flatMap(file ->
+                PackageManagerSettings.indexes(file, host.environment(), markers, publicIndex).stream())
+            .map(source ->
+                isThisServer(source, request.index().ownPort()) ? source.withoutAddress() : source)
+            .distinct()
+            .toList(),
+        lines);
+  }
+
+  /// A project that installs from `asaman serve` names it as its index. The server must not ask
+  /// itself.
+  private static boolean isThisServer(ConfiguredIndex source, OptionalInt port) {
+    return source
+        .index()
+        .map(IndexUrl::url)
+        .filter(url ->
+            url.getHost() != null
+                && port.equals(OptionalInt.of(port(url)))
+                && isThisMachine(url.getHost()))
+        .isPresent();
+  }
+
+  private static int port(URI url) {
+    return url.getPort() >= 0 ? url.getPort() : "https".equals(url.getScheme()) ? 443 : 80;
+  }
+
+  private static boolean isThisMachine(String host) {
+    try {
+      for (InetAddress address : InetAddress.getAllByName(host)) {
+        if (address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null) {
+          return true;
+        }
+      }
+      return false;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+}

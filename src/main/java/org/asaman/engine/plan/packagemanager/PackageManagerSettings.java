@@ -1,0 +1,64 @@
+package org.asaman.engine.plan.packagemanager;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.formats.applock.PackageManager;
+import org.asaman.formats.project.InlineScript;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.RequirementsFile;
+import org.asaman.formats.toml.TomlTableReader;
+
+/// Reads the settings of the package manager that installs from a given file.
+public final class PackageManagerSettings {
+  private PackageManagerSettings() {}
+
+  static SettingsAdapter adapter(PackageManager manager) {
+    return switch (manager) {
+      case UV -> new UvSettingsAdapter();
+      case POETRY -> new PoetrySettingsAdapter();
+      case PDM -> new PdmSettingsAdapter();
+      case PIPENV -> new PipenvSettingsAdapter();
+      case PIP -> new PipSettingsAdapter();
+    };
+  }
+
+  /// Returns the indexes for a file, in the order in which its package manager queries them.
+  public static List<ConfiguredIndex> indexes(
+      Path input,
+      Map<String, String> environment,
+      Map<String, String> markers,
+      Supplier<IndexUrl> publicIndex) {
+    Path file = input.toAbsolutePath().normalize();
+    ManagerSettingsReader settings = ManagerSettingsReader.beside(file, environment, markers);
+    Optional<TomlTableReader> script =
+        InlineScript.ofLock(file).map(inline -> inline.metadata().at("tool.uv"));
+    if (script.isPresent()) {
+      return UvIndexes.forSync(settings, script).read();
+    }
+    PackageManager manager =
+        PackageManager.ofLockName(file).orElseGet(() -> configuredIn(settings.folder()));
+    return adapter(manager).indexes(settings, publicIndex);
+  }
+
+  private static PackageManager configuredIn(Path project) {
+    return Stream.of(PackageManager.values())
+        .filter(manager -> adapter(manager).declaresIndexes(project))
+        .findFirst()
+        .orElse(PackageManager.PIP);
+  }
+
+  /// Matches the packages that the manager builds from source even if they have a wheel. Only the
+  /// project's own files count, so that every machine gets the same answer.
+  public static Predicate<ProjectName> noBinary(RequirementsFile file) {
+    return adapter(PackageManager.ofLockName(file.path()).orElse(PackageManager.PIP))
+        .noBinary(file);
+  }
+}

@@ -1,0 +1,19 @@
+package org.asaman.engine.source.checkout;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Recognizes the caches and environments that tools leave in a project.
+public final class GeneratedDirectories {
+  private static final Set<String> NAMES = Set.of("__pycache__", "node_modules", ".tox", ".nox");
+
+  private GeneratedDirectories() {}
+
+  public static boolean includes(Path folder) {
+    return NAMES.contains(String.valueOf(folder.getFileName()))
+        || Stream.of("CACHEDIR.TAG", "pyvenv.cfg")
+            .anyMatch(file -> Files.exists(folder.resolve(file)));
+  }
+}

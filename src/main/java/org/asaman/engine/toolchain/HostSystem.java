@@ -1,0 +1,67 @@
+package org.asaman.engine.toolchain;
+
+import java.io.File;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.execution.sandbox.LocalExecutor;
+import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
+import org.asaman.engine.execution.sandbox.SandboxKind;
+import org.asaman.engine.execution.sandbox.SystemToolchain;
+import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.host.process.ExecutableSearchPath;
+import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.execution.remote.RemoteCluster;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.toolchain.conda.PackagePins;
+
+/// This machine, with its own Python, compilers and libraries.
+record HostSystem(
+    Interpreter python,
+    SandboxKind sandbox,
+    Map<String, String> environment,
+    Supplier<SystemToolchain> tools)
+    implements TargetSystem {
+  @Override
+  public Optional<RootfsExecutionContext> root(PackagePins pins) {
+    return Optional.empty();
+  }
+
+  /// Windows has no usual folder for git.
+  @Override
+  public SortedMap<String, String> variables() {
+    if (!OperatingSystem.isWindows()) {
+      return new TreeMap<>();
+    }
+    String path =
+        Stream.concat(
+                OperatingSystem.folder(environment, "SYSTEMROOT")
+                    .map(windows -> windows.resolve("System32"))
+                    .stream(),
+                ExecutableSearchPath.of(environment).find("git").map(Path::getParent).stream())
+            .map(Path::toString)
+            .collect(Collectors.joining(File.pathSeparator));
+    return new TreeMap<>(Map.of("PATH", path));
+  }
+
+  @Override
+  public SystemToolchain unpinnedTools(Optional<RemoteCluster> workers) {
+    return workers.map(there -> there.toolchains(expected(PackagePins.NONE))).orElseGet(tools);
+  }
+
+  @Override
+  public LocalExecutor start(CacheStore store, PackagePins pins) {
+    return LocalExecutor.start(store, sandbox, python.paths(), tools.get(), environment);
+  }
+
+  @Override
+  public List<String> recordedTools(Supplier<SystemToolchain> used) {
+    return used.get().fingerprint().lines().toList();
+  }
+}

@@ -1,0 +1,23 @@
+package org.asaman.formats.archive;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.zip.Adler32;
+
+/// Writes zlib streams (RFC 1950), which `InflaterInputStream` reads.
+public final class ZlibWriter {
+  /// Deflate with a window of 32 KiB, at the default level.
+  private static final byte[] HEADER = {0x78, (byte) 0x9c};
+
+  private ZlibWriter() {}
+
+  public static void write(byte[] content, OutputStream out) throws IOException {
+    Adler32 sum = new Adler32();
+    sum.update(content);
+    out.write(HEADER);
+    ParallelDeflater.deflate(new ByteArrayInputStream(content), out);
+    out.write(ByteBuffer.allocate(Integer.BYTES).putInt((int) sum.getValue()).array());
+  }
+}

@@ -1,0 +1,34 @@
+package org.asaman.formats.archive;
+
+import io.airlift.compress.v3.MalformedInputException;
+import io.airlift.compress.v3.zstd.ZstdInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+
+/// Decompresses zstd in Java: the wheel of asaman does not have the library's native decoder.
+final class ZstdDecompressor extends BulkInputStream {
+  private final InputStream decoder;
+
+  ZstdDecompressor(InputStream file, ArchiveReadContext reading) {
+    this.decoder =
+        new ZstdInputStream(
+            new ZstdSkippableFrameFilter(new SizeLimitedInputStream(file, Long.MAX_VALUE, reading), reading));
+  }
+
+  @Override
+  public int read(byte[] bytes, int offset, int length) throws IOException {
+    try {
+      return decoder.read(bytes, offset, length);
+    } catch (MalformedInputException
+        | IllegalArgumentException
+        | IllegalStateException
+        | IndexOutOfBoundsException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    decoder.close();
+  }
+}

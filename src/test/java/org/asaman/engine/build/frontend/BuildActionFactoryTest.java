@@ -1,0 +1,17 @@
+package org.asaman.engine.build.frontend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.asaman.formats.resource.Resource;
+import org.junit.jupiter.api.Test;
+
+class BuildActionFactoryTest {
+
+  @Test
+  void theRunnerLooksIntoProcWhereThereIsOne() {
+    assertThat(BuildActionFactory.runner("linux-x86_64"))
+        .isEqualTo(Resource.text("engine/frontend/runner.py"))
+        .contains("/proc/");
+    assertThat(BuildActionFactory.runner("macosx-14.0-arm64")).doesNotContain("/proc/");
+  }
+}

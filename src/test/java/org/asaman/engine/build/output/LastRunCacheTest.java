@@ -1,0 +1,103 @@
+package org.asaman.engine.build.output;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.asaman.engine.index.settings.PipSettings;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.host.process.ExecutableSearchPath;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.toolchain.BuildContext;
+import org.asaman.formats.project.FolderListing;
+import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.ProjectRoot;
+import org.asaman.formats.snapshot.FileSnapshot;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class LastRunCacheTest {
+  private static final String SECRET = "made-up-password";
+  private final Map<String, String> variables = new HashMap<>();
+  @TempDir Path cache;
+  @TempDir Path project;
+  private CacheStore store;
+
+  /// Caches a run that reads everything on another thread.
+  @BeforeEach
+  void run() throws Exception {
+    store = CacheStore.open(cache);
+    variables.putAll(Map.of("TOKEN", SECRET, "HOME", project.toString(), "PATH", project + "/bin"));
+    BuildContext host = host();
+    LastRunCache memory = new LastRunCache(host, List.of(), _ -> {});
+    FileSnapshot.acrossThreads(() -> {
+      ParallelTasks.together(() -> {
+        assertThat(host.environment().get("TOKEN")).isEqualTo(SECRET);
+        assertThat(host.environment().getOrDefault("UNSET", "")).isEmpty();
+        assertThat(ExecutableSearchPath.of(host.environment()).find("python3")).isEmpty();
+        assertThat(ProjectFiles.matching(project, "*.lock")).isEmpty();
+        assertThat(ProjectFiles.text(project.resolve("settings"))).isEmpty();
+        assertThat(ProjectRoot.upwards(project)).contains(project);
+        PipSettings _ = new PipSettings(Optional.empty(), host.environment());
+      });
+      memory.watchReads();
+      memory.keep("answer");
+      return memory;
+    });
+    assertThat(answer()).contains("answer");
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  private BuildContext host() {
+    return new BuildContext("asaman", Path.of("uv"), store, variables);
+  }
+
+  private Optional<String> answer() {
+    return new LastRunCache(host(), List.of(), _ -> {}).find(Optional::of);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"TOKEN", "UNSET", "PATH", "PIP_NO_BINARY", "XDG_CONFIG_HOME"})
+  void dependsOnEachVariableThatWasRead(String name) {
+    variables.put(name, "");
+    assertThat(answer()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"bin/python3", "uv.lock", "settings", ".git", ".config/pip/pip.conf"})
+  void dependsOnEachFileThatWasLookedFor(String name) throws IOException {
+    Files.createDirectories(project.resolve(name).getParent());
+    Files.createFile(project.resolve(name));
+    assertThat(answer()).isEmpty();
+  }
+
+  @Test
+  void ignoresOtherVariablesAndFiles() throws IOException {
+    variables.put("GITHUB_RUN_ID", "2");
+    Files.createFile(project.resolve("main.py"));
+    assertThat(answer()).contains("answer");
+  }
+
+  @Test
+  void storesNoValueOfAVariable() throws IOException {
+    assertThat(FolderListing.tree(cache.resolve("ac")))
+        .filteredOn(Files::isRegularFile)
+        .isNotEmpty()
+        .allSatisfy(
+            file -> assertThat(file).content(StandardCharsets.ISO_8859_1).doesNotContain(SECRET));
+  }
+}

@@ -1,0 +1,83 @@
+package org.asaman.engine.build.scheduler;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.engine.service.BuildService;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.testing.Needed;
+import org.asaman.testing.SdistBuilder;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class BuildRunnerTest {
+  @TempDir Path folder;
+
+  @Test
+  void aBugThatOnePackageMeetsStopsNoOther() throws Exception {
+
+    ProgressListener listener =
+        event -> {
+          if (event instanceof ProgressEvent.Waiting waiting && waiting.subject().contains("odd")) {
+            throw new IllegalStateException("a bug");
+          }
+        };
+    List<PackageOutcome> outcomes = build(listener, "odd", "good");
+    assertThat(outcomes.getFirst())
+        .isInstanceOfSatisfying(
+            PackageOutcome.Failed.class,
+            o ->
+                assertThat(((Problem.Located) o.problem()).problem())
+                    .isInstanceOf(Problem.Bug.class));
+    assertThat(outcomes.getLast()).isInstanceOf(PackageOutcome.Wheel.class);
+  }
+
+  @Test
+  void aPackageThatNeedsAllMemoryStopsNoOther() throws Exception {
+
+    ProgressListener listener =
+        event -> {
+          boolean reads = event instanceof ProgressEvent.Waiting one && one.subject().contains("huge");
+          boolean checks =
+              event instanceof ProgressEvent.Phase one
+                  && one.subject().contains("large")
+                  && one.phase().equals("check");
+          if (reads || checks) {
+            throw new OutOfMemoryError("as if");
+          }
+        };
+    List<PackageOutcome> outcomes = build(listener, "huge", "large", "good");
+    assertThat(outcomes.subList(0, 2))
+        .allSatisfy(outcome ->
+            assertThat(outcome)
+                .isInstanceOfSatisfying(
+                    PackageOutcome.Failed.class,
+                    o -> assertThat(ProblemFormatter.oneLine(o.problem())).contains("too large")));
+    assertThat(outcomes.getLast()).isInstanceOf(PackageOutcome.Wheel.class);
+  }
+
+  private List<PackageOutcome> build(ProgressListener listener, String... names) throws Exception {
+    List<String> lines = new ArrayList<>(List.of("--no-index"));
+    for (String name : names) {
+      Path sdist = new SdistBuilder(name, "1.0").write(folder);
+      lines.add(sdist + " --hash=sha256:" + Digest.of(Files.readAllBytes(sdist)).hash());
+    }
+    try (BuildService service =
+        new BuildService(folder.resolve("store"), "asaman", Needed.uv(), System.getenv())) {
+      return service
+          .run(
+              BuildRequest.of(
+                  Files.write(folder.resolve("r.txt"), lines), folder.resolve("wheels")),
+              listener)
+          .outcomes();
+    }
+  }
+}

@@ -1,0 +1,178 @@
+package org.asaman.engine.buildenv.resolver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.engine.index.http.CaCertificates;
+import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.index.settings.IndexRouter;
+import org.asaman.engine.index.auth.Keyring;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.testing.FakeIndex;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class UvRunnerTest {
+  @TempDir Path folder;
+
+  private IndexConfiguration configuration(String... indexes) {
+    return new IndexConfiguration(
+        List.of(indexes).stream().map(URI::create).map(IndexUrl::new).toList(),
+        new CaCertificates(Optional.of(folder.resolve("cert.pem")), Optional.empty()),
+        Optional.of(folder.resolve("client.pem")),
+        Optional.empty(),
+        List.of(),
+        Duration.ofMillis(100),
+        5,
+        /* noIndex= */ false,
+        List.of(),
+        List.of(),
+        IndexRouter.NONE,
+        Keyring.NONE);
+  }
+
+  private Map<String, String> variables(
+      IndexConfiguration configuration, Map<String, String> caller) {
+    return new UvEnvironmentVariables(configuration, caller).variables(folder, folder.resolve("cache"));
+  }
+
+  @Test
+  void uvGetsTheIndexesInTheirOrderAndHowTheyAreReached() throws Exception {
+    Files.writeString(folder.resolve(".netrc"), "default login me password secret");
+    Map<String, String> caller =
+        Map.of(
+            "HOME",
+            folder.toString(),
+            "https_proxy",
+            "http://p:1",
+            "NO_PROXY",
+            "x",
+            "UV_INDEX",
+            "no",
+            "PYTHONPATH",
+            "no");
+
+    Map<String, String> variables =
+        variables(
+            configuration("http://a.invalid/1/", "http://u:p@b.invalid/2/", "http://c.invalid/"),
+            caller);
+
+    assertThat(variables)
+        .containsEntry("UV_INDEX", "http://a.invalid/1/ http://u:p@b.invalid/2/")
+        .containsEntry("UV_DEFAULT_INDEX", "http://c.invalid/")
+        .containsEntry("SSL_CERT_FILE", folder.resolve("cert.pem").toString())
+        .containsEntry("SSL_CLIENT_CERT", folder.resolve("client.pem").toString())
+        .containsEntry("UV_HTTP_TIMEOUT", "1")
+        .containsEntry("https_proxy", "http://p:1")
+        .containsEntry("NO_PROXY", "x")
+        .doesNotContainKeys("PYTHONPATH", "NETRC");
+  }
+
+  @Test
+  void withoutAnIndexNoneIsNamed() {
+    assertThat(variables(configuration(), Map.of()))
+        .doesNotContainKeys("UV_INDEX", "UV_DEFAULT_INDEX", "NETRC");
+    assertThat(UvRunner.isWithoutIndex(configuration())).isTrue();
+  }
+
+  /// uv gives a netrc file's login to every host that asks for one.
+  @Test
+  void theNetrcFilesLoginIsForTheIndexAndNotForWhatItLinksTo() throws Exception {
+    Path netrc = Files.writeString(folder.resolve("n"), "default login me password se%c/r@t");
+    byte[] foo = Files.readAllBytes(LockFixture.wheel(folder.resolve("offered"), "foo", "1.0"));
+    byte[] bar = Files.readAllBytes(LockFixture.wheel(folder.resolve("offered"), "bar", "1.0"));
+    String linked = "bar-1.0-py3-none-any.whl";
+    Map<String, String> caller =
+        Map.of("PATH", System.getenv("PATH"), "NETRC", netrc.toString(), "HOME", folder.toString());
+    try (CacheStore store = CacheStore.open(folder.resolve("store"));
+        FakeIndex stranger = new FakeIndex().requiring("a login");
+        FakeIndex index = new FakeIndex().requiring("Basic bWU6c2UlYy9yQHQ=")) {
+      URI elsewhere = stranger.url("/files/" + linked);
+      index
+          .add("foo", "foo-1.0-py3-none-any.whl", foo, Map.of("core-metadata", false))
+          .add("bar", linked, bar, Map.of("url", elsewhere.toString(), "core-metadata", false));
+      UvRunner uv =
+          new UvRunner(
+              LockFixture.uvBinary(),
+              "test",
+              store,
+              () -> LockFixture.index(index.index().url().toString()),
+              caller);
+      BuildRequirementResolver resolver = LockFixture.resolver(uv, InstantSource.system());
+
+      ResolvedBuildRequirements resolved =
+          resolver.resolve(
+              "x 1.0",
+              LockFixture.requirements("foo"),
+              () -> LockFixture.NEW,
+              LockFixture.NO_LIMITS);
+      assertThat(resolved.pins()).hasSize(1);
+      assertThatThrownBy(() ->
+              resolver.resolve(
+                  "x 1.0",
+                  LockFixture.requirements("bar"),
+                  () -> LockFixture.NEW,
+                  LockFixture.NO_LIMITS))
+          .isInstanceOf(AsamanException.class);
+
+      assertThat(stranger.requests())
+          .isNotEmpty()
+          .allMatch(request -> request.header("authorization").isEmpty());
+      try (Stream<Path> files = Files.walk(store.root())) {
+        assertThat(files.filter(Files::isRegularFile).toList())
+            .noneMatch(file -> holds(file, "se%c/r@t") || holds(file, "se%25c%2Fr%40t"));
+      }
+    }
+  }
+
+  private static boolean holds(Path file, String text) {
+    try {
+      return Files.readString(file, StandardCharsets.ISO_8859_1).contains(text);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Test
+  void saysItsVersion() {
+    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+      UvRunner uv = UvRunner.of(LockFixture.uvBinary(), store, this::configuration, Map.of());
+
+      assertThat(uv.version()).matches("uv \\d+\\.\\d+\\.\\d+ .*");
+    }
+  }
+
+  @Test
+  void aMissingUvIsNamedWithWhatToDo() {
+    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+      AsamanException e =
+          catchThrowableOfType(
+              AsamanException.class,
+              () -> UvRunner.of(Path.of("/no/such/uv"), store, this::configuration, Map.of()));
+
+      assertThat(e.problem())
+          .isInstanceOfSatisfying(
+              Problem.BadTool.class,
+              p -> {
+                assertThat(p.tool()).isEqualTo("/no/such/uv");
+                assertThat(p.hint()).contains(".tools");
+              });
+    }
+  }
+}

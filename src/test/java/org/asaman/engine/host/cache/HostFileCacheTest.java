@@ -1,0 +1,41 @@
+package org.asaman.engine.host.cache;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import org.asaman.formats.digest.Digest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class HostFileCacheTest {
+  @TempDir Path folder;
+
+  @Test
+  void storesAKnownFileAgainIfItIsLostOrHasChanged() throws Exception {
+    Path file = Files.writeString(folder.resolve("demo.tar.gz"), "first");
+    Path link = Files.createSymbolicLink(folder.resolve("link.tar.gz"), file);
+    while (HostFileCache.identity(file).isEmpty()) {
+      Thread.sleep(100); // a new file is never remembered
+    }
+    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+      Digest first = HostFileCache.remembered(store).digest(file);
+      assertThat(store.read(HostFileCache.put(file, store))).asString(UTF_8).isEqualTo("first");
+      assertThat(HostFileCache.put(file, store)).isEqualTo(first);
+
+      Files.delete(store.path(first));
+      assertThat(store.read(HostFileCache.put(file, store))).asString(UTF_8).isEqualTo("first");
+
+      assertThat(HostFileCache.remembered(store).digest(link)).isEqualTo(first);
+      assertThatThrownBy(() -> HostFileCache.put(link, store))
+          .hasMessageContaining("not a regular file");
+
+      FileTime time = Files.getLastModifiedTime(file);
+      Files.setLastModifiedTime(Files.writeString(file, "other"), time);
+      assertThat(store.read(HostFileCache.put(file, store))).asString(UTF_8).isEqualTo("other");
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package org.asaman.engine.index;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.URI;
+import java.util.Optional;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Version;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SdistCandidateTest {
+
+  private static Optional<Version> version(String file, String project) {
+    URI url = URI.create("http://h/" + file);
+    return SdistCandidate.of(DistributionFile.of(url), ProjectName.of(project)).map(SdistCandidate::version);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "six-1.16.0.tar.gz, six, 1.16.0",
+    "Foo_Bar-1.0.zip, foo-bar, 1.0",
+    "foo-bar-1.0.tar.gz, foo-bar, 1.0",
+    "foo-bar-1.0-2.zip, foo-bar, 1.0.post2",
+    "zope.interface-5.0.tar.gz, zope-interface, 5.0",
+    "zope_interface-5.0.tgz, zope-interface, 5.0",
+    "a-b-c-2.0rc1.tar.bz2, a.b_c, 2.0rc1",
+    "backports.foo-2024.1.1.tar.xz, Backports_Foo, 2024.1.1",
+    "foo-1.0+local.1.tar.gz, foo, 1.0+local.1",
+    "foo-1!2.0.tar.gz, foo, 1!2.0",
+    "foo-v1.0.tar.gz, foo, 1.0",
+  })
+  void findsWhereTheVersionStarts(String file, String project, String version) {
+    assertThat(version(file, project)).contains(Version.parse(version));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "foo-bar-1.0.tar.gz, foo", // of foo-bar: 'bar-1.0' is no version
+    "foo-1.0.tar.gz, foo-bar",
+    "foo-1.0-py3-none-any.whl, foo",
+    "foo-1.0.linux-x86_64.tar.gz, foo", // a binary dump of old times
+    "foo-1.0-py2.7.egg, foo",
+    "foo-.tar.gz, foo",
+    "foo--1.0.tar.gz, foo",
+    "foo.tar.gz, foo",
+    "foo-1.0.exe, foo",
+    "foo-1.0.TAR.GZ, foo",
+  })
+  void isEmptyForWhatIsNoSdistOfTheProject(String file, String project) {
+    assertThat(version(file, project)).isEmpty();
+  }
+}

@@ -1,0 +1,62 @@
+package org.asaman.engine.index.registry;
+
+import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.index.LoopbackServer;
+import org.asaman.engine.index.http.HttpProxy;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.airlift.compress.v3.zstd.ZstdInputStream;
+import io.airlift.compress.v3.zstd.ZstdOutputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Map;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.testing.FakeIndex;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class CondaChannelClientTest {
+  private static final String KEY = "\u0081\u00afshards_base_url";
+
+  @ParameterizedTest
+  @ValueSource(strings = {"http://%s/elsewhere/", "http://%s/elsewhere", "/elsewhere/"})
+  void shardsAtAFullAddressGetTheLoginOfTheMirror(String address, @TempDir Path cache)
+      throws IOException {
+    try (FakeIndex mirror = new FakeIndex().requiring(HttpProxy.basic("user:secret"));
+        CacheStore store = CacheStore.open(cache)) {
+      String shards = address.replace("%s", mirror.authority());
+      ByteArrayOutputStream index = new ByteArrayOutputStream();
+      try (OutputStream out = new ZstdOutputStream(index)) {
+        out.write((KEY + "\u00d9" + (char) shards.length() + shards + "rest").getBytes(ISO_8859_1));
+      }
+      mirror.add("any", CondaShardIndex.FILE, index.toByteArray());
+      mirror.page("/elsewhere/abc.msgpack.zst", "text/plain", "a shard");
+      CondaChannelClient channel =
+          new CondaChannelClient(
+              "http://user:secret@" + mirror.authority(),
+              /* isMirror= */ true,
+              IndexConfiguration.of(),
+              Map.of(),
+              store,
+              _ -> {});
+
+      try (LoopbackServer relay = channel.relay()) {
+        URI folder = relay.address().url().resolve("files/");
+        try (InputStream relayed =
+                new ZstdInputStream(folder.resolve(CondaShardIndex.FILE).toURL().openStream());
+            InputStream shard =
+                folder.resolve("relayed-shards/abc.msgpack.zst").toURL().openStream()) {
+          assertThat(new String(relayed.readAllBytes(), ISO_8859_1))
+              .isEqualTo(KEY + "\u00afrelayed-shards/rest");
+          assertThat(shard).hasContent("a shard");
+        }
+      }
+    }
+  }
+}

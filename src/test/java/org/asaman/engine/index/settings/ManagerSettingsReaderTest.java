@@ -1,0 +1,167 @@
+package org.asaman.engine.index.settings;
+
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PipConfiguration;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
+import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.testing.FakeIndex;
+import org.asaman.testing.Needed;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ManagerSettingsReaderTest {
+  private static final ProjectName FOO = ProjectName.of("foo");
+  private static final ProjectName BAR = ProjectName.of("bar");
+  @TempDir Path folder;
+  private final FakeIndex open =
+      new FakeIndex()
+          .add("foo", "foo-9.tar.gz", new byte[1])
+          .add("bar", "bar-1.tar.gz", new byte[1]);
+  private final FakeIndex own =
+      new FakeIndex().add("foo", "foo-1.tar.gz", new byte[1]).requiring("Basic bWU6c2VjcmV0");
+  private final Map<String, String> environment =
+      new HashMap<>(
+          Map.of("PIP_CONFIG_FILE", "/dev/null", "UV_DEFAULT_INDEX", open.index().toString()));
+
+  @AfterEach
+  void close() {
+    open.close();
+    own.close();
+  }
+
+  private IndexClient index(String lock) {
+    IndexOptions options =
+        new IndexOptions(
+            Optional.empty(),
+            List.of(),
+            List.of(),
+            /* noIndex= */ false,
+            List.of(),
+            PackageManagerSettings.indexes(folder.resolve(lock), environment, Map.of(), open::index));
+    return new IndexClient(
+        options,
+        () ->
+            PipConfiguration.of(Optional.empty(), environment, HostFileCache.read())
+                .with(options, open::index),
+        environment);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          uv.lock | pyproject.toml | [tool.uv];sources.Foo = {index = 'my-own'};index = [{name = 'my-own', url = 'http://OWN', explicit = true}]
+          poetry.lock | pyproject.toml | [tool.poetry];dependencies = {bar = '*', foo = [{source = 'my-own'}]};source = [{name = 'my-own', url = 'http://OWN', priority = 'explicit'}]
+          pdm.lock | pyproject.toml | [[tool.pdm.source]];name = 'own';url = 'http://me:${TOKEN}@OWN';include_packages = ['f*']
+          Pipfile.lock | Pipfile | source = [{url = 'OPEN'}, {name = 'own', url = 'http://me:$TOKEN@OWN'}];packages.foo = {index = 'own'}
+          """)
+  void aPinnedPackageComesOnlyFromItsIndex(String lock, String file, String text)
+      throws IOException {
+    Files.writeString(
+        folder.resolve(file),
+        text.replace(';', '\n')
+            .replace("OWN", own.authority() + "/simple")
+            .replace("OPEN", open.index().toString()));
+    environment.put("TOKEN", "secret");
+    for (String prefix : List.of("UV_INDEX", "POETRY_HTTP_BASIC")) {
+      environment.put(prefix + "_MY_OWN_USERNAME", "me");
+      environment.put(prefix + "_MY_OWN_PASSWORD", "secret");
+    }
+    IndexClient index = index(lock);
+
+    assertThat(index.everywhere(FOO))
+        .extracting(DistributionFile::filename)
+        .containsExactly("foo-1.tar.gz");
+    assertThat(index.project(BAR)).isPresent();
+    assertThat(open.requestsFor("/simple/foo/")).isZero();
+    assertThat(open.requests()).allMatch(request -> request.header("Authorization").isEmpty());
+    assertThat(index.places()).contains(own.index() + " for f").doesNotContain("secret");
+  }
+
+  @Test
+  void aMissingLoginEndsTheRun() {
+    environment.put("UV_INDEX", own.index().toString());
+    assertThatThrownBy(() -> index("uv.lock").project(FOO))
+        .isInstanceOf(SetupException.class)
+        .hasMessageContaining("status 401");
+    assertThat(own.requests()).hasSize(1);
+    assertThat(open.requests()).isEmpty();
+  }
+
+  @Test
+  void aBucketMayAnswer403ForAnUnknownProject() {
+    try (FakeIndex bucket =
+        new FakeIndex().failing("/simple/bar/", new FakeIndex.Fault.Status(403, Map.of()))) {
+      environment.put("UV_INDEX", bucket.index().toString());
+      assertThat(index("uv.lock").project(BAR)).isPresent();
+    }
+  }
+
+  @Test
+  void theRealKeyringGivesThePassword() throws Exception {
+    Path tools = folder.resolve("tools");
+    Map<String, String> installing = new HashMap<>(System.getenv());
+    installing.put(
+        "UV_DEFAULT_INDEX", Needed.configuredIndex().indexes().getFirst().url().toString());
+    run(
+        installing,
+        "",
+        Needed.uv().toString(),
+        "pip",
+        "install",
+        "--target",
+        tools.toString(),
+        "keyring==25.6.0",
+        "keyrings.alt==5.0.2");
+    environment.putAll(
+        Map.of(
+            "PATH",
+            tools.resolve("bin").toString(),
+            "PYTHONPATH",
+            tools.toString(),
+            "HOME",
+            folder.toString(),
+            "PYTHON_KEYRING_BACKEND",
+            "keyrings.alt.file.PlaintextKeyring",
+            "UV_INDEX",
+            "http://me@" + own.authority() + "/simple"));
+    run(
+        environment,
+        "secret\n",
+        tools.resolve("bin/keyring").toString(),
+        "set",
+        own.index().toString(),
+        "me");
+
+    assertThat(index("uv.lock").project(FOO).orElseThrow().from()).contains(own.authority());
+    environment.put("VIRTUAL_ENV", tools.toString());
+    assertThatThrownBy(() -> index("uv.lock").project(FOO)).isInstanceOf(SetupException.class);
+  }
+
+  private void run(Map<String, String> variables, String input, String... command)
+      throws Exception {
+    ChildProcess.Ended ended =
+        new ChildProcess(List.of(command), variables, folder, input, Duration.ofMinutes(3)).run();
+    assertThat(ended.exitCode()).as(ended.errors()).isZero();
+  }
+}

@@ -1,0 +1,282 @@
+package org.asaman.engine.lock.file;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.asaman.engine.source.crates.Crate;
+import org.asaman.engine.source.crates.LockedCrates;
+import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.service.request.BuildDepsMode;
+import org.asaman.engine.toolchain.conda.PackagePins;
+import org.asaman.engine.toolchain.conda.PinnedToolchain;
+import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.testing.OtherUser;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class BuildLockReaderTest {
+  private static final LockedInterpreter CPYTHON =
+      new LockedInterpreter("cpython", "3.11.7", "linux-x86_64", /* freeThreaded= */ false);
+
+  @TempDir Path folder;
+
+  private static DistributionFile file(String name, String url) {
+    return new DistributionFile(
+        name,
+        URI.create(url),
+        List.of(new Hash("sha256", "ab".repeat(32)), new Hash("sha512", "cd".repeat(64))),
+        Optional.of(Instant.parse("2024-01-02T03:04:05.678901Z")),
+        OptionalLong.of(12));
+  }
+
+  private static LockedPackage built(String release, String... needs) {
+    Release parsed = Release.parse(release);
+    return new LockedPackage(
+        parsed,
+        Optional.of(
+            file(parsed.name() + "-1.0.tar.gz", "https://h.invalid/" + parsed.name() + ".tar.gz")),
+        /* requested= */ false,
+        Optional.of(
+            new ResolutionCutoff(Instant.parse("2024-01-02T03:04:05Z"), ResolutionCutoff.Reason.INTERPRETER_RELEASE)),
+        new TreeSet<>(Set.of(ProjectName.of("undated"))),
+        "back.end:obj",
+        List.of("."),
+        List.of("b >= 1; python_version > '3'", "\"odd\\ \ttext\u0001"),
+        List.of("c"),
+        List.of(needs).stream().map(Release::parse).toList(),
+        List.of("environment A=\"quoted\"\nand more"),
+        new LockedCrates(
+            List.of(new Crate("itoa", "1.0.1", "ab".repeat(32))),
+            new TreeMap<>(Map.of("rust/Cargo.lock", "version = 4\n\n[[package]]\nname = \"p\"\n"))),
+        PackagePins.NONE,
+        InstallerSettings.NONE);
+  }
+
+  private static LockedRequirement needed(String release, String... binary) {
+    Release parsed = Release.parse(release);
+    return new LockedRequirement(
+        parsed,
+        List.of(
+            file(parsed.name() + "-1.0-py3-none-any.whl", "https://h.invalid/x"),
+            file(parsed.name() + "-1.0.tar.gz", "https://h.invalid/y")),
+        List.of(binary).stream().map(b -> BuildToolWheel.Origin.valueOf(b)).findFirst());
+  }
+
+  private static BuildLock lock(
+      BuildDepsMode buildDeps, List<LockedPackage> packages, List<LockedRequirement> requirements) {
+    return new BuildLock(
+        CPYTHON,
+        buildDeps == BuildDepsMode.SOURCE,
+        new TreeMap<>(packages.stream().collect(Collectors.toMap(LockedPackage::release, p -> p))),
+        new TreeMap<>(
+            requirements.stream().collect(Collectors.toMap(LockedRequirement::release, r -> r))));
+  }
+
+  private static BuildLock seededChain() {
+    return chain(needed("b==1.0", "SEED"));
+  }
+
+  private static BuildLock unseededChain() {
+    return chain(needed("b==1.0"));
+  }
+
+  private static BuildLock chain(LockedRequirement b) {
+    return lock(
+        BuildDepsMode.SOURCE,
+        List.of(
+            built("a==1", "b==1.0", "d==4").withRequested(true),
+            built("b==1.0", "c==1"),
+            built("c==1", "b==1.0")),
+        List.of(b, needed("c==1"), needed("d==4", "ALLOWED")));
+  }
+
+  @Test
+  void aLockThatAStrangerPutBesideTheRequirementsIsRefused() throws IOException {
+    Path requirements = Files.createFile(folder.resolve("r.txt"));
+    assertThat(BuildLockFile.read(requirements)).isEmpty();
+    Path lock = Files.createFile(BuildLockFile.of(requirements));
+    OtherUser.owns(lock);
+    Files.setAttribute(folder, "unix:mode", 01777);
+    assertThatThrownBy(() -> BuildLockFile.read(requirements))
+        .isInstanceOf(AsamanException.class)
+        .hasMessageContaining(lock + ": belongs to ");
+  }
+
+  @Test
+  void whatIsWrittenIsReadAndWrittenAgainTheSame() {
+    BuildLock lock =
+        lock(
+            BuildDepsMode.BINARY,
+            List.of(
+                new LockedPackage(
+                    Release.parse("p==1"),
+                    Optional.of(
+                        file("p-1.tar.gz", folder.resolve("sub/p-1.tar.gz").toUri().toString())),
+                    /* requested= */ true,
+                    Optional.empty(),
+                    new TreeSet<>(),
+                    "x",
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    LockedCrates.NONE,
+                    PackagePins.NONE,
+                    InstallerSettings.NONE)),
+            List.of());
+    String text = BuildLockWriter.text(new MultiTargetLock(List.of(lock)), PackageSelection.DEFAULT, folder);
+
+    assertThat(text).contains("path = \"sub/p-1.tar.gz\"");
+    assertThat(BuildLockReader.read("shown", text, folder).first()).isEqualTo(lock);
+    assertThat(BuildLockWriter.portable(lock)).contains("path = \"p-1.tar.gz\"");
+  }
+
+  @Test
+  void everyTextSurvives() {
+    BuildLock lock = seededChain();
+    String text =
+        BuildLockWriter.text(new MultiTargetLock(List.of(lock)), PackageSelection.DEFAULT, folder)
+            .replace("\\\"odd\\\\ \\ttext\\u0001", "odd");
+
+    BuildLock read = BuildLockReader.read("shown", text, folder).first();
+
+    assertThat(BuildLockWriter.text(new MultiTargetLock(List.of(read)), PackageSelection.DEFAULT, folder))
+        .isEqualTo(text);
+    assertThat(read.packages().firstEntry().getValue().settings())
+        .containsExactly("environment A=\"quoted\"\nand more");
+    assertThat(read.requirements()).isEqualTo(lock.requirements());
+  }
+
+  @Test
+  void whatIsNoRequirementIsRefusedThoughItIsAString() {
+    AsamanException e =
+        catchThrowableOfType(
+            AsamanException.class,
+            () ->
+                BuildLockReader.read(
+                    "shown",
+                    BuildLockWriter.text(
+                        new MultiTargetLock(List.of(seededChain())), PackageSelection.DEFAULT, folder),
+                    folder));
+
+    assertThat(e.problem())
+        .isInstanceOfSatisfying(
+            Problem.BadPlace.class, p -> assertThat(p.what()).startsWith("'requires': '\"odd"));
+  }
+
+  @Test
+  void aSeedIsAWheelForThoseThatItNeedsAndForNoOther() {
+    BuildDependencyGraph graph = new BuildDependencyGraph(seededChain());
+
+    assertThat(graph.cycle()).isEmpty();
+    assertThat(graph.origin(Release.parse("c==1"), Release.parse("b==1.0")))
+        .isEqualTo(BuildToolWheel.Origin.SEED);
+    assertThat(graph.origin(Release.parse("a==1"), Release.parse("b==1")))
+        .isEqualTo(BuildToolWheel.Origin.SOURCE);
+    assertThat(graph.origin(Release.parse("a==1"), Release.parse("d==4")))
+        .isEqualTo(BuildToolWheel.Origin.ALLOWED);
+    assertThat(graph.builtBefore(Release.parse("a==1"))).containsExactly(Release.parse("b==1"));
+    assertThat(new BuildDependencyGraph(unseededChain()).cycle())
+        .containsExactlyInAnyOrder(Release.parse("b==1"), Release.parse("c==1"));
+    assertThat(BuildLockAssembler.unbrokenCycles(unseededChain(), Set.of())).hasSize(1);
+    assertThat(BuildLockAssembler.unbrokenCycles(unseededChain(), Set.of(ProjectName.of("c")))).isEmpty();
+    assertThat(
+            BuildLockAssembler.markSeeds(unseededChain(), Set.of(ProjectName.of("d"), ProjectName.of("b"))))
+        .isEqualTo(seededChain());
+  }
+
+  @Test
+  void aLongChainIsNoTroubleAndALongCycleIsNamed() {
+    List<LockedPackage> packages = new ArrayList<>();
+    List<LockedRequirement> requirements = new ArrayList<>();
+    int length = 2000;
+    for (int i = 0; i < length; i++) {
+      packages.add(
+          i + 1 < length
+              ? built("p" + i + "==1", "p" + (i + 1) + "==1").withRequested(i == 0)
+              : built("p" + i + "==1"));
+      requirements.add(needed("p" + i + "==1"));
+    }
+    BuildLock line = lock(BuildDepsMode.SOURCE, packages, requirements);
+    assertThat(new BuildDependencyGraph(line).cycle()).isEmpty();
+    assertThat(DependencyGraphFormat.TEXT.print(line)).startsWith("p0 1 (requested)\n  p1 1\n");
+    packages.set(length - 1, built("p" + (length - 1) + "==1", "p0==1"));
+    assertThat(new BuildDependencyGraph(lock(BuildDepsMode.SOURCE, packages, requirements)).cycle())
+        .hasSize(length);
+  }
+
+  @Test
+  void theSameLockIsNotWrittenAgain() throws Exception {
+    Path file = folder.resolve("x.build.toml");
+
+    assertThat(BuildLockFile.write(new MultiTargetLock(List.of(seededChain())), PackageSelection.DEFAULT, file))
+        .isTrue();
+    assertThat(BuildLockFile.write(new MultiTargetLock(List.of(seededChain())), PackageSelection.DEFAULT, file))
+        .isFalse();
+    try (var files = Files.list(folder)) {
+      assertThat(files).containsExactly(file);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "a/requirements.txt, a/requirements.build.toml",
+    "requirements, requirements.build.toml",
+    "requirements.in, requirements.in.build.toml",
+    "../r.in.txt, ../r.in.build.toml",
+    "uv.lock, uv.lock.build.toml",
+    "pylock.toml, pylock.toml.build.toml",
+  })
+  void noTwoInputsShareALock(Path input, Path lock) {
+    assertThat(BuildLockFile.of(input)).isEqualTo(lock);
+    assertThat(lock.toString()).doesNotMatch("pylock\\.[^.]+\\.toml");
+  }
+
+  @Test
+  void aToolchainIsReadBackAndChecked() {
+    String rest = "-0.conda 5 sha256:" + "ab".repeat(32);
+    var toolchain =
+        Optional.of(
+            PinnedToolchain.parse(
+                "gcc=14.2",
+                List.of(
+                    "linux-64/gxx_impl_linux-64-14.2.0" + rest,
+                    "noarch/sysroot_linux-64-2.28" + rest)));
+    BuildLock plain = lock(BuildDepsMode.BINARY, List.of(), List.of());
+    String text = BuildLockWriter.portable(plain.with(toolchain));
+    assertThat(BuildLockReader.read("lock", text, folder).first().toolchain()).isEqualTo(toolchain);
+    assertThat(BuildLockWriter.portable(plain)).doesNotContain("toolchain");
+    assertThatThrownBy(
+            () -> BuildLockReader.read("lock", text.replace("noarch/", "noarch/../../other/"), folder))
+        .isInstanceOf(AsamanException.class)
+        .hasMessageContaining("PLATFORM/FILE");
+    assertThatThrownBy(() -> BuildLockReader.read("lock", text.replace("14.2.0", "14.20.0"), folder))
+        .isInstanceOf(AsamanException.class)
+        .hasMessageContaining("no package for gcc 14.2");
+  }
+}

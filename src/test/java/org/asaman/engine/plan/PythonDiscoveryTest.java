@@ -1,0 +1,35 @@
+package org.asaman.engine.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.host.cache.HostFileCache;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class PythonDiscoveryTest {
+  @ParameterizedTest
+  @CsvSource({
+    "HOME, .local/share/uv/python/cpython-3.11.7-linux-x86_64-gnu",
+    "XDG_DATA_HOME, uv/python/cpython-3.11.7-linux-x86_64-gnu",
+    "UV_PYTHON_INSTALL_DIR, cpython-3.11.7-linux-x86_64-gnu",
+    "RUNNER_TOOL_CACHE, Python/3.11.7/x64",
+    "AGENT_TOOLSDIRECTORY, Python/3.11.7/arm64"
+  })
+  void findsThePythonsOfUvAndGitHub(String variable, String place, @TempDir Path folder)
+      throws IOException {
+    Path python = Interpreter.probe("python3", System.getenv()).binary();
+    Files.createSymbolicLink(
+        Files.createDirectories(folder.resolve(place).resolve("bin")).resolve("python3"), python);
+    Map<String, String> environment = Map.of("PATH", "/nowhere", variable, folder.toString());
+    assertThat(new PythonDiscovery(environment, HostFileCache.read(), Optional.empty()).find())
+        .map(Interpreter::binary)
+        .containsExactly(python);
+  }
+}

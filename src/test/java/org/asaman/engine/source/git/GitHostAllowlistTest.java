@@ -1,0 +1,22 @@
+package org.asaman.engine.source.git;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class GitHostAllowlistTest {
+  @ParameterizedTest
+  @CsvSource({
+    "ssh://git@own/a/b.git, ../c.git, ssh://git@own/a/c.git",
+    "ssh://git@own/a/b.git, git@own:a/c.git, git@own:a/c.git",
+    "https://own/a/b, https://own:x@other/a/c,",
+    "https://own/a/b, file:///a,"
+  })
+  void aSubmoduleOfADependencyStaysOnItsServer(String parent, String url, String followed) {
+    Optional<GitRemote> found =
+        GitHostAllowlist.includingParentServer().submodule(GitRemote.fromUser(parent), url);
+    assertThat(found.map(GitRemote::address)).isEqualTo(Optional.ofNullable(followed));
+  }
+}

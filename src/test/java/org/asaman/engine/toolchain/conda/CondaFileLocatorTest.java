@@ -1,0 +1,36 @@
+package org.asaman.engine.toolchain.conda;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.asaman.engine.execution.action.MerkleTreeBuilder;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.formats.digest.Digest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class CondaFileLocatorTest {
+  @Test
+  void everyFileOfADamagedPackageAsksForAnotherRun(@TempDir Path cache) throws IOException {
+    try (CacheStore store = CacheStore.open(cache)) {
+      Path folder = store.temporaryFolder("package");
+      MerkleTreeBuilder tree = new MerkleTreeBuilder();
+      List<String> names = List.of("damaged", "sound");
+      for (String name : names) {
+        Files.writeString(folder.resolve(name), "sound");
+        tree.file(name, Digest.ofUtf8(name));
+      }
+      CondaFileLocator files = new CondaFileLocator(store);
+      files.add(tree.store(store), folder, /* hashed= */ false);
+      assertThat(files.text(Digest.ofUtf8("sound"))).isEqualTo("sound");
+      for (String name : names) {
+        assertThatThrownBy(() -> files.text(Digest.ofUtf8(name)))
+            .hasMessageContaining("was changed in the cache");
+      }
+    }
+  }
+}

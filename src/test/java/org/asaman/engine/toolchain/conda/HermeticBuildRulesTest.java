@@ -1,0 +1,131 @@
+package org.asaman.engine.toolchain.conda;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.PackageSettings;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.resource.Resource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class HermeticBuildRulesTest {
+  @TempDir Path folder;
+
+  private PackageConfig settings(HermeticBuildRules rules, String text, String own) throws IOException {
+    Release release = Release.parse(text);
+    Files.writeString(folder.resolve("asaman.toml"), "[packages." + release.name() + "]\n" + own);
+    return rules
+        .defaults(Platform.BUILDER)
+        .under(
+            FileOwnership.settings(folder.resolve("r.txt")).of(release.name(), release.version()),
+            InstallerSettings.NONE,
+            release);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"defaults.toml, 9bad719e8d6a7d96", "defaults-3.toml, b3da51b4e194ad3a"})
+  void theDefaultsOfARevisionNeverChange(String file, String hash) throws IOException {
+    String values = Resource.text("engine/toolchain/" + file).replaceAll("(?m)^(#.*|)\n", "");
+    assertThat(Digest.ofUtf8(values).hash())
+        .as("users' locks rely on these; add a revision")
+        .startsWith(hash);
+    assertThat(settings(HermeticBuildRules.FIRST, "pyodbc==5", "").facts()).isEmpty();
+  }
+
+  @Test
+  void theSettingsOfTheUserWin() throws IOException {
+    assertThat(settings(HermeticBuildRules.SECOND, "pyodbc==5", "").facts())
+        .containsExactly("system-libraries [\"libodbc\"]");
+    assertThat(
+            settings(HermeticBuildRules.SECOND, "pyodbc==5", "system-libraries = []")
+                .get(PackageSettings.SYSTEM_LIBRARIES))
+        .contains(List.of());
+    assertThat(settings(HermeticBuildRules.SECOND, "rtree==1", "include = {}\nlibraries = []").facts())
+        .containsExactly("libraries []");
+    assertThat(settings(HermeticBuildRules.SECOND, "lxml==6", "libraries = ['libxml2=2.15']").libraries())
+        .contains(List.of("libxslt", "libxml2=2.15"));
+  }
+
+  @Test
+  void theThirdRulesAddToTheSecond() throws IOException {
+    assertThat(settings(HermeticBuildRules.THIRD, "pillow==13", "").libraries().orElseThrow())
+        .contains("libavif", "zlib-ng");
+    assertThat(settings(HermeticBuildRules.SECOND, "pillow==13", "").libraries().orElseThrow())
+        .doesNotContain("zlib-ng");
+    assertThat(settings(HermeticBuildRules.THIRD, "pyarrow==25.0.1+own", "").libraries().orElseThrow())
+        .contains("libarrow==25.0.1", "libparquet==25.0.1");
+  }
+
+  @Test
+  void numpyGetsTheWideBlasOnlyWithTheOptionsThatUseIt() throws IOException {
+    assertThat(settings(HermeticBuildRules.THIRD, "numpy==2.6", "").libraries())
+        .contains(List.of("openblas-ilp64", "!openblas"));
+    assertThat(
+            settings(HermeticBuildRules.THIRD, "numpy==2.6", "config-settings.setup-args = '-Da=b'")
+                .facts())
+        .containsExactly("config-settings setup-args = [\"-Da=b\"]");
+    assertThat(
+            HermeticBuildRules.THIRD
+                .defaults(Platform.LINUX_AARCH64)
+                .of(Release.parse("numpy==2.6"))
+                .facts())
+        .isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          numpy==2.6 | ["openblas=0.3"]
+          numpy==2.6 | ["!openblas-ilp64"]
+          pillow==13 | ["!zlib-ng"]
+          pillow==13 | []
+          """)
+  void theOptionsForALibraryGoWithThatLibrary(String release, String libraries) throws IOException {
+    assertThat(settings(HermeticBuildRules.THIRD, release, "libraries = " + libraries).facts())
+        .isEqualTo(settings(HermeticBuildRules.SECOND, release, "libraries = " + libraries).facts());
+  }
+
+  @Test
+  void olderRulesAddNoVariable() {
+    assertThat(HermeticBuildRules.SECOND.variables(Platform.LINUX_AARCH64)).isEmpty();
+    assertThat(HermeticBuildRules.THIRD.variables(Platform.LINUX_X86_64))
+        .containsOnlyKeys("CARGO_TERM_PROGRESS_WHEN", "CARGO_TERM_PROGRESS_WIDTH");
+  }
+
+  @Test
+  void adviceNamesTheFileOfTheUser() throws IOException {
+    assertThat(settings(HermeticBuildRules.SECOND, "lxml==6", "").file().advice("lxml", "a = 1"))
+        .contains("asaman.toml, merged with")
+        .endsWith("\n  [packages.lxml]\n  a = 1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "include = { '../etc' = 'a' }",
+        "include = { a = '/b' }",
+        "build-tag = 'a1'",
+        "build-tag = '1-2'",
+        "imports = ['a; b']",
+        "system-libraries = ['/lib']"
+      })
+  void refusesAWrongSettingWithItsPlace(String line) {
+    assertThatThrownBy(() -> settings(HermeticBuildRules.SECOND, "a==1", line))
+        .hasMessageContaining("asaman.toml:2");
+  }
+}

@@ -1,0 +1,72 @@
+package org.asaman.engine.toolchain.conda;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import org.asaman.engine.execution.action.MerkleTreeStore;
+import org.asaman.engine.execution.action.MerkleTreeBuilder;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.formats.digest.Digest;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class LibraryVersionCheckTest {
+  @TempDir Path folder;
+
+  /// The root has libdb 2, which requires libdb-core 2, and one more package.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          db-1          | lib/libdb.so.2     | ''        | db 1 brings its own lib/libdb.so.2
+          old-1         | lib/libdb.a        | ''        | old 1 brings its own lib/libdb.a
+          old-1         | lib64/libdb.so     | ''        | old 1 brings its own lib64/libdb.so
+          old-1         | include/db/db.h    | ''        | old 1 brings its own include/db/db.h
+          old-1         | bin/db-config      | ''        | old 1 brings its own bin/db-config
+          old-1         | x86_64-conda-linux-gnu/sysroot/usr/include/db/db.h | '' | old 1 brings its own
+          libdb-core-1  | lib/libcore.so     | ''        | libdb-core 1 does not meet libdb=2
+          libdb-devel-1 | include/more.h     | libdb 1 0 | libdb-devel 1 does not meet libdb=2
+          libdb-devel-2 | lib/libdb.so       | libdb 2 0 | ''
+          libdb1-1      | lib/libdb.so.1     | ''        | ''
+          user-1        | lib/libuser.so     | libdb >=1 | ''
+          sysroot_linux-64-1 | x86_64-conda-linux-gnu/sysroot/usr/include/db/db.h | '' | ''
+          """)
+  void judgesTheFilesOfTheRoot(String release, String file, String dependency, String violation)
+      throws IOException {
+    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+      SequencedMap<CondaPackage, Digest> trees = new LinkedHashMap<>();
+      trees.put(
+          pin("libdb-2"),
+          tree(store, "libdb-core 2 0", "lib/libdb.so.2", "include/db/db.h", "bin/db-config"));
+      trees.put(pin(release), tree(store, dependency, file));
+      LibraryVersionCheck root =
+          new LibraryVersionCheck(
+              new MerkleTreeStore(store),
+              new CondaFileLocator(store),
+              ToolchainSpec.DEFAULT,
+              trees,
+              (pin, bound) -> bound.equals(pin.subject().replace(' ', '=')));
+      assertThat(root.violations(CondaRequirement.Kind.NAMED.of("libdb=2")))
+          .hasSize(violation.isEmpty() ? 0 : 1)
+          .allMatch(text -> text.startsWith(violation));
+    }
+  }
+
+  private static CondaPackage pin(String release) {
+    return new CondaPackage("linux-64/" + release + "-0.conda", Digest.ofUtf8(release));
+  }
+
+  private static Digest tree(CacheStore store, String dependency, String... files) {
+    MerkleTreeBuilder tree = new MerkleTreeBuilder();
+    tree.file("info/index.json", store.putText("{\"depends\": [\"" + dependency + "\"]}"));
+    for (String file : files) {
+      tree.file(file, store.putText(file + dependency));
+    }
+    return tree.store(store);
+  }
+}

@@ -1,0 +1,39 @@
+package org.asaman.engine.toolchain.conda;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class UnpackedSizeLimiterTest {
+  private static final CondaPackage ONE =
+      CondaPackage.parse("noarch/a-1-0.conda 1 sha256:" + "0".repeat(64));
+
+  @TempDir Path folder;
+
+  private void fill(long bytes) throws IOException {
+    try (RandomAccessFile file = new RandomAccessFile(folder.resolve("sparse").toFile(), "rw")) {
+      file.setLength(bytes);
+    }
+  }
+
+  @Test
+  void refusesOnePackageThatIsTooLarge() throws IOException {
+    fill((2L << 30) + 1);
+    assertThatThrownBy(() -> new UnpackedSizeLimiter().check(ONE, folder))
+        .hasMessageStartingWith("a-1-0.conda: unpacks to too much");
+  }
+
+  @Test
+  void refusesPackagesThatAreTooLargeTogether() throws IOException {
+    fill(2_000_000_000L);
+    UnpackedSizeLimiter size = new UnpackedSizeLimiter();
+    for (int i = 0; i < 4; i++) {
+      size.add(ONE, folder);
+    }
+    assertThatThrownBy(() -> size.add(ONE, folder)).hasMessageContaining("a toolchain 8 GiB");
+  }
+}

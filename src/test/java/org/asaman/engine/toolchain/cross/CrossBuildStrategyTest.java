@@ -1,0 +1,101 @@
+package org.asaman.engine.toolchain.cross;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.formats.wheel.WheelName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class CrossBuildStrategyTest {
+  private static final PlatformBuildStrategy ARM = PlatformBuildStrategy.of(Platform.LINUX_AARCH64);
+  private static final Map<String, String> FILES =
+      Map.of(
+          "x86", elf(62),
+          "i386", elf(3),
+          "arm", elf(183),
+          "ppc", elf(21),
+          "static-x86", "!<arch>\n" + member("odd") + member(elf(62)),
+          "static-arm", "!<arch>\n" + member("odd") + member(elf(183)),
+          "cut", "!<arch>\n" + member("x".repeat(99)).substring(0, 70));
+
+  @TempDir Path folder;
+
+  private static String elf(int machine) {
+    return "\177ELF" + "\0".repeat(14) + (char) machine + "\0rest";
+  }
+
+  private static String member(String content) {
+    return "%-48s%-10d`\n%s%s"
+        .formatted("name", content.length(), content, "\n".repeat(content.length() % 2));
+  }
+
+  /// A file with a star comes from the sdist.
+  @ParameterizedTest
+  @CsvSource({
+    "linux_aarch64, arm static-arm cut, ''",
+    "linux_aarch64, arm x86, x86 is x86 code",
+    "linux_aarch64, arm i386, i386 is x86 code",
+    "linux_aarch64, arm static-x86, static-x86 is x86 code",
+    "linux_aarch64, *arm *x86, ''",
+    "linux_aarch64, *x86 *ppc, x86 is x86 code",
+    "any, *x86, ''",
+    "any, x86, x86 is x86 code",
+    "manylinux_2_17_x86_64, arm, its wheel has the tag manylinux_2_17_x86_64"
+  })
+  void aWheelForArmHasNoNewCodeForTheBuilder(String platform, String files, String fault)
+      throws IOException {
+    String name = "a-1-py3-none-" + platform + ".whl";
+    List<String> copied = new ArrayList<>();
+    try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(folder.resolve(name)))) {
+      for (String word : files.split(" ", -1)) {
+        String file = word.replace("*", "");
+        zip.putNextEntry(new ZipEntry(file));
+        zip.write(FILES.get(file).getBytes(ISO_8859_1));
+        if (word.startsWith("*")) {
+          copied.add(file);
+        }
+      }
+    }
+    assertThat(ARM.fault(WheelName.parse(name), folder.resolve(name), copied).orElse(""))
+        .isEqualTo(fault);
+  }
+
+  @Test
+  void onlyAPureWheelCanBeATool() {
+    assertThat(ARM.faultAsTool(WheelName.parse("a-1-py3-none-any.whl"))).isEmpty();
+    assertThat(ARM.faultAsTool(WheelName.parse("a-1-cp311-abi3-linux_aarch64.whl"))).isPresent();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          gxx_impl_linux-64 14.2.* | true  | [gxx_impl_linux-aarch64 >=14.2,14.*, gcc_impl_linux-64 14.2.*] | []
+          gfortran_impl_linux-64   | false | [gfortran_impl_linux-aarch64] | [libgfortran5]
+          python 3.11.*            | true  | [python 3.11.*] | [python 3.11.*]
+          make                     | true  | [make]          | []
+          zlib                     | true  | []              | [zlib]
+          cmake <4                 | false | [cmake <4]      | []
+          libffi >=3.5             | false | []              | [libffi >=3.5]
+          """)
+  void programsAreTheBuildersAndLibrariesTheTargets(
+      String requirement, boolean isTool, String ofBuilder, String ofTarget) {
+    assertThat(ARM.requirements(Platform.BUILDER, requirement, isTool).toList())
+        .hasToString(ofBuilder);
+    assertThat(ARM.requirements(Platform.LINUX_AARCH64, requirement, isTool).toList())
+        .hasToString(ofTarget);
+  }
+}

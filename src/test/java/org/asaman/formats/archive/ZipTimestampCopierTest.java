@@ -1,0 +1,65 @@
+package org.asaman.formats.archive;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.LocalDateTime;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ZipTimestampCopierTest {
+  @TempDir Path folder;
+
+  private Path zip(String name, long time, String... members) throws IOException {
+    Path file = folder.resolve(name);
+    CanonicalZipWriter.write(
+        file,
+        List.of(members).stream()
+            .map(member ->
+                new CanonicalZipWriter.Item(member, CanonicalZipWriter.Content.of(member.getBytes(UTF_8))))
+            .toList(),
+        time);
+    return file;
+  }
+
+  @Test
+  void givesEachMemberTheOthersTimeAndChangesNothingElse() throws IOException {
+    Path early = zip("early.zip", 1_600_000_000, "a", "b/ü");
+    Path late = zip("late.zip", 1_700_000_000, "a", "b/ü");
+    Path target = folder.resolve("target.zip");
+    ZipTimestampCopier.copy(late, early, target);
+    assertThat(Files.mismatch(target, early)).isEqualTo(-1);
+  }
+
+  @Test
+  void writesAlsoWhereTheArchiveIsReadOnly() throws IOException {
+    Path early = zip("early.zip", 1_600_000_000, "a");
+    Path late = zip("late.zip", 1_700_000_000, "a");
+    Files.setPosixFilePermissions(late, PosixFilePermissions.fromString("r--r--r--"));
+    Path target = folder.resolve("target.zip");
+    ZipTimestampCopier.copy(late, early, target);
+    assertThat(Files.mismatch(target, early)).isEqualTo(-1);
+    // Root writes everywhere: the mode tells what another user could do.
+    assertThat(Files.getPosixFilePermissions(target)).contains(PosixFilePermission.OWNER_WRITE);
+  }
+
+  @Test
+  void aMemberThatTheOtherLacksKeepsItsTime() throws IOException {
+    Path early = zip("early.zip", 1_600_000_000, "a");
+    Path late = zip("late.zip", 1_700_000_000, "a", "b");
+    Path target = folder.resolve("target.zip");
+    ZipTimestampCopier.copy(late, early, target);
+    try (ZipArchive archive = ZipArchive.open(target, ArchiveLimits.DEFAULT)) {
+      assertThat(archive.members().stream().map(ZipMember::modified))
+          .containsExactly(
+              LocalDateTime.of(2020, 9, 13, 12, 26, 40),
+              LocalDateTime.of(2023, 11, 14, 22, 13, 20));
+    }
+  }
+}
