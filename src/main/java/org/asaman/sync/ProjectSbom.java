@@ -52,8 +52,8 @@ public record ProjectSbom(
     List<PlannedWheel> wheels = new ArrayList<>();
     for (SyncTarget target : targets) {
       Predicate<RequirementLine> isInstalled =
-          part.keeps(
-              part.lines(
+          part.toPredicate(
+              part.selectRequirements(
                   plan.project().input(),
                   plan.request().build().packages().selection(),
                   target.markers()));

@@ -108,7 +108,7 @@ public record Sync(
         WheelHasher hasher = new WheelHasher()) {
       // Read the settings again, as another sync may have changed them while this one waited.
       SyncLog log = new SyncLog(memory, listener, changes, quiet);
-      return FileSnapshot.acrossThreads(() -> sync(ProjectLayout.of(layout.input()), hasher, log));
+      return FileSnapshot.runWithChildThreads(() -> sync(ProjectLayout.of(layout.input()), hasher, log));
     }
   }
 

@@ -132,7 +132,7 @@ enum Reader {
 
   private static void input(String name, byte[] data) throws IOException {
     DependencyFileReader reader =
-        new DependencyFileReader(Map.of(), () -> Map.of("python_version", "3.11"), DependencySelection.TO_BUILD);
+        new DependencyFileReader(Map.of(), () -> Map.of("python_version", "3.11"), DependencySelection.BUILD_DEFAULTS);
     var _ = reader.read(write(name, data), new ArrayList<>());
   }
 }

@@ -154,7 +154,7 @@ public final class Program implements CurrentProgram {
       if (exitCode <= ExitCode.FAILED) {
         exitCode =
             Math.max(
-                exitCode, FileSnapshot.during(() -> execute(new ArrayList<>(line), generates)));
+                exitCode, FileSnapshot.run(() -> execute(new ArrayList<>(line), generates)));
       }
     }
     return exitCode;

@@ -68,7 +68,7 @@ final class FindLinksReader {
   }
 
   static List<DistributionFile> folder(Path folder) {
-    return ExceptionTranslator.read(folder, () -> FolderListing.entries(folder)).stream()
+    return ExceptionTranslator.read(folder, () -> FolderListing.list(folder)).stream()
         .filter(FileSnapshot::isRegularFile)
         .map(file -> DistributionFile.of(file.toUri()))
         .toList();

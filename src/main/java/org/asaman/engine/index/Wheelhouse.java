@@ -256,7 +256,7 @@ public final class Wheelhouse {
             case Problem.NotFound _ -> Miss.ABSENT;
             case Problem.HashMismatch _ ->
                 new Miss(
-                    Reason.OTHER_HASH, LfsPointer.is(target) ? "it has a pointer of Git LFS" : "");
+                    Reason.OTHER_HASH, LfsPointer.isPointer(target) ? "it has a pointer of Git LFS" : "");
             case Problem.IndexFailed _ when download.isTooLong() -> Miss.OTHER_HASH;
             // Storage buckets answer so where there is no such file.
             case Problem.IndexFailed _ when download.status() == 403 ->

@@ -278,8 +278,8 @@ public record BuildPlanner(BuildContext host, InputFileCache files, TargetSystem
       // A setting may be for the project itself, or for another group or platform.
       Set<ProjectName> others =
           Stream.concat(
-                  LocalProjects.name(file.resolveSibling("")).stream(),
-                  files.parsed(file).all().stream().flatMap(line -> line.project().stream()))
+                  LocalProjects.readName(file.resolveSibling("")).stream(),
+                  files.parsed(file).allEntries().stream().flatMap(line -> line.project().stream()))
               .filter(name -> !locked.contains(name))
               .collect(Collectors.toSet());
       Stream.concat(
@@ -365,7 +365,7 @@ public record BuildPlanner(BuildContext host, InputFileCache files, TargetSystem
 
   private BuildPlan forCondaClient(BuildRequest request) {
     TargetSystem here = systems.forCondaClient(request);
-    List<DependencyFileReader.Parsed> parsed = request.requirements().stream().map(files::parsed).toList();
+    List<DependencyFileReader.ParsedFile> parsed = request.requirements().stream().map(files::parsed).toList();
     files.requireSound(request);
     IndexOptions index =
         index(
@@ -438,7 +438,7 @@ public record BuildPlanner(BuildContext host, InputFileCache files, TargetSystem
     if (plan.request().packages().synced()) {
       return; // `asaman sync` names them when the choice is made
     }
-    inputs.forEach(input -> input.omissions().notes(input.path()).forEach(listener::note));
+    inputs.forEach(input -> input.omissions().notesForBuild(input.path()).forEach(listener::note));
     plan.request().packages().onlyBinary().stream()
         .filter(name ->
             inputs.stream().allMatch(input -> input.installer().line(name.name()).isEmpty()))

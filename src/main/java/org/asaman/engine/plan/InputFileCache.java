@@ -43,7 +43,7 @@ import org.asaman.formats.snapshot.FileSnapshot;
 /// The requirements files, locks and settings of one run. Each is parsed once, however many plans
 /// use it.
 public final class InputFileCache {
-  private final OnceMap<Path, DependencyFileReader.Parsed> parsed = new OnceMap<>();
+  private final OnceMap<Path, DependencyFileReader.ParsedFile> parsed = new OnceMap<>();
   private final OnceMap<Path, Config> settings = new OnceMap<>();
   private final OnceMap<Path, BuildLock> bundles = new OnceMap<>();
   private final Map<Path, Lock> locks = new ConcurrentHashMap<>();
@@ -142,7 +142,7 @@ public final class InputFileCache {
     AsamanException.throwIfAny(problems);
   }
 
-  public DependencyFileReader.Parsed parsed(Path file) {
+  public DependencyFileReader.ParsedFile parsed(Path file) {
     return parsed.get(file, () -> new DependencyFileReader(environment, Map::of, selection).parse(file));
   }
 
@@ -152,15 +152,15 @@ public final class InputFileCache {
   public void open(Path file, Path root, Config config) {
     Config _ = settings.get(file, () -> config);
     DependencyFileReader reader = new DependencyFileReader(environment, Map::of, selection);
-    DependencyFileReader.Parsed _ =
+    DependencyFileReader.ParsedFile _ =
         parsed.get(
             file,
             () -> {
-              DependencyFileReader.Parsed read = reader.parse(file, root);
+              DependencyFileReader.ParsedFile read = reader.parse(file, root);
               boolean sound =
                   read.lock().isPresent()
                       || (read.problems().isEmpty()
-                          && read.all().stream()
+                          && read.allEntries().stream()
                               .noneMatch(line ->
                                   line.target() instanceof RequirementTarget.ArchivePath archive
                                       && Files.notExists(archive.path())));
@@ -189,13 +189,13 @@ public final class InputFileCache {
     List<RequirementsInput> inputs = new ArrayList<>();
     for (Path path : paths) {
       try {
-        DependencyFileReader.Input input = reader.select(parsed(path), problems);
+        DependencyFileReader.SelectionResult input = reader.selectWithOmissions(parsed(path), problems);
         RequirementsFile file = input.file();
         List<RequirementLine> lines =
             file.applying(markers).stream()
                 .filter(line -> !(line.target() instanceof RequirementTarget.OwnProject))
                 .toList();
-        if (!selection.installed()) {
+        if (!selection.forInstall()) {
           problems.addAll(unbuildable(path, lines, !noHash || file.options().requireHashes()));
         }
         // The build reads these archives later, on other threads.
@@ -206,10 +206,10 @@ public final class InputFileCache {
         });
         Config config = settings(path);
         InstallerConfig installer =
-            selection.installed()
+            selection.forInstall()
                 ? InstallerConfig.NONE
                 : new InstallerConfigReader(path, lines, environment, markers)
-                    .read(config, file.optionLines(), input.elsewhere());
+                    .read(config, file.optionLines(), input.nonIndexPackages());
         inputs.add(new RequirementsInput(path, file, lines, config, input.omissions(), installer));
       } catch (AsamanException e) {
         problems.add(e.problem());
@@ -249,7 +249,7 @@ public final class InputFileCache {
     }
     lines.forEach(line -> line.unbuildable(hashesRequired && !all).ifPresent(problems::add));
     // Groups, extras and members that exclude each other may need different versions.
-    if (!lock || !(selection.isOpen() || parsed(path).hasConflicts())) {
+    if (!lock || !(selection.hasAllGroupsOrExtras() || parsed(path).hasConflicts())) {
       problems.addAll(twice(lines));
     } else {
       problems.addAll(fromTwoIndexes(lines));

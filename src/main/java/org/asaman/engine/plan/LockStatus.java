@@ -204,7 +204,7 @@ public record LockStatus(
       boolean replaced = ofBuilt.contains(entry) && has(Reason.PACKAGES);
       if (!used.contains(entry.release()) && !replaced) {
         boolean ofInput =
-            input.omissions().has(entry.release())
+            input.omissions().isOmittedByGroupOrExtra(entry.release())
                 || input.lines().stream().anyMatch(entry::isAbout);
         add(
             ofInput ? Reason.UNSELECTED : Reason.PACKAGES,

@@ -52,7 +52,7 @@ public record OutputFolderGuard(Path output, List<RequirementLine> lines) {
                 index.findLinks().stream().filter(link -> !holds(link)),
                 inside.stream()
                     .flatMap(place -> IndexOptions.folder(place).stream())
-                    .flatMap(folder -> ProjectFiles.matching(folder, "*").stream())
+                    .flatMap(folder -> ProjectFiles.glob(folder, "*").stream())
                     .filter(file -> pinning(file).isPresent())
                     .map(Path::toUri))
             .distinct()

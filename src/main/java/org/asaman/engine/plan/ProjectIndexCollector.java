@@ -33,7 +33,7 @@ final class ProjectIndexCollector {
     }
     DefaultIndex publicIndex = new DefaultIndex(host.uv(), host.files());
     List<Path> files = new ArrayList<>();
-    request.requirements().stream().map(DependencyFileReader::withUsualName).forEach(files::add);
+    request.requirements().stream().map(DependencyFileReader::withStandardLockName).forEach(files::add);
     request.projects().forEach(folder -> files.add(folder.resolve("pyproject.toml")));
     if (files.isEmpty()) {
       files.add(Path.of("pyproject.toml"));

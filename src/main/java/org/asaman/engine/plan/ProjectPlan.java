@@ -41,6 +41,6 @@ public record ProjectPlan(
   }
 
   public InstallerSettings currentSettings() {
-    return installer.of(LocalProjects.name(folder).orElse(SourcePackage.FOLDER.name()));
+    return installer.of(LocalProjects.readName(folder).orElse(SourcePackage.FOLDER.name()));
   }
 }

@@ -143,7 +143,7 @@ public final class BuildService implements AutoCloseable {
   /// `asaman build`: builds all that is requested, and writes the wheels and their records to the
   /// output folder.
   public BuildResult run(BuildRequest request, ProgressListener listener) throws InterruptedException {
-    return FileSnapshot.acrossThreads(() -> run(planner(request, once(listener)), request));
+    return FileSnapshot.runWithChildThreads(() -> run(planner(request, once(listener)), request));
   }
 
   private BuildResult run(BuildPlanner planner, BuildRequest request) throws InterruptedException {

@@ -13,46 +13,47 @@ import org.asaman.formats.toml.TomlTableReader;
 
 /// A dependency of a project or of a locked package, as Poetry or PDM declares it.
 ///
-/// @param place the table that declares it
-/// @param applies whether it counts in a marker environment
-/// @param optional whether only an extra needs it
+/// @param table the TOML table that declares the dependency, for error locations
+/// @param condition tests if the dependency applies in a marker environment
+/// @param optional true if only an extra needs the dependency
 record DependencyEdge(
-    TomlTableReader place,
+    TomlTableReader table,
     ProjectName name,
     Collection<String> extras,
-    Predicate<Version> allows,
-    Predicate<Map<String, String>> applies,
+    Predicate<Version> versionConstraint,
+    Predicate<Map<String, String>> condition,
     boolean optional) {
 
-  /// Reads a PEP 508 requirement, or PDM's `-e URL#egg=NAME`.
-  static DependencyEdge parse(TomlTableReader place, String text) {
+  /// Parses a PEP 508 requirement, or PDM's `-e URL#egg=NAME`.
+  static DependencyEdge parse(TomlTableReader table, String text) {
     try {
-      Requirement needed =
+      Requirement requirement =
           Requirement.parse(
               text.replaceFirst("^-e\\s+", "")
                   .replaceFirst("^[^\\s#]*#egg=([^&\\s;]+)[^\\s;]*", "$1"));
       return new DependencyEdge(
-          place,
-          needed.name(),
-          needed.extras(),
-          needed.specifier()::contains,
-          markers -> holds(place, needed.marker(), markers),
+          table,
+          requirement.name(),
+          requirement.extras(),
+          requirement.specifier()::contains,
+          markers -> evaluateIgnoringExtras(table, requirement.marker(), markers),
           /* optional= */ false);
     } catch (IllegalArgumentException e) {
-      throw place.refuse(
+      throw table.refuse(
           "dependencies",
           "cannot read a dependency: " + e.getMessage(),
           "lock the project again with a newer tool");
     }
   }
 
-  static List<DependencyEdge> parseAll(TomlTableReader place, String key) {
-    return place.texts(key).stream().map(text -> parse(place, text)).toList();
+  static List<DependencyEdge> parseAll(TomlTableReader table, String key) {
+    return table.texts(key).stream().map(text -> parse(table, text)).toList();
   }
 
-  /// These locks list the dependencies of each extra, and the lists decide.
-  static boolean holds(TomlTableReader place, Optional<Marker> marker, Map<String, String> markers) {
+  /// Evaluates a marker, treating conditions on `extra` as true. Poetry and PDM locks list the
+  /// dependencies of each extra separately, and those lists take precedence.
+  static boolean evaluateIgnoringExtras(TomlTableReader table, Optional<Marker> marker, Map<String, String> markers) {
     return marker.isEmpty()
-        || RequirementLineFactory.holds(place, RequirementLineFactory.assuming("extra", marker.get()), markers, Map.of());
+        || RequirementLineFactory.evaluateMarker(table, RequirementLineFactory.ignoreVariable("extra", marker.get()), markers, Map.of());
   }
 }

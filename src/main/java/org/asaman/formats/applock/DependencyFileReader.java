@@ -23,65 +23,69 @@ import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.RequirementTarget;
 
-/// Reads what is to be built: a requirements file, or by its name the lock file of another program.
+/// Reads a project's dependencies from a requirements file or a package manager's lock. The file
+/// name determines the format.
 ///
-/// @param markers the variables of environment markers; asked only if they must be known
+/// @param markers supplies the marker environment, and is called only when needed
 public record DependencyFileReader(
     Map<String, String> environment, Supplier<Map<String, String>> markers, DependencySelection selection) {
-  /// How a file begins that `asaman sync` or `asaman-generate` wrote.
-  public static final String GENERATED = "# Written by asaman";
+  /// The start of the header comment in files that `asaman sync` or `asaman-generate` writes.
+  public static final String GENERATED_HEADER = "# Written by asaman";
 
-  /// What is selected of a file, and what is not.
+  /// The requirements selected from a dependency file, and the packages that were omitted.
   ///
-  /// @param elsewhere the projects in it that come from no index, whether or not they are selected
-  public record Input(RequirementsFile file, OmittedPackages omissions, Set<ProjectName> elsewhere) {}
+  /// @param nonIndexPackages the file's packages from git, a URL or a path, whether selected or not
+  public record SelectionResult(RequirementsFile file, OmittedPackages omissions, Set<ProjectName> nonIndexPackages) {}
 
-  /// A file as it is written, before anything is selected of it. It has either `lock` or
-  /// `requirements`.
-  public record Parsed(
+  /// A dependency file before any groups or extras are selected. Exactly one of `lock` and
+  /// `requirements` is present.
+  public record ParsedFile(
       Path file,
       Optional<LockContents> lock,
       Optional<RequirementsFile> requirements,
       List<Problem> problems) {
-    /// Its entries for all platforms, groups and extras.
-    public List<RequirementLine> all() {
-      return lock.map(LockContents::all).orElseGet(() -> requirements.orElseThrow().lines());
+    /// Returns the entries for all platforms, groups and extras.
+    public List<RequirementLine> allEntries() {
+      return lock.map(LockContents::allEntries).orElseGet(() -> requirements.orElseThrow().lines());
     }
 
-    /// The same as a build reads them, with the paths and hashes of their archives.
-    public List<RequirementLine> buildable() {
+    /// Like [#allEntries], but in the form that a build needs, with the paths and hashes of source
+    /// archives.
+    public List<RequirementLine> entriesForBuild() {
       try {
         return lock.map(contents ->
                 contents.select(
-                    DependencySelection.TO_BUILD.withAllGroups().withAllExtras(), () -> Marker.ANY_PLATFORM))
-            .orElseGet(this::all);
+                    DependencySelection.BUILD_DEFAULTS.withAllGroups().withAllExtras(), () -> Marker.ANY_PLATFORM))
+            .orElseGet(this::allEntries);
       } catch (AsamanException _) {
-        return all(); // a group that nobody chose must not stop a run
+        return allEntries(); // An error in an unselected group must not fail the command.
       }
     }
 
-    /// Whether it declares members, extras or groups that exclude each other.
+    /// Returns true for a `uv.lock` that declares conflicting workspace members, extras or groups.
     public boolean hasConflicts() {
-      return lock.orElse(null) instanceof UvLock uv && uv.root().has("conflicts");
+      return lock.orElse(null) instanceof UvLock uvLock && uvLock.root().has("conflicts");
     }
 
-    /// Whether it is the lock of a workspace whose members cannot all be installed together.
+    /// Returns true for the lock of a uv workspace whose members cannot all be installed together.
     public boolean hasConflictingMembers() {
-      return lock.orElse(null) instanceof UvLock uv && uv.hasConflictingMembers();
+      return lock.orElse(null) instanceof UvLock uvLock && uvLock.hasConflictingMembers();
     }
 
-    /// Whether it was locked for this environment. uv's setting `environments` can exclude some.
-    public boolean supports(Map<String, String> markers) {
-      List<Marker> supported =
-          lock.orElse(null) instanceof UvLock uv
-              ? uv.root().parsedAll("supported-markers", Marker::parse)
+    /// Returns true unless uv's `environments` setting excluded this marker environment from the
+    /// lock.
+    public boolean supportsEnvironment(Map<String, String> markers) {
+      List<Marker> supportedMarkers =
+          lock.orElse(null) instanceof UvLock uvLock
+              ? uvLock.root().parsedAll("supported-markers", Marker::parse)
               : List.of();
-      return supported.isEmpty() || supported.stream().anyMatch(marker -> marker.evaluate(markers));
+      return supportedMarkers.isEmpty() || supportedMarkers.stream().anyMatch(marker -> marker.evaluate(markers));
     }
 
-    /// Whether the lock may have versions that its packages' own requirements exclude.
+    /// Returns true for a `uv.lock` with dependency overrides. Its versions may violate the
+    /// requirements of the locked packages.
     public boolean hasOverrides() {
-      return lock().orElse(null) instanceof UvLock uv && uv.hasOverrides();
+      return lock().orElse(null) instanceof UvLock uvLock && uvLock.hasOverrides();
     }
 
     public Optional<SpecifierSet> requiresPython() {
@@ -89,72 +93,75 @@ public record DependencyFileReader(
     }
   }
 
-  /// Reads a file once, for any interpreter.
-  public Parsed parse(Path file) {
+  /// Parses a dependency file. The result can be reused for any interpreter.
+  public ParsedFile parse(Path file) {
     return parse(file, Path.of(""));
   }
 
-  /// The same, where the relative paths of a requirements file begin at `here`.
-  public Parsed parse(Path file, Path here) {
+  /// Parses a dependency file, resolving relative paths in a requirements file against
+  /// `baseFolder`.
+  public ParsedFile parse(Path file, Path baseFolder) {
     List<Problem> problems = new ArrayList<>();
     Optional<LockContents> lock =
         PackageManager.detectFormat(file).map(format -> format.readLock(file));
-    return new Parsed(
+    return new ParsedFile(
         file,
         lock,
-        lock.isPresent() ? Optional.empty() : Optional.of(requirements(file, here, problems)),
+        lock.isPresent() ? Optional.empty() : Optional.of(readRequirements(file, baseFolder, problems)),
         problems);
   }
 
-  /// Reads a file; what is wrong in single lines is added to `problems`.
+  /// Reads the selected requirements of a file. Errors in individual entries are added to
+  /// `problems`.
   public RequirementsFile read(Path file, List<Problem> problems) {
-    return selected(parse(file), problems);
+    return selectRequirements(parse(file), problems);
   }
 
-  private RequirementsFile selected(Parsed parsed, List<Problem> problems) {
-    problems.addAll(parsed.problems());
-    return parsed
+  private RequirementsFile selectRequirements(ParsedFile parsedFile, List<Problem> problems) {
+    problems.addAll(parsedFile.problems());
+    return parsedFile
         .requirements()
-        .map(read -> selection.installed() ? read.withOddEntries(markers.get()) : read)
+        .map(requirements -> selection.forInstall() ? requirements.withOddEntries(markers.get()) : requirements)
         .orElseGet(() ->
-            new ParsedLock(parsed.file(), parsed.lock().orElseThrow(), markers)
+            new LockSelector(parsedFile.file(), parsedFile.lock().orElseThrow(), markers)
                 .select(selection, problems));
   }
 
-  /// Like [#read], and finds out what an installer could take besides.
-  public Input readWithOmissions(Path file, List<Problem> problems) {
-    return select(parse(file), problems);
+  /// Like [#read], but also reports the packages that other groups, extras or platforms would add.
+  public SelectionResult readWithOmissions(Path file, List<Problem> problems) {
+    return selectWithOmissions(parse(file), problems);
   }
 
-  /// The same for a file that is already read.
-  public Input select(Parsed parsed, List<Problem> problems) {
-    Optional<ParsedLock> lock =
-        parsed.lock().map(contents -> new ParsedLock(parsed.file(), contents, markers));
-    RequirementsFile selected = selected(parsed, problems);
-    Set<ProjectName> elsewhere =
-        (lock.isPresent() ? parsed.all() : selected.lines())
+  /// Like [#readWithOmissions], for a file that is already parsed.
+  public SelectionResult selectWithOmissions(ParsedFile parsedFile, List<Problem> problems) {
+    Optional<LockSelector> lock =
+        parsedFile.lock().map(contents -> new LockSelector(parsedFile.file(), contents, markers));
+    RequirementsFile selectedRequirements = selectRequirements(parsedFile, problems);
+    Set<ProjectName> nonIndexPackages =
+        (lock.isPresent() ? parsedFile.allEntries() : selectedRequirements.lines())
             .stream()
                 .filter(line ->
                     !(line.target() instanceof RequirementTarget.Named || line.target() instanceof RequirementTarget.Odd))
                 .flatMap(line -> line.project().stream())
                 .collect(Collectors.toSet());
-    if (!problems.isEmpty() || (lock.isEmpty() && !selection.installed())) {
-      return new Input(selected, OmittedPackages.NONE, elsewhere);
+    if (!problems.isEmpty() || (lock.isEmpty() && !selection.forInstall())) {
+      return new SelectionResult(selectedRequirements, OmittedPackages.NONE, nonIndexPackages);
     }
-    return new Input(
-        selected,
-        lock.map(one -> one.omissions(selection, selected))
+    return new SelectionResult(
+        selectedRequirements,
+        lock.map(parsedLock -> parsedLock.findOmissions(selection, selectedRequirements))
             .orElseGet(() ->
                 OmittedPackages.ofMarkers(
-                    selected.lines().stream()
+                    selectedRequirements.lines().stream()
                         .filter(line -> !line.appliesTo(markers.get()))
-                        .map(OmittedPackages::subject)
+                        .map(OmittedPackages::displayName)
                         .toList())),
-        elsewhere);
+        nonIndexPackages);
   }
 
-  /// A piped lock under its usual name, which tells whose settings apply. Other paths stay.
-  public static Path withUsualName(Path file) {
+  /// Gives a piped lock its standard file name, such as `uv.lock`, because the name determines
+  /// which package manager's settings apply. Returns other paths unchanged.
+  public static Path withStandardLockName(Path file) {
     return PipedInput.text(file)
         .flatMap(_ -> PackageManager.detectFormat(file))
         .map(format -> file.resolveSibling(format.lockName()))
@@ -165,47 +172,48 @@ public record DependencyFileReader(
     return PackageManager.detectFormat(file).isPresent();
   }
 
-  /// The versions of Python that a lock file was made for; empty for a requirements file, which
-  /// does not say.
+  /// Returns the Python versions that a lock supports. Returns empty for a requirements file, which
+  /// does not record them.
   public static Optional<SpecifierSet> requiresPython(Path file) {
     return PackageManager.detectFormat(file)
         .flatMap(format -> format.readLock(file).requiresPython());
   }
 
-  /// The Python that the package manager takes for this file, unless the user names another.
+  /// Returns the Python version that the package manager uses for this lock by default.
   public static Optional<String> preferredPython(Path file) {
     return PackageManager.detectFormat(file).flatMap(format -> format.preferredPython(file));
   }
 
-  /// Every entry of a lock or requirements file, for all platforms, groups and extras, with the
-  /// user's own projects. It needs no interpreter. In a requirements file, a constraint on a listed
-  /// package counts as another line.
-  public static List<RequirementLine> allEntries(Path file) {
+  /// Reads every entry of a lock or requirements file, for all platforms, groups and extras,
+  /// including the user's own projects. No interpreter is needed. In a requirements file, a
+  /// constraint on a listed package is returned as an additional entry.
+  public static List<RequirementLine> readAllEntries(Path file) {
     Optional<FormatAdapter> format = PackageManager.detectFormat(file);
     if (format.isPresent()) {
-      return format.get().readLock(file).all();
+      return format.get().readLock(file).allEntries();
     }
     List<Problem> problems = new ArrayList<>();
-    Path project = ProjectFiles.folderOf(file);
-    RequirementsFile read =
-        RequirementsReader.forInstalled(project, new LocalProjects(project, file)::identify)
+    Path projectFolder = ProjectFiles.projectFolderOf(file);
+    RequirementsFile requirements =
+        RequirementsReader.forInstalled(projectFolder, new LocalProjects(projectFolder, file)::identify)
             .read(file, problems);
     AsamanException.throwIfAny(problems);
-    Set<Optional<ProjectName>> listed =
-        read.lines().stream().map(RequirementLine::project).collect(Collectors.toSet());
+    Set<Optional<ProjectName>> listedNames =
+        requirements.lines().stream().map(RequirementLine::project).collect(Collectors.toSet());
     return Stream.concat(
-            read.lines().stream(),
-            read.constraints().stream().filter(line -> listed.contains(line.project())))
+            requirements.lines().stream(),
+            requirements.constraints().stream().filter(line -> listedNames.contains(line.project())))
         .toList();
   }
 
-  /// Whether it is a verified file, which `asaman sync` or `asaman-generate` wrote.
+  /// Returns true if `asaman sync` or `asaman-generate` wrote the file. Such a verified file lists
+  /// built wheels instead of sources.
   public static boolean isGenerated(Path file) {
-    return Files.isReadable(file) && ProjectFiles.start(file, GENERATED.length()).equals(GENERATED);
+    return Files.isReadable(file) && ProjectFiles.readPrefix(file, GENERATED_HEADER.length()).equals(GENERATED_HEADER);
   }
 
-  private RequirementsFile requirements(Path file, Path here, List<Problem> problems) {
-    if (selection.hasNames()) {
+  private RequirementsFile readRequirements(Path file, Path baseFolder, List<Problem> problems) {
+    if (selection.hasNamedGroupsOrExtras()) {
       throw AsamanException.badFile(
           file, "has no groups or extras", "name a lock file, or leave out --group and --extra");
     }
@@ -216,7 +224,7 @@ public record DependencyFileReader(
           "name the file that it was made from");
     }
     return new RequirementsReader(
-            environment, here, selection.installed(), new LocalProjects(here, file)::identify)
+            environment, baseFolder, selection.forInstall(), new LocalProjects(baseFolder, file)::identify)
         .read(file, problems);
   }
 }

@@ -10,73 +10,73 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 
-/// Which packages of a lock file are meant.
+/// The dependency groups and extras to select from an application's lock.
 ///
-/// @param installed whether what is installed counts, and not what can be built: then lines have
-///   the hashes of wheels too, and may come from anywhere
-/// @param groups dependency groups, beside those that are installed by default
-/// @param allGroups whether every choice of groups counts, even if some exclude each other
-/// @param allExtras the same for extras
+/// @param forInstall true to select packages for installing instead of building; the requirements
+///   then include wheel hashes, and may have sources that asaman cannot build
+/// @param groups dependency groups in addition to those that are installed by default
+/// @param allGroups true to cover every combination of groups, even if some conflict
+/// @param allExtras true to cover every combination of extras, even if some conflict
 public record DependencySelection(
-    boolean installed,
+    boolean forInstall,
     Set<String> groups,
     Set<String> extras,
     boolean allGroups,
     boolean allExtras) {
-  public static final DependencySelection TO_BUILD = toBuild(Set.of(), Set.of());
+  public static final DependencySelection BUILD_DEFAULTS = toBuild(Set.of(), Set.of());
 
   /// Selects the packages to build, with these groups and extras.
   public static DependencySelection toBuild(Set<String> groups, Set<String> extras) {
-    return of(LinePurpose.BUILD, groups, extras);
+    return of(RequirementPurpose.BUILD, groups, extras);
   }
 
   /// Selects the packages that an installer installs, with these groups and extras.
   static DependencySelection toInstall(Set<String> groups, Set<String> extras) {
-    return of(LinePurpose.INSTALL, groups, extras);
+    return of(RequirementPurpose.INSTALL, groups, extras);
   }
 
-  private static DependencySelection of(LinePurpose purpose, Set<String> groups, Set<String> extras) {
+  private static DependencySelection of(RequirementPurpose purpose, Set<String> groups, Set<String> extras) {
     return new DependencySelection(
-        purpose == LinePurpose.INSTALL,
+        purpose == RequirementPurpose.INSTALL,
         groups,
         extras,
         /* allGroups= */ false,
         /* allExtras= */ false);
   }
 
-  LinePurpose purpose() {
-    return installed ? LinePurpose.INSTALL : LinePurpose.BUILD;
+  RequirementPurpose purpose() {
+    return forInstall ? RequirementPurpose.INSTALL : RequirementPurpose.BUILD;
   }
 
   public DependencySelection withAllGroups() {
-    return new DependencySelection(installed, groups, extras, /* allGroups= */ true, allExtras);
+    return new DependencySelection(forInstall, groups, extras, /* allGroups= */ true, allExtras);
   }
 
   public DependencySelection withAllExtras() {
-    return new DependencySelection(installed, groups, extras, allGroups, /* allExtras= */ true);
+    return new DependencySelection(forInstall, groups, extras, allGroups, /* allExtras= */ true);
   }
 
-  /// Adds all groups, all extras or both.
-  public DependencySelection withAll(boolean ofGroups, boolean ofExtras) {
-    return new DependencySelection(installed, groups, extras, allGroups || ofGroups, allExtras || ofExtras);
+  /// Returns a copy that also selects all groups, all extras or both.
+  public DependencySelection withAll(boolean addAllGroups, boolean addAllExtras) {
+    return new DependencySelection(forInstall, groups, extras, allGroups || addAllGroups, allExtras || addAllExtras);
   }
 
-  DependencySelection forInstalled() {
+  DependencySelection withInstallPurpose() {
     return toInstall(groups, extras).withAll(allGroups, allExtras);
   }
 
-  /// The options that choose it.
-  public List<String> options() {
+  /// Returns the equivalent command-line options, such as `--group=dev`.
+  public List<String> toOptions() {
     return Stream.of(
             groups.stream().sorted().map("--group="::concat),
             extras.stream().sorted().map("--extra="::concat),
             Stream.of("--all-groups").filter(_ -> allGroups),
             Stream.of("--all-extras").filter(_ -> allExtras))
-        .flatMap(words -> words)
+        .flatMap(options -> options)
         .toList();
   }
 
-  /// Reads what [#options] gives.
+  /// Parses the output of [#toOptions].
   public static DependencySelection parse(List<String> options) {
     Set<String> groups = new TreeSet<>();
     Set<String> extras = new TreeSet<>();
@@ -91,26 +91,27 @@ public record DependencySelection(
         .withAll(options.contains("--all-groups"), options.contains("--all-extras"));
   }
 
-  public boolean hasNames() {
+  public boolean hasNamedGroupsOrExtras() {
     return !groups.isEmpty() || !extras.isEmpty();
   }
 
-  /// Whether it stands for many installations: any part of what is selected.
-  public boolean isOpen() {
+  /// Returns true for `--all-groups` or `--all-extras`. Such a selection must cover installing any
+  /// subset of the selected groups and extras.
+  public boolean hasAllGroupsOrExtras() {
     return allGroups || allExtras;
   }
 
-  /// The groups and extras of both.
-  public DependencySelection plus(DependencySelection other) {
+  /// Returns a selection with the groups and extras of both selections.
+  public DependencySelection union(DependencySelection other) {
     return new DependencySelection(
-        installed,
-        normalised(Stream.concat(groups.stream(), other.groups.stream())),
-        normalised(Stream.concat(extras.stream(), other.extras.stream())),
+        forInstall,
+        normalize(Stream.concat(groups.stream(), other.groups.stream())),
+        normalize(Stream.concat(extras.stream(), other.extras.stream())),
         allGroups || other.allGroups,
         allExtras || other.allExtras);
   }
 
-  /// Whether it has all groups and extras of the other one.
+  /// Returns true if this selection contains all groups and extras of `other`.
   public boolean includes(DependencySelection other) {
     return (allGroups || !other.allGroups)
         && (allExtras || !other.allExtras)
@@ -119,44 +120,44 @@ public record DependencySelection(
   }
 
   public boolean hasGroup(String name) {
-    return allGroups || contains(groups, name);
+    return allGroups || containsNormalized(groups, name);
   }
 
   boolean hasExtra(String name) {
-    return allExtras || contains(extras, name);
+    return allExtras || containsNormalized(extras, name);
   }
 
-  private static boolean contains(Collection<String> names, String name) {
+  private static boolean containsNormalized(Collection<String> names, String name) {
     return names.stream().map(ProjectName::normalise).anyMatch(ProjectName.normalise(name)::equals);
   }
 
-  /// The selected ones among these groups, with normalized names.
-  Set<String> groupsOf(Collection<String> known) {
-    return normalised(known.stream().filter(this::hasGroup));
+  /// Returns the normalized names of the selected groups among `knownNames`.
+  Set<String> filterGroups(Collection<String> knownNames) {
+    return normalize(knownNames.stream().filter(this::hasGroup));
   }
 
-  Set<String> extrasOf(Collection<String> known) {
-    return normalised(known.stream().filter(this::hasExtra));
+  Set<String> filterExtras(Collection<String> knownNames) {
+    return normalize(knownNames.stream().filter(this::hasExtra));
   }
 
-  private static Set<String> normalised(Stream<String> names) {
+  private static Set<String> normalize(Stream<String> names) {
     return names.map(ProjectName::normalise).collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// Refuses groups and extras that a lock does not have.
-  void require(String file, Collection<String> knownGroups, Collection<String> knownExtras) {
-    require(file, "group", groups, knownGroups);
-    require(file, "extra", extras, knownExtras);
+  /// Throws if a selected group or extra does not exist in the lock.
+  void requireKnownNames(String file, Collection<String> knownGroups, Collection<String> knownExtras) {
+    requireKnownNames(file, "group", groups, knownGroups);
+    requireKnownNames(file, "extra", extras, knownExtras);
   }
 
-  private static void require(
-      String file, String kind, Set<String> wanted, Collection<String> known) {
-    for (String name : wanted) {
-      if (!contains(known, name)) {
+  private static void requireKnownNames(
+      String file, String kind, Set<String> requestedNames, Collection<String> knownNames) {
+    for (String name : requestedNames) {
+      if (!containsNormalized(knownNames, name)) {
         throw AsamanException.badFile(
             Path.of(file),
             "has no " + kind + " '" + name + "'",
-            known.isEmpty() ? "" : "it has " + String.join(", ", new TreeSet<>(known)));
+            knownNames.isEmpty() ? "" : "it has " + String.join(", ", new TreeSet<>(knownNames)));
       }
     }
   }

@@ -18,32 +18,32 @@ import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Finds what a project needs of a lock that has markers only on dependencies, as those of Poetry 1
-/// and early PDM.
+/// Finds the packages that a project needs by walking the dependency graph of a Poetry 1 or early
+/// PDM lock. These formats have markers only on dependencies, and not on packages.
 ///
-/// Of several locked versions it takes the highest that all dependents allow. Where the tool would
-/// have to backtrack, it takes them all.
+/// If a package is locked at several versions, the walk picks the highest that all dependents
+/// allow. If the package manager would have to backtrack, the walk includes all versions.
 final class DependencyWalker {
-  /// Old tools leave these out of their locks.
-  private static final Set<String> NEVER_LOCKED = Set.of("pip", "setuptools", "wheel");
+  /// Packages that old package manager versions omit from their locks, even when required.
+  private static final Set<String> UNLOCKED_PACKAGES = Set.of("pip", "setuptools", "wheel");
 
-  /// The packages of a lock.
+  /// The dependency graph of a lock.
   ///
-  /// @param edges what an entry needs for an extra, or by itself for the empty name
+  /// @param edges returns an entry's dependencies for an extra, or its base dependencies for `""`
   record Graph(
       PyprojectDependencies project,
       Map<ProjectName, List<TomlTableReader>> packages,
       BiFunction<TomlTableReader, String, List<DependencyEdge>> edges,
       Map<String, String> markers) {
-    ReachableEntries from(List<DependencyEdge> roots) {
-      DependencyWalker walk = new DependencyWalker(this, Versions.HIGHEST);
-      ReachableEntries reached = walk.run(roots);
-      return walk.conflict ? new DependencyWalker(this, Versions.ALL).run(roots) : reached;
+    ReachableEntries findReachable(List<DependencyEdge> roots) {
+      DependencyWalker walker = new DependencyWalker(this, VersionStrategy.HIGHEST);
+      ReachableEntries reachable = walker.walk(roots);
+      return walker.needsBacktracking ? new DependencyWalker(this, VersionStrategy.ALL).walk(roots) : reachable;
     }
   }
 
-  /// Which versions to follow if a package is locked in several.
-  private enum Versions {
+  /// Determines which versions to follow when a package is locked at several.
+  private enum VersionStrategy {
     HIGHEST,
     ALL
   }
@@ -51,101 +51,103 @@ final class DependencyWalker {
   private record Visit(TomlTableReader entry, String extra) {}
 
   private final Graph graph;
-  private final Versions versions;
-  private final ReachableEntries reached = new ReachableEntries();
-  private final Deque<DependencyEdge> open = new ArrayDeque<>();
-  private final Deque<DependencyEdge> undecided = new ArrayDeque<>();
+  private final VersionStrategy strategy;
+  private final ReachableEntries reachable = new ReachableEntries();
+  private final Deque<DependencyEdge> pendingEdges = new ArrayDeque<>();
+  private final Deque<DependencyEdge> deferredEdges = new ArrayDeque<>();
   private final Map<ProjectName, List<TomlTableReader>> candidates = new HashMap<>();
-  private final Set<Visit> seen = new HashSet<>();
-  private final Set<String> ownExtras = new HashSet<>();
-  private boolean conflict;
+  private final Set<Visit> visited = new HashSet<>();
+  private final Set<String> visitedProjectExtras = new HashSet<>();
+  private boolean needsBacktracking;
 
-  private DependencyWalker(Graph graph, Versions versions) {
+  private DependencyWalker(Graph graph, VersionStrategy strategy) {
     this.graph = graph;
-    this.versions = versions;
+    this.strategy = strategy;
   }
 
-  private ReachableEntries run(List<DependencyEdge> roots) {
-    open.addAll(roots);
-    while (!open.isEmpty() || !undecided.isEmpty()) {
-      boolean decide = open.isEmpty();
-      DependencyEdge edge = (decide ? undecided : open).remove();
+  private ReachableEntries walk(List<DependencyEdge> roots) {
+    pendingEdges.addAll(roots);
+    while (!pendingEdges.isEmpty() || !deferredEdges.isEmpty()) {
+      boolean pickHighest = pendingEdges.isEmpty();
+      DependencyEdge edge = (pickHighest ? deferredEdges : pendingEdges).remove();
       try {
-        if (edge.applies().test(graph.markers())) {
-          follow(edge, decide);
+        if (edge.condition().test(graph.markers())) {
+          follow(edge, pickHighest);
         }
       } catch (AsamanException e) {
-        reached
-            .odd()
+        reachable
+            .invalidEntries()
             .add(
-                RequirementLineFactory.line(
-                    edge.place(),
+                RequirementLineFactory.create(
+                    edge.table(),
                     new RequirementTarget.Odd(Optional.of(edge.name()), Optional.empty(), e.problem()),
                     List.of()));
       }
     }
-    return reached;
+    return reachable;
   }
 
-  private void follow(DependencyEdge edge, boolean decide) {
+  private void follow(DependencyEdge edge, boolean pickHighest) {
     List<String> extras =
         Stream.concat(Stream.of(""), edge.extras().stream().map(ProjectName::normalise)).toList();
-    List<TomlTableReader> locked = graph.packages().getOrDefault(edge.name(), List.of());
+    List<TomlTableReader> lockedEntries = graph.packages().getOrDefault(edge.name(), List.of());
     if (graph.project().name().equals(Optional.of(edge.name()))) {
       extras.stream()
-          .filter(ownExtras::add)
-          .forEach(extra -> open.addAll(graph.project().extra(extra)));
-    } else if (locked.isEmpty() && !NEVER_LOCKED.contains(edge.name().value())) {
-      throw edge.place()
+          .filter(visitedProjectExtras::add)
+          .forEach(extra -> pendingEdges.addAll(graph.project().extraDependencies(extra)));
+    } else if (lockedEntries.isEmpty() && !UNLOCKED_PACKAGES.contains(edge.name().value())) {
+      throw edge.table()
           .refuse(
               "",
               edge.name() + " is needed, and the lock has no such package",
               "lock the project again");
     }
-    boolean every = versions == Versions.ALL || graph.markers().equals(Marker.ANY_PLATFORM);
-    for (TomlTableReader entry : every || locked.size() < 2 ? locked : choose(edge, locked, decide)) {
-      reached.entries().add(entry);
+    boolean followAllVersions = strategy == VersionStrategy.ALL || graph.markers().equals(Marker.ANY_PLATFORM);
+    for (TomlTableReader entry : followAllVersions || lockedEntries.size() < 2 ? lockedEntries : narrowCandidates(edge, lockedEntries, pickHighest)) {
+      reachable.entries().add(entry);
       for (String extra : extras) {
-        if (seen.add(new Visit(entry, extra))) {
-          reached.attempt(entry, () -> open.addAll(graph.edges().apply(entry, extra)));
+        if (visited.add(new Visit(entry, extra))) {
+          reachable.runRecordingError(entry, () -> pendingEdges.addAll(graph.edges().apply(entry, extra)));
         }
       }
     }
   }
 
-  /// Narrows the versions of a package. Returns none while other dependents may narrow them
+  /// Narrows a package's candidate versions to those that the edge allows. If several remain and
+  /// `pickHighest` is false, defers the edge and returns none, as other dependents may narrow them
   /// further.
-  private List<TomlTableReader> choose(DependencyEdge edge, List<TomlTableReader> locked, boolean decide) {
-    List<TomlTableReader> left =
-        candidates.getOrDefault(edge.name(), locked).stream()
-            .filter(entry -> edge.allows().test(version(entry)) && supportsPython(entry))
+  private List<TomlTableReader> narrowCandidates(DependencyEdge edge, List<TomlTableReader> lockedEntries, boolean pickHighest) {
+    List<TomlTableReader> remainingEntries =
+        candidates.getOrDefault(edge.name(), lockedEntries).stream()
+            .filter(entry -> edge.versionConstraint().test(version(entry)) && supportsPython(entry))
             .toList();
-    conflict |= left.isEmpty();
-    if (decide) {
-      Optional<Version> highest =
-          left.stream().map(entry -> version(entry).withoutLocal()).max(Comparator.naturalOrder());
-      left =
-          left.stream()
-              .filter(entry -> highest.equals(Optional.of(version(entry).withoutLocal())))
+    needsBacktracking |= remainingEntries.isEmpty();
+    if (pickHighest) {
+      Optional<Version> highestVersion =
+          remainingEntries.stream().map(entry -> version(entry).withoutLocal()).max(Comparator.naturalOrder());
+      remainingEntries =
+          remainingEntries.stream()
+              .filter(entry -> highestVersion.equals(Optional.of(version(entry).withoutLocal())))
               .toList();
-      // The source of a dependency can outweigh the order of versions.
-      conflict |=
-          locked.stream()
+      // If the versions come from different sources, the source may take priority over the highest
+      // version.
+      needsBacktracking |=
+          lockedEntries.stream()
                   .map(entry -> entry.tableOrEmpty("source").textIfAny("url"))
                   .distinct()
                   .count()
               > 1;
     }
-    candidates.put(edge.name(), left);
-    if (!decide && left.size() > 1) {
-      undecided.add(edge);
+    candidates.put(edge.name(), remainingEntries);
+    if (!pickHighest && remainingEntries.size() > 1) {
+      deferredEdges.add(edge);
       return List.of();
     }
-    return left;
+    return remainingEntries;
   }
 
   private boolean supportsPython(TomlTableReader entry) {
-    return PoetryConstraint.ofPython(
+    return PoetryConstraint.parsePython(
             entry
                 .textIfAny("python-versions")
                 .or(() -> entry.textIfAny("requires_python"))

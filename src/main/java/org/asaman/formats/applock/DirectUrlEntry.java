@@ -19,63 +19,63 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.DirectSource;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// An entry of a lock that comes from no index. The locks of all tools name its place with the same
-/// few keys, in the entry or in a table of it.
+/// A lock entry that comes from git, a URL or a path instead of an index. One reader serves all
+/// lock formats, because they use the same few keys, in the entry or in a subtable.
 record DirectUrlEntry(TomlTableReader entry, ProjectName name, Optional<Marker> marker) {
-  RequirementLine line(LinePurpose purpose) {
-    if (purpose == LinePurpose.BUILD && isFolder()) {
-      return RequirementLineFactory.own(entry, marker);
+  RequirementLine toRequirement(RequirementPurpose purpose) {
+    if (purpose == RequirementPurpose.BUILD && isFolder()) {
+      return RequirementLineFactory.ownProject(entry, marker);
     }
     Optional<Version> version = RequirementLineFactory.versionIfValid(entry);
-    Optional<String> repository =
-        first("git").or(() -> first("url").filter(_ -> texts("type").anyMatch("git"::equals)));
-    Optional<RequirementTarget> source =
-        purpose == LinePurpose.INSTALL
+    Optional<String> gitUrl =
+        findFirstString("git").or(() -> findFirstString("url").filter(_ -> findStrings("type").anyMatch("git"::equals)));
+    Optional<RequirementTarget> buildableTarget =
+        purpose == RequirementPurpose.INSTALL
             ? Optional.empty()
-            : repository.isEmpty()
-                ? archive()
+            : gitUrl.isEmpty()
+                ? parseArchive()
                 : GitSource.of(
-                        repository.get(),
-                        first("resolved_reference", "commit-id", "revision"),
-                        first("subdirectory"))
-                    .map(commit ->
+                        gitUrl.get(),
+                        findFirstString("resolved_reference", "commit-id", "revision"),
+                        findFirstString("subdirectory"))
+                    .map(gitSource ->
                         new RequirementTarget.Git(
                             name,
                             version,
                             marker,
-                            commit.asked(first("reference", "requested-revision", "ref"))));
-    return source
-        .map(target -> RequirementLineFactory.line(entry, target, hashes()))
+                            gitSource.asked(findFirstString("reference", "requested-revision", "ref"))));
+    return buildableTarget
+        .map(target -> RequirementLineFactory.create(entry, target, hashes()))
         .orElseGet(() ->
-            RequirementLineFactory.line(
-                entry, new RequirementTarget.Elsewhere(name, version, marker, whence()), List.of()));
+            RequirementLineFactory.create(
+                entry, new RequirementTarget.Elsewhere(name, version, marker, directSource()), List.of()));
   }
 
   private boolean isFolder() {
     return entry.has("directory")
-        || texts("type").anyMatch("directory"::equals)
-        || (entry.has("path") && !entry.has("git") && archive().isEmpty());
+        || findStrings("type").anyMatch("directory"::equals)
+        || (entry.has("path") && !entry.has("git") && parseArchive().isEmpty());
   }
 
-  private Optional<RequirementTarget> archive() {
-    return first("url", "path")
-        .filter(_ -> first("subdirectory").isEmpty())
-        .flatMap(place -> archive(place, Path.of(entry.file()), name, marker));
+  private Optional<RequirementTarget> parseArchive() {
+    return findFirstString("url", "path")
+        .filter(_ -> findFirstString("subdirectory").isEmpty())
+        .flatMap(location -> parseArchive(location, Path.of(entry.file()), name, marker));
   }
 
-  /// Empty unless the place is an sdist or a wheel.
-  static Optional<RequirementTarget> archive(
-      String place, Path lock, ProjectName name, Optional<Marker> marker) {
-    String path = place.replaceFirst("[?#].*", "").replace("file:///${PROJECT_ROOT}", ".");
+  /// Parses the URL or path of an sdist or wheel. Returns empty for any other location.
+  static Optional<RequirementTarget> parseArchive(
+      String location, Path lock, ProjectName name, Optional<Marker> marker) {
+    String path = location.replaceFirst("[?#].*", "").replace("file:///${PROJECT_ROOT}", ".");
     if (!ArchiveExtensions.isSdist(path) && !ArchiveExtensions.isWheel(path)) {
       return Optional.empty();
     }
     return ExceptionTranslator.parse(() ->
-        place.matches("https?://[^/]+/.*")
+        location.matches("https?://[^/]+/.*")
             ? new RequirementTarget.Url(
                 Optional.of(name),
                 new TreeSet<>(),
-                URI.create(place.replaceFirst("#.*", "")),
+                URI.create(location.replaceFirst("#.*", "")),
                 marker)
             : new RequirementTarget.ArchivePath(
                 Optional.of(name),
@@ -96,9 +96,9 @@ record DirectUrlEntry(TomlTableReader entry, ProjectName name, Optional<Marker> 
         .toList();
   }
 
-  private DirectSource whence() {
+  private DirectSource directSource() {
     return new DirectSource(
-        texts(
+        findStrings(
                 "git",
                 "url",
                 "path",
@@ -111,11 +111,11 @@ record DirectUrlEntry(TomlTableReader entry, ProjectName name, Optional<Marker> 
             .collect(Collectors.joining(" ")));
   }
 
-  private Optional<String> first(String... keys) {
-    return texts(keys).findFirst();
+  private Optional<String> findFirstString(String... keys) {
+    return findStrings(keys).findFirst();
   }
 
-  private Stream<String> texts(String... keys) {
+  private Stream<String> findStrings(String... keys) {
     List<TomlTableReader> tables =
         Stream.concat(
                 Stream.of("source", "vcs", "archive", "directory")

@@ -19,7 +19,7 @@ public interface FormatAdapter {
   /// Returns the usual file name of a project's lock.
   String lockName();
 
-  /// Whether the file's name identifies it as a lock of this format.
+  /// Returns true if the file's name identifies it as a lock of this format.
   default boolean recognizesName(Path file) {
     return String.valueOf(file.getFileName()).equals(lockName());
   }
@@ -33,28 +33,30 @@ public interface FormatAdapter {
 
   LockContents readLock(Path file);
 
-  /// Returns the Python version that the manager selects for a lock, unless the user names another.
+  /// Returns the Python version that the package manager uses for a lock by default.
   default Optional<String> preferredPython(Path lock) {
     return Optional.empty();
   }
 
-  /// Whether a `pylock.toml` that the manager wrote is its real lock, and not just an export.
+  /// Returns true if the package manager uses `pylock.toml` as its primary lock, and not just as an
+  /// export format.
   default boolean ownsPylock() {
     return false;
   }
 
-  /// Compares a `pylock.toml` that the manager owns with the project's declared dependencies.
-  default void comparePylock(Path file, OutdatedLockCheck drift) {
-    Pylock.compareWithProject(file, drift);
+  /// Compares a `pylock.toml` that this package manager maintains with the project's declared
+  /// dependencies.
+  default void comparePylock(Path file, OutdatedLockCheck lockCheck) {
+    Pylock.compareWithProject(file, lockCheck);
   }
 
-  /// Whether the common build backends are known not to read the lock. Verification may then accept
-  /// an sdist whose lock differs from the repository's.
+  /// Returns true if the common build backends are known not to read the lock. Verification may
+  /// then accept an sdist whose lock differs from the repository's.
   default boolean isLockIgnoredByBuilds() {
     return false;
   }
 
-  /// Returns what the manager's own tables in a `pyproject.toml` declare.
+  /// Returns the declarations in the package manager's `[tool.*]` tables of a `pyproject.toml`.
   default ToolDeclarations declarations(TomlTableReader pyproject) {
     return new ToolDeclarations() {};
   }
@@ -80,6 +82,6 @@ public interface FormatAdapter {
   /// @param arguments pip's arguments, quoted for a shell and with a leading space
   List<String> pipCommands(ShellContext shell, String arguments);
 
-  /// Returns a shell word that expands to the path of the project's environment.
+  /// Returns a shell expression that expands to the path of the project's virtual environment.
   String environmentExpression(ShellContext shell);
 }

@@ -18,101 +18,105 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 
-/// The part of a [DependencySelection] that one run installs, with uv's meaning.
+/// Restricts an installation to a subset of the built packages, following uv's semantics for
+/// options such as `--no-dev` and `--package`.
 ///
-/// @param chosen the groups and extras of this run, if it names fewer than the settings
-/// @param noGroups the normalized names of the groups that it leaves out
-/// @param members of a workspace; none means all
+/// @param selectionOverride the groups and extras to install, if the command names fewer than the
+///   settings
+/// @param excludedGroups normalized group names
+/// @param members the workspace members to install; empty for all
 public record InstallFilter(
-    Optional<DependencySelection> chosen, Set<String> noGroups, boolean noProject, Set<ProjectName> members) {
+    Optional<DependencySelection> selectionOverride, Set<String> excludedGroups, boolean noInstallProject, Set<ProjectName> members) {
   public static final InstallFilter ALL =
-      new InstallFilter(Optional.empty(), Set.of(), /* noProject= */ false, Set.of());
+      new InstallFilter(Optional.empty(), Set.of(), /* noInstallProject= */ false, Set.of());
   public static final InstallFilter WITHOUT_DEV =
-      of(/* noDev= */ true, /* noProject= */ false, Set.of());
+      of(/* noDev= */ true, /* noInstallProject= */ false, Set.of());
 
-  /// The part that `--no-dev`, `--no-install-project` and `--package` choose.
-  public static InstallFilter of(boolean noDev, boolean noProject, Set<ProjectName> members) {
-    return new InstallFilter(Optional.empty(), noDev ? Set.of("dev") : Set.of(), noProject, members);
+  /// Creates the filter for `--no-dev`, `--no-install-project` and `--package`.
+  public static InstallFilter of(boolean noDev, boolean noInstallProject, Set<ProjectName> members) {
+    return new InstallFilter(Optional.empty(), noDev ? Set.of("dev") : Set.of(), noInstallProject, members);
   }
 
-  public InstallFilter with(DependencySelection selection) {
-    return new InstallFilter(Optional.of(selection), noGroups, noProject, members);
+  public InstallFilter withSelection(DependencySelection selection) {
+    return new InstallFilter(Optional.of(selection), excludedGroups, noInstallProject, members);
   }
 
-  /// Whether it may leave out a dependency.
-  public boolean isNarrow() {
-    return chosen.isPresent() || !noGroups.isEmpty() || !members.isEmpty();
+  public boolean canExcludeDependencies() {
+    return selectionOverride.isPresent() || !excludedGroups.isEmpty() || !members.isEmpty();
   }
 
-  /// The same with checked members. If none is named, it takes the one around `here`, as uv does.
-  /// The root stands for all, unless they conflict.
-  public InstallFilter in(DependencyFileReader.Parsed input, Path here) {
-    Map<ProjectName, Path> known = uv(input).map(UvLock::memberFolders).orElse(Map.of());
-    String names =
-        known.keySet().stream().map(ProjectName::value).collect(Collectors.joining(", "));
+  /// Validates the workspace members named with `--package`. If there are none, selects the member
+  /// that contains `workingFolder`, as uv does. At the workspace root, all members stay selected
+  /// unless they conflict.
+  public InstallFilter resolveMembers(DependencyFileReader.ParsedFile input, Path workingFolder) {
+    Map<ProjectName, Path> memberFolders = asUvLock(input).map(UvLock::memberFolders).orElse(Map.of());
+    String memberNames =
+        memberFolders.keySet().stream().map(ProjectName::value).collect(Collectors.joining(", "));
     for (ProjectName member : members) {
       refuseIf(
-          !known.containsKey(member),
+          !memberFolders.containsKey(member),
           input.file() + " has no workspace member " + member,
-          known.isEmpty() ? "--package is for uv.lock; leave it out" : "name one of " + names);
+          memberFolders.isEmpty() ? "--package is for uv.lock; leave it out" : "name one of " + memberNames);
     }
-    Optional<ProjectName> member = around(known, RealPath.of(here));
-    boolean atRoot = member.equals(around(known, RealPath.of(input.file().resolveSibling(""))));
+    Optional<ProjectName> currentMember = findEnclosingMember(memberFolders, RealPath.of(workingFolder));
+    boolean atRoot = currentMember.equals(findEnclosingMember(memberFolders, RealPath.of(input.file().resolveSibling(""))));
     if (!members.isEmpty() || (atRoot && !input.hasConflictingMembers())) {
       return this;
     }
     refuseIf(
-        member.isEmpty(),
+        currentMember.isEmpty(),
         "the members of " + input.file() + " cannot be installed together",
-        "add --package with one of " + names);
-    return new InstallFilter(chosen, noGroups, noProject, Set.of(member.orElseThrow()));
+        "add --package with one of " + memberNames);
+    return new InstallFilter(selectionOverride, excludedGroups, noInstallProject, Set.of(currentMember.orElseThrow()));
   }
 
-  /// Its lines, with the user's own projects.
-  public List<RequirementLine> lines(
-      DependencyFileReader.Parsed input, DependencySelection all, Map<String, String> markers) {
-    List<RequirementLine> lines =
+  /// Returns the requirements to install, including the user's own projects.
+  public List<RequirementLine> selectRequirements(
+      DependencyFileReader.ParsedFile input, DependencySelection buildSelection, Map<String, String> markers) {
+    List<RequirementLine> requirements =
         input
             .lock()
-            .map(lock -> narrow(lock).select(selection(input, all), () -> markers))
-            .orElseGet(input::all);
-    return lines.stream().filter(line -> line.appliesTo(markers)).toList();
+            .map(lock -> restrictToMembers(lock).select(effectiveSelection(input, buildSelection), () -> markers))
+            .orElseGet(input::allEntries);
+    return requirements.stream().filter(requirement -> requirement.appliesTo(markers)).toList();
   }
 
-  /// Returns a test for whether a line that is built is among the `installed` ones, which [#lines]
-  /// gave.
-  public Predicate<RequirementLine> keeps(List<RequirementLine> installed) {
-    Function<RequirementLine, List<?>> key = line -> List.of(line.origin(), line.project());
-    Set<List<?>> keys = installed.stream().map(key).collect(Collectors.toSet());
-    return line -> !isNarrow() || keys.contains(key.apply(line));
+  /// Returns a predicate that tests if a built requirement should be installed.
+  ///
+  /// @param installedRequirements the result of [#selectRequirements]
+  public Predicate<RequirementLine> toPredicate(List<RequirementLine> installedRequirements) {
+    Function<RequirementLine, List<?>> toKey = requirement -> List.of(requirement.origin(), requirement.project());
+    Set<List<?>> installedKeys = installedRequirements.stream().map(toKey).collect(Collectors.toSet());
+    return requirement -> !canExcludeDependencies() || installedKeys.contains(toKey.apply(requirement));
   }
 
-  /// Whether `--no-install-project` leaves out a line. With one member, that member is the project.
-  public boolean skips(RequirementLine line, Path root) {
-    if (!noProject || !(line.target() instanceof RequirementTarget.OwnProject own)) {
+  /// Returns true if `--no-install-project` excludes the requirement. If exactly one workspace
+  /// member is selected, the option refers to that member.
+  public boolean isExcludedProject(RequirementLine requirement, Path root) {
+    if (!noInstallProject || !(requirement.target() instanceof RequirementTarget.OwnProject ownProject)) {
       return false;
     }
     return members.isEmpty()
-        ? own.folder()
+        ? ownProject.folder()
             .filter(folder -> RealPath.of(folder.path()).equals(RealPath.of(root)))
             .isPresent()
-        : own.name().map(Set::of).equals(Optional.of(members));
+        : ownProject.name().map(Set::of).equals(Optional.of(members));
   }
 
-  /// What `uv sync` installs at the root of a `uv.lock`, without options.
-  public static List<RequirementLine> ofUvSync(
-      DependencyFileReader.Parsed input, Map<String, String> markers) {
-    UvLock lock = uv(input).orElseThrow();
-    Optional<ProjectName> root =
-        around(lock.memberFolders(), RealPath.of(input.file().resolveSibling("")));
+  /// Returns the requirements that a plain `uv sync` installs at the workspace root.
+  public static List<RequirementLine> uvSyncRequirements(
+      DependencyFileReader.ParsedFile input, Map<String, String> markers) {
+    UvLock lock = asUvLock(input).orElseThrow();
+    Optional<ProjectName> rootMember =
+        findEnclosingMember(lock.memberFolders(), RealPath.of(input.file().resolveSibling("")));
     Set<String> groups = Set.copyOf(defaultGroups(input));
-    return of(false, false, root.map(Set::of).orElse(Set.of()))
-        .lines(input, DependencySelection.toBuild(groups, Set.of()), markers);
+    return of(false, false, rootMember.map(Set::of).orElse(Set.of()))
+        .selectRequirements(input, DependencySelection.toBuild(groups, Set.of()), markers);
   }
 
-  /// The groups that `uv sync` installs without options.
-  public static List<String> defaultGroups(DependencyFileReader.Parsed input) {
-    return uv(input)
+  /// Returns the groups that `uv sync` installs by default.
+  public static List<String> defaultGroups(DependencyFileReader.ParsedFile input) {
+    return asUvLock(input)
         .map(lock -> UvLock.defaultGroups(input.file(), lock.optionalGroups()))
         .orElse(List.of())
         .stream()
@@ -120,63 +124,64 @@ public record InstallFilter(
         .toList();
   }
 
-  /// Its groups and extras, out of `all` that are built.
-  public DependencySelection selection(DependencyFileReader.Parsed input, DependencySelection all) {
-    DependencySelection selection = chosen.map(named -> withDefaultGroups(named, input, all)).orElse(all);
+  /// Returns the groups and extras to install, out of those that `buildSelection` builds.
+  public DependencySelection effectiveSelection(DependencyFileReader.ParsedFile input, DependencySelection buildSelection) {
+    DependencySelection selection = selectionOverride.map(explicitSelection -> withDefaultGroups(explicitSelection, input, buildSelection)).orElse(buildSelection);
     if (input.lock().isEmpty()) {
       return selection;
     }
-    LockContents lock = narrow(input.lock().get());
-    if (lock instanceof UvLock part && part.isPart()) {
+    LockContents lock = restrictToMembers(input.lock().get());
+    if (lock instanceof UvLock uvLock && uvLock.isMemberSubset()) {
       selection =
           DependencySelection.toBuild(
-              selection.groupsOf(part.optionalGroups()), selection.extrasOf(part.optionalExtras()));
+              selection.filterGroups(uvLock.optionalGroups()), selection.filterExtras(uvLock.optionalExtras()));
     }
-    if (noGroups.isEmpty()) {
+    if (excludedGroups.isEmpty()) {
       return selection;
     }
     Collection<String> groups = selection.allGroups() ? lock.optionalGroups() : selection.groups();
     return DependencySelection.toBuild(
             groups.stream()
-                .filter(group -> !noGroups.contains(ProjectName.normalise(group)))
+                .filter(group -> !excludedGroups.contains(ProjectName.normalise(group)))
                 .collect(Collectors.toSet()),
             selection.extras())
-        .withAll(/* ofGroups= */ false, selection.allExtras());
+        .withAll(/* addAllGroups= */ false, selection.allExtras());
   }
 
-  /// As in uv, a named group comes in addition to the default groups.
+  /// Adds the default groups if the selection names a group, because uv's `--group` extends the
+  /// defaults instead of replacing them.
   private static DependencySelection withDefaultGroups(
-      DependencySelection named, DependencyFileReader.Parsed input, DependencySelection all) {
-    return named.groups().isEmpty()
-        ? named
-        : named.plus(DependencySelection.toBuild(all.groupsOf(defaultGroups(input)), Set.of()));
+      DependencySelection explicitSelection, DependencyFileReader.ParsedFile input, DependencySelection buildSelection) {
+    return explicitSelection.groups().isEmpty()
+        ? explicitSelection
+        : explicitSelection.union(DependencySelection.toBuild(buildSelection.filterGroups(defaultGroups(input)), Set.of()));
   }
 
-  /// Throws if it has extras or groups that the project declares to conflict.
-  public void requireNoConflict(DependencyFileReader.Parsed input, DependencySelection all) {
-    List<String> options =
-        uv(input)
-            .map(lock -> ((UvLock) narrow(lock)).conflict(selection(input, all)))
+  /// Throws if the project declares a conflict between the extras or groups to install.
+  public void requireNoConflict(DependencyFileReader.ParsedFile input, DependencySelection buildSelection) {
+    List<String> conflictingOptions =
+        asUvLock(input)
+            .map(lock -> ((UvLock) restrictToMembers(lock)).findConflictingOptions(effectiveSelection(input, buildSelection)))
             .orElse(List.of());
-    if (!options.isEmpty()) {
+    if (!conflictingOptions.isEmpty()) {
       throw AsamanException.usage(
-          String.join(" and ", options) + " conflict, so they cannot be installed together",
-          "install one of them, as with asaman sync --locked " + options.getFirst());
+          String.join(" and ", conflictingOptions) + " conflict, so they cannot be installed together",
+          "install one of them, as with asaman sync --locked " + conflictingOptions.getFirst());
     }
   }
 
-  private LockContents narrow(LockContents lock) {
-    return lock instanceof UvLock workspace && !members.isEmpty() ? workspace.only(members) : lock;
+  private LockContents restrictToMembers(LockContents lock) {
+    return lock instanceof UvLock uvLock && !members.isEmpty() ? uvLock.restrictToMembers(members) : lock;
   }
 
-  private static Optional<ProjectName> around(Map<ProjectName, Path> members, Path folder) {
-    return members.entrySet().stream()
+  private static Optional<ProjectName> findEnclosingMember(Map<ProjectName, Path> memberFolders, Path folder) {
+    return memberFolders.entrySet().stream()
         .filter(member -> folder.startsWith(member.getValue()))
         .max(Comparator.comparingInt(member -> member.getValue().getNameCount()))
         .map(Map.Entry::getKey);
   }
 
-  private static Optional<UvLock> uv(DependencyFileReader.Parsed input) {
+  private static Optional<UvLock> asUvLock(DependencyFileReader.ParsedFile input) {
     return input.lock().filter(UvLock.class::isInstance).map(UvLock.class::cast);
   }
 }

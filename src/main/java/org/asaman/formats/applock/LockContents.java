@@ -8,19 +8,22 @@ import java.util.function.Supplier;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.SpecifierSet;
 
-/// The contents of a lock file of one format. An entry that cannot be read becomes a [RequirementTarget.Odd].
+/// A parsed application lock, with one implementation per format. An invalid entry becomes a
+/// [RequirementTarget.Odd] instead of failing the whole file.
 interface LockContents {
-  /// What the lock's tool installs. A line may still have a marker to evaluate.
+  /// Returns the requirements that the package manager installs for the selected groups and extras.
+  /// The caller must still evaluate any markers on them.
   List<RequirementLine> select(DependencySelection selection, Supplier<Map<String, String>> markers);
 
-  /// Every package with all its files, whatever its groups and markers are.
-  List<RequirementLine> all();
+  /// Returns every locked package with all its files, regardless of groups and markers.
+  List<RequirementLine> allEntries();
 
-  /// The groups that count only if they are selected.
+  /// Returns the dependency groups that are included only when selected.
   List<String> optionalGroups();
 
   Optional<SpecifierSet> requiresPython();
 
-  /// Compares the lock with the file that it was made from, and records the differences in `drift`.
-  void findDrift(Path lockFile, OutdatedLockCheck drift);
+  /// Compares the lock with its manifest, such as `pyproject.toml`, and records the differences in
+  /// `lockCheck`.
+  void compareWithManifest(Path lockFile, OutdatedLockCheck lockCheck);
 }

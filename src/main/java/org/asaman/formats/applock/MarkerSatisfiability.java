@@ -9,83 +9,86 @@ import java.util.stream.Stream;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Finds out whether some choice of groups and extras makes a marker true.
+/// Checks if some combination of groups and extras makes a marker true.
 ///
-/// @param available the normalized names that may be chosen, by marker variable
-/// @param conflicts sets of names of which at most one may be chosen
+/// @param selectableNames the normalized groups or extras that may be enabled, by marker variable
+/// @param conflicts sets of mutually exclusive names
 record MarkerSatisfiability(
     TomlTableReader table,
     Map<String, String> markers,
-    Map<String, Set<String>> available,
+    Map<String, Set<String>> selectableNames,
     List<Set<String>> conflicts) {
-  /// A marker with more ways counts as true: that verifies too much, never too little.
-  private static final int MOST_WAYS = 256;
+  /// A marker with more candidate solutions is assumed to be true. That may verify unneeded
+  /// packages, but never misses one.
+  private static final int MAX_SOLUTIONS = 256;
 
-  private static final List<Set<Choice>> ALWAYS = List.of(Set.of());
+  private static final List<Set<Assignment>> ALWAYS_TRUE = List.of(Set.of());
 
-  private record Choice(String variable, String name, boolean chosen) {}
+  private record Assignment(String variable, String name, boolean enabled) {}
 
-  boolean satisfy(Marker marker) {
-    return !ways(marker).isEmpty();
+  boolean isSatisfiable(Marker marker) {
+    return !solve(marker).isEmpty();
   }
 
-  private List<Set<Choice>> ways(Marker marker) {
+  /// Returns the marker's solutions. Each lists the groups and extras that must be enabled or
+  /// disabled for the marker to be true.
+  private List<Set<Assignment>> solve(Marker marker) {
     return switch (marker) {
-      case Marker.Comparison one -> ofComparison(one);
-      case Marker.Sequence several -> ofSequence(several);
+      case Marker.Comparison comparison -> solveComparison(comparison);
+      case Marker.Sequence sequence -> solveSequence(sequence);
     };
   }
 
-  private List<Set<Choice>> ofComparison(Marker.Comparison one) {
-    String variable = (one.left().isVariable() ? one.left() : one.right()).text();
-    String name = (one.left().isVariable() ? one.right() : one.left()).text();
-    if (!available.getOrDefault(variable, Set.of()).contains(name)) {
-      return RequirementLineFactory.holds(table, one, markers, available) ? ALWAYS : List.of();
+  private List<Set<Assignment>> solveComparison(Marker.Comparison comparison) {
+    String variable = (comparison.left().isVariable() ? comparison.left() : comparison.right()).text();
+    String name = (comparison.left().isVariable() ? comparison.right() : comparison.left()).text();
+    if (!selectableNames.getOrDefault(variable, Set.of()).contains(name)) {
+      return RequirementLineFactory.evaluateMarker(table, comparison, markers, selectableNames) ? ALWAYS_TRUE : List.of();
     }
     return Stream.of(true, false)
-        .filter(chosen ->
-            RequirementLineFactory.holds(
-                table, one, markers, Map.of(variable, chosen ? Set.of(name) : Set.of())))
-        .map(chosen -> Set.of(new Choice(variable, name, chosen)))
+        .filter(enabled ->
+            RequirementLineFactory.evaluateMarker(
+                table, comparison, markers, Map.of(variable, enabled ? Set.of(name) : Set.of())))
+        .map(enabled -> Set.of(new Assignment(variable, name, enabled)))
         .toList();
   }
 
-  private List<Set<Choice>> ofSequence(Marker.Sequence sequence) {
-    List<Set<Choice>> any = new ArrayList<>();
-    List<Set<Choice>> term = ways(sequence.parts().getFirst());
+  private List<Set<Assignment>> solveSequence(Marker.Sequence sequence) {
+    List<Set<Assignment>> solutions = new ArrayList<>();
+    List<Set<Assignment>> conjunction = solve(sequence.parts().getFirst());
     for (int i = 0; i < sequence.words().size(); i++) {
-      List<Set<Choice>> next = ways(sequence.parts().get(i + 1));
+      List<Set<Assignment>> nextOperand = solve(sequence.parts().get(i + 1));
       if (sequence.words().get(i).equals("or")) {
-        any.addAll(term);
-        term = next;
+        solutions.addAll(conjunction);
+        conjunction = nextOperand;
       } else {
-        term = both(term, next);
+        conjunction = conjoin(conjunction, nextOperand);
       }
     }
-    any.addAll(term);
-    return any;
+    solutions.addAll(conjunction);
+    return solutions;
   }
 
-  private List<Set<Choice>> both(List<Set<Choice>> left, List<Set<Choice>> right) {
-    if ((long) left.size() * right.size() > MOST_WAYS) {
-      return ALWAYS;
+  private List<Set<Assignment>> conjoin(List<Set<Assignment>> left, List<Set<Assignment>> right) {
+    if ((long) left.size() * right.size() > MAX_SOLUTIONS) {
+      return ALWAYS_TRUE;
     }
     return left.stream()
-        .flatMap(one ->
+        .flatMap(leftSolution ->
             right.stream()
-                .map(other ->
-                    Stream.concat(one.stream(), other.stream()).collect(Collectors.toSet())))
-        .filter(this::isPossible)
+                .map(rightSolution ->
+                    Stream.concat(leftSolution.stream(), rightSolution.stream()).collect(Collectors.toSet())))
+        .filter(this::isConsistent)
         .toList();
   }
 
-  private boolean isPossible(Set<Choice> way) {
-    List<Choice> chosen = way.stream().filter(Choice::chosen).toList();
-    return chosen.stream()
+  private boolean isConsistent(Set<Assignment> solution) {
+    List<Assignment> enabledAssignments = solution.stream().filter(Assignment::enabled).toList();
+    return enabledAssignments.stream()
             .noneMatch(
-                one -> way.contains(new Choice(one.variable(), one.name(), /* chosen= */ false)))
+                assignment -> solution.contains(new Assignment(assignment.variable(), assignment.name(), /* enabled= */ false)))
         && conflicts.stream()
             .allMatch(
-                names -> chosen.stream().filter(one -> names.contains(one.name())).count() < 2);
+                conflict -> enabledAssignments.stream().filter(assignment -> conflict.contains(assignment.name())).count() < 2);
   }
 }

@@ -9,31 +9,32 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 
-/// The packages of an input file that a selection leaves out, each as `NAME VERSION`.
+/// The packages of a dependency file that were not selected, grouped by reason. Each is given as
+/// `NAME VERSION`.
 ///
-/// @param groups the groups that are not selected; empty if they add no package
-/// @param syncedGroups those of them that a plain `uv sync` installs
-/// @param folders the user's other projects that a build skips
+/// @param unselectedGroups empty if selecting these groups would add no package
+/// @param uvDefaultGroups the unselected groups that a plain `uv sync` installs
+/// @param localProjects the user's other project folders, which a build skips
 public record OmittedPackages(
-    List<String> groups,
-    List<String> syncedGroups,
+    List<String> unselectedGroups,
+    List<String> uvDefaultGroups,
     List<String> byGroup,
     List<String> byExtra,
     List<String> byMarker,
-    List<String> folders) {
+    List<String> localProjects) {
   public static final OmittedPackages NONE = ofMarkers(List.of());
 
   static OmittedPackages ofMarkers(List<String> packages) {
     return new OmittedPackages(List.of(), List.of(), List.of(), List.of(), packages, List.of());
   }
 
-  /// Whether only a group or an extra needs the release, and that is not selected.
-  public boolean has(Release release) {
+  /// Returns true if only unselected groups or extras need the release.
+  public boolean isOmittedByGroupOrExtra(Release release) {
     return byGroup.contains(release.subject()) || byExtra.contains(release.subject());
   }
 
-  /// Says what a selection leaves out, and how to get it.
-  public List<String> groupsAndExtras(Path file) {
+  /// Returns messages about the omitted groups and extras, with the options that include them.
+  public List<String> groupAndExtraNotes(Path file) {
     List<String> notes = new ArrayList<>();
     if (!byGroup.isEmpty()) {
       notes.add(
@@ -41,10 +42,10 @@ public record OmittedPackages(
               .formatted(
                   file,
                   ProblemFormatter.count(byGroup.size(), "package"),
-                  String.join(", ", groups),
-                  syncedGroups.isEmpty()
+                  String.join(", ", unselectedGroups),
+                  uvDefaultGroups.isEmpty()
                       ? ""
-                      : ", and uv sync installs " + String.join(", ", syncedGroups)));
+                      : ", and uv sync installs " + String.join(", ", uvDefaultGroups)));
     }
     if (!byExtra.isEmpty()) {
       notes.add(
@@ -54,20 +55,20 @@ public record OmittedPackages(
     return notes;
   }
 
-  /// The same for a build, which also leaves out folders.
-  public List<String> notes(Path file) {
-    List<String> notes = new ArrayList<>(groupsAndExtras(file));
-    if (!folders.isEmpty()) {
+  /// Like [#groupAndExtraNotes], but also mentions the local projects that a build skips.
+  public List<String> notesForBuild(Path file) {
+    List<String> notes = new ArrayList<>(groupAndExtraNotes(file));
+    if (!localProjects.isEmpty()) {
       notes.add(
           "%s: left out your own project folders (%s); your installer builds them, and so does asaman build FOLDER"
-              .formatted(file, ProblemFormatter.some(folders, 5)));
+              .formatted(file, ProblemFormatter.some(localProjects, 5)));
     }
     return notes;
   }
 
-  static String subject(RequirementLine line) {
-    return line.target() instanceof RequirementTarget.Named(Requirement named)
-        ? named.name() + named.specifier().pin().map(version -> " " + version).orElse("")
+  static String displayName(RequirementLine line) {
+    return line.target() instanceof RequirementTarget.Named(Requirement requirement)
+        ? requirement.name() + requirement.specifier().pin().map(version -> " " + version).orElse("")
         : line.target().toString();
   }
 }

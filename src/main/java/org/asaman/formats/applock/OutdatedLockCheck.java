@@ -23,165 +23,170 @@ import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Compares a lock with the file that it was made from. It runs no tool.
+/// Checks if an application's lock is out of date with its manifest, such as `pyproject.toml`,
+/// without running the package manager.
 public final class OutdatedLockCheck {
-  private final List<RequirementLine> locked;
+  private final List<RequirementLine> lockedRequirements;
   private final Map<String, String> markers;
-  private final Supplier<List<Path>> workspace;
-  private final Set<String> unmet = new LinkedHashSet<>();
-  private final Set<String> unneeded = new LinkedHashSet<>();
+  private final Supplier<List<Path>> workspaceFolders;
+  private final Set<String> unmetDependencies = new LinkedHashSet<>();
+  private final Set<String> unneededPackages = new LinkedHashSet<>();
 
-  private final Set<String> changed = new LinkedHashSet<>();
-  private Finds finds = Finds.ALL;
-  private String manifest = "pyproject.toml";
+  private final Set<String> changedSettings = new LinkedHashSet<>();
+  private DetectableChanges detectableChanges = DetectableChanges.ALL;
+  private String manifestName = "pyproject.toml";
 
-  /// Which changes of the project the comparison can find.
-  public enum Finds {
+  /// The kinds of manifest change that the check can detect for a given lock.
+  public enum DetectableChanges {
     ALL,
-    /// The lock does not say why it has a package, so a removed dependency goes unnoticed.
+    /// Removed dependencies go unnoticed, because the lock does not record why it includes a
+    /// package.
     ADDITIONS,
     NOTHING
   }
 
-  /// @param workspace the folders that uv's settings name as members
+  /// Runs the check.
+  ///
+  /// @param workspaceFolders the member folders that uv's workspace settings declare
   public OutdatedLockCheck(
-      DependencyFileReader.Parsed input, Map<String, String> markers, Supplier<List<Path>> workspace) {
-    this.locked = input.all();
+      DependencyFileReader.ParsedFile input, Map<String, String> markers, Supplier<List<Path>> workspaceFolders) {
+    this.lockedRequirements = input.allEntries();
     this.markers = markers;
-    this.workspace = workspace;
+    this.workspaceFolders = workspaceFolders;
     try {
       input
           .lock()
           .ifPresentOrElse(
-              lock -> lock.findDrift(input.file(), this), () -> compareCompiled(input.file()));
+              lock -> lock.compareWithManifest(input.file(), this), () -> compareCompiledRequirements(input.file()));
     } catch (AsamanException | IllegalArgumentException _) {
-      // The tool accepts some requirements that the standard does not.
-      finds = Finds.NOTHING;
+      // Package managers accept some non-standard requirements that asaman cannot parse.
+      detectableChanges = DetectableChanges.NOTHING;
     }
   }
 
-  /// Returns the project beside a lock, unless the lock cannot be compared with it.
-  Optional<PyprojectDependencies> project(Path lock) {
+  /// Reads the `pyproject.toml` next to a lock. Returns empty if it is missing or has overrides. In
+  /// those cases, and for dynamic dependencies, records that changes cannot be detected.
+  Optional<PyprojectDependencies> readPyproject(Path lock) {
     Optional<PyprojectDependencies> project =
-        PyprojectDependencies.beside(lock).filter(found -> !found.hasOverrides());
-    if (project.isEmpty() || project.get().isDynamic()) {
-      finds = Finds.NOTHING;
+        PyprojectDependencies.readNextTo(lock).filter(pyproject -> !pyproject.hasOverrides());
+    if (project.isEmpty() || project.get().hasDynamicDependencies()) {
+      detectableChanges = DetectableChanges.NOTHING;
     }
     return project;
   }
 
-  /// Compares a requirements file with the file that pip-tools or uv compiled it from. One that
-  /// somebody wrote by hand has no such file.
-  private void compareCompiled(Path file) {
-    CompiledRequirements compiled = CompiledRequirements.read(file);
-    if (!compiled.isCompiled()) {
+  /// Compares a requirements file with the input that pip-tools or uv compiled it from. Skips
+  /// handwritten files, which have no such input.
+  private void compareCompiledRequirements(Path file) {
+    CompiledRequirements compiledFile = CompiledRequirements.read(file);
+    if (!compiledFile.isCompiled()) {
       return;
     }
-    Optional<Path> source = compiled.inputFile();
-    Set<ProjectName> declared = new HashSet<>();
-    if (source.isPresent()) {
-      manifest = String.valueOf(source.get().getFileName());
+    Optional<Path> inputFile = compiledFile.findInputFile();
+    Set<ProjectName> declaredNames = new HashSet<>();
+    if (inputFile.isPresent()) {
+      manifestName = String.valueOf(inputFile.get().getFileName());
       List<Problem> problems = new ArrayList<>();
       List<RequirementLine> lines =
           new RequirementsReader(Map.of(), file.resolveSibling(""))
-              .read(source.get(), problems)
+              .read(inputFile.get(), problems)
               .lines();
       if (!problems.isEmpty() || lines.stream().anyMatch(line -> line.project().isEmpty())) {
-        finds = Finds.ADDITIONS;
+        detectableChanges = DetectableChanges.ADDITIONS;
       }
       for (RequirementLine line : lines) {
-        line.project().ifPresent(declared::add);
-        if (line.target() instanceof RequirementTarget.Named(Requirement named)
+        line.project().ifPresent(declaredNames::add);
+        if (line.target() instanceof RequirementTarget.Named(Requirement requirement)
             && line.appliesTo(markers)
-            && !compiled.leavesOut(named.name())) {
-          requireVersion(named.name(), named.specifier()::contains);
+            && !compiledFile.isCommentedOut(requirement.name())) {
+          checkLockedVersion(requirement.name(), requirement.specifier()::contains);
         }
       }
-    } else if (compiled.isOfProject()) {
-      Optional<PyprojectDependencies> project = project(file);
-      if (finds == Finds.NOTHING) {
+    } else if (compiledFile.isCompiledFromPyproject()) {
+      Optional<PyprojectDependencies> project = readPyproject(file);
+      if (detectableChanges == DetectableChanges.NOTHING) {
         return;
       }
-      require(
+      checkLocked(
           project.orElseThrow().dependencies().stream()
-              .filter(edge -> !compiled.leavesOut(edge.name()))
+              .filter(edge -> !compiledFile.isCommentedOut(edge.name()))
               .toList(),
           project.get());
-      project.get().all().forEach(edge -> declared.add(edge.name()));
+      project.get().allDependencies().forEach(edge -> declaredNames.add(edge.name()));
     } else {
-      finds = Finds.NOTHING;
+      detectableChanges = DetectableChanges.NOTHING;
       return;
     }
-    Set<ProjectName> direct = compiled.neededOnlyBy(manifest);
-    direct.stream()
-        .filter(name -> finds == Finds.ALL && !declared.contains(name))
-        .forEach(name -> unneeded.add(name.value()));
-    if (direct.isEmpty() && !locked.isEmpty()) {
-      finds = Finds.ADDITIONS;
+    Set<ProjectName> directDependencies = compiledFile.packagesRequiredOnlyBy(manifestName);
+    directDependencies.stream()
+        .filter(name -> detectableChanges == DetectableChanges.ALL && !declaredNames.contains(name))
+        .forEach(name -> unneededPackages.add(name.value()));
+    if (directDependencies.isEmpty() && !lockedRequirements.isEmpty()) {
+      detectableChanges = DetectableChanges.ADDITIONS;
     }
   }
 
-  /// The name of the file that the lock was made from.
-  public String manifest() {
-    return manifest;
+  /// Returns the name of the file that the lock was generated from.
+  public String manifestName() {
+    return manifestName;
   }
 
-  public Finds finds() {
-    return finds;
+  public DetectableChanges detectableChanges() {
+    return detectableChanges;
   }
 
-  /// The settings that have changed since the lock was made.
-  public List<String> changed() {
-    return List.copyOf(changed);
+  /// Returns the settings that have changed since the lock was generated.
+  public List<String> changedSettings() {
+    return List.copyOf(changedSettings);
   }
 
-  /// The dependencies that the lock has in no fitting version.
-  public List<String> unmet() {
-    return List.copyOf(unmet);
+  /// Returns the declared dependencies that no locked version satisfies.
+  public List<String> unmetDependencies() {
+    return List.copyOf(unmetDependencies);
   }
 
-  /// The locked packages that the project no longer asks for.
-  public List<String> unneeded() {
-    return List.copyOf(unneeded);
+  /// Returns the locked packages that the project no longer requires.
+  public List<String> unneededPackages() {
+    return List.copyOf(unneededPackages);
   }
 
-  void require(List<DependencyEdge> edges, PyprojectDependencies project) {
+  void checkLocked(List<DependencyEdge> edges, PyprojectDependencies project) {
     edges.stream()
         .filter(edge -> !project.name().equals(Optional.of(edge.name())))
-        .forEach(this::require);
+        .forEach(this::checkLocked);
   }
 
-  void require(DependencyEdge edge) {
-    if (edge.applies().test(markers)) {
-      requireVersion(edge.name(), edge.allows());
+  void checkLocked(DependencyEdge edge) {
+    if (edge.condition().test(markers)) {
+      checkLockedVersion(edge.name(), edge.versionConstraint());
     }
   }
 
-  void requireVersion(ProjectName name, Predicate<Version> allows) {
-    if (locked.stream()
+  void checkLockedVersion(ProjectName name, Predicate<Version> versionConstraint) {
+    if (lockedRequirements.stream()
         .map(RequirementLine::target)
         .noneMatch(target ->
             target.name().equals(Optional.of(name))
-                && (!(target instanceof RequirementTarget.Named named)
-                    || named.requirement().specifier().pin().map(allows::test).orElse(true)))) {
-      unmet.add(name.value());
+                && (!(target instanceof RequirementTarget.Named namedTarget)
+                    || namedTarget.requirement().specifier().pin().map(versionConstraint::test).orElse(true)))) {
+      unmetDependencies.add(name.value());
     }
   }
 
-  void findUnneeded(
+  void checkForUnneeded(
       PyprojectDependencies project,
       List<TomlTableReader> entries,
-      Function<TomlTableReader, List<DependencyEdge>> dependencies) {
-    Set<ProjectName> needed =
+      Function<TomlTableReader, List<DependencyEdge>> dependenciesOf) {
+    Set<ProjectName> requiredNames =
         Stream.concat(
-                project.all().stream(), entries.stream().map(dependencies).flatMap(List::stream))
+                project.allDependencies().stream(), entries.stream().map(dependenciesOf).flatMap(List::stream))
             .map(DependencyEdge::name)
             .collect(Collectors.toSet());
-    if (!project.isDynamic()) {
+    if (!project.hasDynamicDependencies()) {
       entries.stream()
           .flatMap(entry -> RequirementLineFactory.nameIfValid(entry).stream())
-          .filter(name -> !needed.contains(name))
-          .forEach(name -> unneeded.add(name.value()));
+          .filter(name -> !requiredNames.contains(name))
+          .forEach(name -> unneededPackages.add(name.value()));
     }
   }
 
@@ -189,28 +194,28 @@ public final class OutdatedLockCheck {
     return markers;
   }
 
-  List<Path> workspace() {
-    return workspace.get();
+  List<Path> workspaceFolders() {
+    return workspaceFolders.get();
   }
 
-  /// Records that the comparison cannot find every kind of change.
-  void limitTo(Finds limit) {
-    finds = limit;
+  /// Records that the check cannot detect every kind of manifest change.
+  void limitDetectionTo(DetectableChanges limit) {
+    detectableChanges = limit;
   }
 
-  void setManifest(String fileName) {
-    manifest = fileName;
+  void setManifestName(String fileName) {
+    manifestName = fileName;
   }
 
-  void addChanged(String setting) {
-    changed.add(setting);
+  void addChangedSetting(String setting) {
+    changedSettings.add(setting);
   }
 
   void addUnmet(String name) {
-    unmet.add(name);
+    unmetDependencies.add(name);
   }
 
   void addUnneeded(String name) {
-    unneeded.add(name);
+    unneededPackages.add(name);
   }
 }

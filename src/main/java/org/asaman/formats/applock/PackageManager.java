@@ -22,11 +22,10 @@ public enum PackageManager {
   POETRY,
   PDM,
   PIPENV,
-  /// pip or `uv pip`. It stands for the formats that any tool may write: requirements files and
-  /// `pylock.toml`.
+  /// pip or `uv pip`. Also covers the tool-neutral formats: requirements files and `pylock.toml`.
   PIP;
 
-  private static final Pattern CREATED_BY =
+  private static final Pattern CREATED_BY_PATTERN =
       Pattern.compile("(?m)^created-by *= *[\"']([\\w-]+)[\"']");
 
   public FormatAdapter format() {
@@ -45,35 +44,37 @@ public enum PackageManager {
 
   /// Returns the manager whose build settings apply to a lock or requirements file.
   public static PackageManager of(Path input) {
-    return ofLockName(DependencyFileReader.withUsualName(input))
-        .orElseGet(() -> InlineScript.ofLock(input).isPresent() ? UV : PIP);
+    return ofLockName(DependencyFileReader.withStandardLockName(input))
+        .orElseGet(() -> InlineScript.readForLock(input).isPresent() ? UV : PIP);
   }
 
-  /// Returns the manager that owns the file's environment. Unlike [#of], this considers which tool
-  /// wrote a `pylock.toml`.
+  /// Returns the package manager that manages the virtual environment for this file. Unlike [#of],
+  /// this considers which tool wrote a `pylock.toml`.
   public static PackageManager ownerOf(Path input) {
-    String header = input.toString().endsWith(".toml") ? ProjectFiles.start(input, 64 << 10) : "";
-    return CREATED_BY
+    String header = input.toString().endsWith(".toml") ? ProjectFiles.readPrefix(input, 64 << 10) : "";
+    return CREATED_BY_PATTERN
         .matcher(header)
         .results()
-        .flatMap(match -> ofPylockAuthor(match.group(1)).stream())
+        .flatMap(match -> ofPylockCreator(match.group(1)).stream())
         .findFirst()
         .orElseGet(() -> of(input));
   }
 
-  /// Returns the manager whose own project lock has this file name. Empty for `pylock.toml`, script
-  /// locks and requirements files.
+  /// Returns the package manager for a tool-specific lock name, such as `poetry.lock`. Returns
+  /// empty for `pylock.toml`, script locks and requirements files.
   public static Optional<PackageManager> ofLockName(Path file) {
     String name = String.valueOf(file.getFileName());
     return find(manager -> manager != PIP && manager.format().lockName().equals(name));
   }
 
-  /// Returns the manager that owns a `pylock.toml` with this `created-by` value.
-  static Optional<PackageManager> ofPylockAuthor(String author) {
-    return find(manager -> manager.format().ownsPylock() && manager.program().equals(author));
+  /// Returns the package manager that a `created-by` value names, if it uses `pylock.toml` as its
+  /// primary lock.
+  static Optional<PackageManager> ofPylockCreator(String createdBy) {
+    return find(manager -> manager.format().ownsPylock() && manager.executableName().equals(createdBy));
   }
 
-  /// Recognizes a lock by its name or, if it is piped, by its content. Empty for any other file.
+  /// Detects a lock's format from its name or, if it is piped, from its content. Returns empty if
+  /// the file is not a lock.
   static Optional<FormatAdapter> detectFormat(Path file) {
     return formats()
         .filter(format -> format.recognizesName(file))
@@ -90,8 +91,7 @@ public enum PackageManager {
     return Stream.of(values()).filter(condition).findFirst();
   }
 
-  /// Returns the name of the manager's executable.
-  public String program() {
+  public String executableName() {
     return name().toLowerCase(Locale.ROOT);
   }
 
@@ -100,7 +100,7 @@ public enum PackageManager {
     return project.resolve(format().lockName());
   }
 
-  /// Whether the file is this manager's lock of a project, as opposed to a script.
+  /// Returns true if the file is this package manager's lock for a project, as opposed to a script.
   public boolean isProjectLock(Path file) {
     return file.endsWith(format().lockName());
   }

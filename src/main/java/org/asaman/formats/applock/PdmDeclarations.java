@@ -19,8 +19,8 @@ record PdmDeclarations(TomlTableReader pyproject) implements ToolDeclarations {
   }
 
   @Override
-  public List<DependencyEdge> group(String name, Consumer<String> include) {
-    return PyprojectDependencies.listed(groupTable(), name);
+  public List<DependencyEdge> groupDependencies(String name, Consumer<String> includeGroup) {
+    return PyprojectDependencies.parseDependencyList(groupTable(), name);
   }
 
   @Override

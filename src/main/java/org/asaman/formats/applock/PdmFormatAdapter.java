@@ -23,7 +23,7 @@ final class PdmFormatAdapter implements FormatAdapter {
 
   @Override
   public LockContents readLock(Path file) {
-    return PdmLock.of(file, ParsedLock.readToml(file));
+    return PdmLock.of(file, LockSelector.readToml(file));
   }
 
   @Override
@@ -38,8 +38,8 @@ final class PdmFormatAdapter implements FormatAdapter {
 
   @Override
   public List<String> pipCommands(ShellContext shell, String arguments) {
-    String run = shell.withProjectOption("pdm run", "-p");
-    return List.of(run + " python -m ensurepip", run + " python -m pip" + arguments);
+    String runCommand = shell.withProjectOption("pdm run", "-p");
+    return List.of(runCommand + " python -m ensurepip", runCommand + " python -m pip" + arguments);
   }
 
   @Override

@@ -15,10 +15,11 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Reads `pdm.lock`. It calls extras groups too, and only `pyproject.toml` tells them apart.
+/// Reads `pdm.lock`. PDM records extras as groups, so `pyproject.toml` is needed to tell them
+/// apart.
 record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entries) implements LockContents {
-  private static final String DEFAULT = "default";
-  private static final List<String> SOURCES = List.of("git", "hg", "svn", "bzr", "url", "path");
+  private static final String DEFAULT_GROUP = "default";
+  private static final List<String> DIRECT_SOURCE_KEYS = List.of("git", "hg", "svn", "bzr", "url", "path");
 
   static PdmLock of(Path file, TomlTableReader root) {
     TomlTableReader metadata = root.table("metadata");
@@ -33,47 +34,48 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
 
   @Override
   public List<RequirementLine> select(DependencySelection selection, Supplier<Map<String, String>> markers) {
-    Optional<PyprojectDependencies> project = PyprojectDependencies.beside(file);
-    List<String> groups = groups(project);
+    Optional<PyprojectDependencies> project = PyprojectDependencies.readNextTo(file);
+    List<String> groups = lockedGroups(project);
     List<String> extras =
         project.map(PyprojectDependencies::extras).orElse(groups).stream()
             .filter(groups::contains)
             .toList();
-    selection.require(file.toString(), groups, extras);
-    Set<String> chosen = new TreeSet<>(Set.of(DEFAULT));
-    chosen.addAll(selection.groupsOf(optionalGroups()));
-    chosen.addAll(selection.extrasOf(extras));
-    selection.groups().forEach(group -> chosen.add(ProjectName.normalise(group)));
+    selection.requireKnownNames(file.toString(), groups, extras);
+    Set<String> selectedGroups = new TreeSet<>(Set.of(DEFAULT_GROUP));
+    selectedGroups.addAll(selection.filterGroups(optionalGroups()));
+    selectedGroups.addAll(selection.filterExtras(extras));
+    selection.groups().forEach(group -> selectedGroups.add(ProjectName.normalise(group)));
     if (project.isPresent() && !metadata.texts("strategy").contains("inherit_metadata")) {
-      return walk(project.get(), chosen, markers.get())
-          .lines(entries, entry -> line(entry, Optional.empty(), selection.purpose()));
+      return findReachable(project.get(), selectedGroups, markers.get())
+          .toRequirements(entries, entry -> toRequirement(entry, Optional.empty(), selection.purpose()));
     }
-    return RequirementLineFactory.each(
+    return RequirementLineFactory.convertEntries(
         entries,
         entry -> {
-          List<String> own = entry.parsedAll("groups", ProjectName::normalise);
-          boolean needed =
-              (own.isEmpty() || own.stream().anyMatch(chosen::contains))
+          List<String> entryGroups = entry.parsedAll("groups", ProjectName::normalise);
+          boolean isNeeded =
+              (entryGroups.isEmpty() || entryGroups.stream().anyMatch(selectedGroups::contains))
                   && entry
                       .parsedIfAny("marker", Marker::parse)
-                      .map(marker -> RequirementLineFactory.holds(entry, marker, markers.get(), Map.of()))
+                      .map(marker -> RequirementLineFactory.evaluateMarker(entry, marker, markers.get(), Map.of()))
                       .orElse(true);
-          return needed
-              ? Optional.of(line(entry, Optional.empty(), selection.purpose()))
+          return isNeeded
+              ? Optional.of(toRequirement(entry, Optional.empty(), selection.purpose()))
               : Optional.empty();
         });
   }
 
-  private ReachableEntries walk(PyprojectDependencies project, Set<String> chosen, Map<String, String> markers) {
+  private ReachableEntries findReachable(PyprojectDependencies project, Set<String> selectedGroups, Map<String, String> markers) {
     List<DependencyEdge> roots = new ArrayList<>(project.dependencies());
-    roots.addAll(project.ofGroups(chosen));
-    chosen.forEach(name -> roots.addAll(project.extra(name)));
-    return new DependencyWalker.Graph(project, RequirementLineFactory.byName(entries), PdmLock::edges, markers)
-        .from(roots);
+    roots.addAll(project.groupDependencies(selectedGroups));
+    selectedGroups.forEach(name -> roots.addAll(project.extraDependencies(name)));
+    return new DependencyWalker.Graph(project, RequirementLineFactory.groupByName(entries), PdmLock::dependenciesOf, markers)
+        .findReachable(roots);
   }
 
-  /// A release has one more entry for each set of its extras that is needed.
-  private static List<DependencyEdge> edges(TomlTableReader entry, String extra) {
+  /// Returns an entry's dependencies, unless the entry is for other extras. PDM writes an
+  /// additional entry for each required set of a package's extras.
+  private static List<DependencyEdge> dependenciesOf(TomlTableReader entry, String extra) {
     List<String> extras = entry.parsedAll("extras", ProjectName::normalise);
     return extras.isEmpty() || extras.contains(extra)
         ? DependencyEdge.parseAll(entry, "dependencies")
@@ -81,32 +83,33 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
   }
 
   @Override
-  public List<RequirementLine> all() {
-    return RequirementLineFactory.each(
+  public List<RequirementLine> allEntries() {
+    return RequirementLineFactory.convertEntries(
         entries,
         entry ->
             Optional.of(
-                line(entry, entry.parsedIfAny("marker", Marker::parse), LinePurpose.INSTALL)));
+                toRequirement(entry, entry.parsedIfAny("marker", Marker::parse), RequirementPurpose.INSTALL)));
   }
 
   @Override
   public List<String> optionalGroups() {
-    Optional<PyprojectDependencies> project = PyprojectDependencies.beside(file);
+    Optional<PyprojectDependencies> project = PyprojectDependencies.readNextTo(file);
     List<String> extras = project.map(PyprojectDependencies::extras).orElse(List.of());
-    return groups(project).stream()
-        .filter(group -> !group.equals(DEFAULT) && !extras.contains(group))
+    return lockedGroups(project).stream()
+        .filter(group -> !group.equals(DEFAULT_GROUP) && !extras.contains(group))
         .toList();
   }
 
-  /// Early locks do not list their groups, and hold all of them.
-  private List<String> groups(Optional<PyprojectDependencies> project) {
-    Stream<String> listed =
+  /// Returns the locked groups and extras. Early PDM locks do not list them, and cover all that the
+  /// project declares.
+  private List<String> lockedGroups(Optional<PyprojectDependencies> project) {
+    Stream<String> declaredGroups =
         metadata.has("groups")
             ? metadata.texts("groups").stream()
             : project.stream()
-                .flatMap(found -> Stream.concat(found.groups().stream(), found.extras().stream()));
+                .flatMap(pyproject -> Stream.concat(pyproject.groups().stream(), pyproject.extras().stream()));
     return Stream.concat(
-            listed, RequirementLineFactory.names(entries, entry -> entry.texts("groups")).stream())
+            declaredGroups, RequirementLineFactory.collectNames(entries, entry -> entry.texts("groups")).stream())
         .map(ProjectName::normalise)
         .distinct()
         .toList();
@@ -125,39 +128,39 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
     return ranges.size() == 1 ? Optional.of(ranges.getFirst()) : Optional.empty();
   }
 
-  private RequirementLine line(TomlTableReader entry, Optional<Marker> marker, LinePurpose purpose) {
+  private RequirementLine toRequirement(TomlTableReader entry, Optional<Marker> marker, RequirementPurpose purpose) {
     ProjectName name = entry.parsed("name", ProjectName::of);
-    Optional<String> source = SOURCES.stream().filter(entry::has).findFirst();
-    if (source.isEmpty()) {
+    Optional<String> sourceKey = DIRECT_SOURCE_KEYS.stream().filter(entry::has).findFirst();
+    if (sourceKey.isEmpty()) {
       List<TomlTableReader> files =
           entry.has("files")
               ? entry.tables("files")
               : metadata.tableOrEmpty("files").tables(name + " " + entry.text("version"));
       return files.isEmpty()
           ? RequirementLineFactory.pinned(entry, name, List.of(), marker)
-          : RequirementLineFactory.release(entry, files, marker, purpose);
+          : RequirementLineFactory.indexRelease(entry, files, marker, purpose);
     }
-    String kind = source.get();
-    if (Set.of("url", "path").contains(kind)
-        && RequirementLineFactory.isOwnFolder(
-            entry.text(kind).replace("file:///${PROJECT_ROOT}", "."), entry.isTrue("editable"))) {
-      return RequirementLineFactory.own(entry, marker);
+    String key = sourceKey.get();
+    if (Set.of("url", "path").contains(key)
+        && RequirementLineFactory.isOwnProjectPath(
+            entry.text(key).replace("file:///${PROJECT_ROOT}", "."), entry.isTrue("editable"))) {
+      return RequirementLineFactory.ownProject(entry, marker);
     }
-    return new DirectUrlEntry(entry, name, marker).line(purpose);
+    return new DirectUrlEntry(entry, name, marker).toRequirement(purpose);
   }
 
   @Override
-  public void findDrift(Path lockFile, OutdatedLockCheck drift) {
-    drift
-        .project(lockFile)
+  public void compareWithManifest(Path lockFile, OutdatedLockCheck lockCheck) {
+    lockCheck
+        .readPyproject(lockFile)
         .ifPresent(project -> {
-          drift.require(project.dependencies(), project);
-          // PDM locks only the groups and extras that it is asked for.
-          for (String group : groups(Optional.of(project))) {
-            drift.require(project.extra(ProjectName.normalise(group)), project);
-            drift.require(project.ofGroups(Set.of(group)), project);
+          lockCheck.checkLocked(project.dependencies(), project);
+          // PDM locks only the requested groups and extras, so ignore the others.
+          for (String group : lockedGroups(Optional.of(project))) {
+            lockCheck.checkLocked(project.extraDependencies(ProjectName.normalise(group)), project);
+            lockCheck.checkLocked(project.groupDependencies(Set.of(group)), project);
           }
-          drift.findUnneeded(
+          lockCheck.checkForUnneeded(
               project, entries, entry -> DependencyEdge.parseAll(entry, "dependencies"));
         });
   }

@@ -20,7 +20,7 @@ final class PipFormatAdapter implements FormatAdapter {
 
   @Override
   public LockContents readLock(Path file) {
-    return Pylock.of(file, ParsedLock.readToml(file));
+    return Pylock.of(file, LockSelector.readToml(file));
   }
 
   @Override

@@ -37,17 +37,17 @@ final class PipenvFormatAdapter implements FormatAdapter {
 
   @Override
   public List<String> pipCommands(ShellContext shell, String arguments) {
-    return List.of(command(shell) + " run pip" + arguments);
+    return List.of(baseCommand(shell) + " run pip" + arguments);
   }
 
   @Override
   public String environmentExpression(ShellContext shell) {
-    return "\"$(" + command(shell) + " --venv)\"";
+    return "\"$(" + baseCommand(shell) + " --venv)\"";
   }
 
   @Override
   public Optional<String> preferredPython(Path lock) {
-    return PipfileLock.read(lock).python();
+    return PipfileLock.read(lock).pythonVersion();
   }
 
   @Override
@@ -56,12 +56,12 @@ final class PipenvFormatAdapter implements FormatAdapter {
   }
 
   @Override
-  public void comparePylock(Path file, OutdatedLockCheck drift) {
-    Pipfile.toCompare(file, drift)
-        .ifPresent(pipfile -> pipfile.dependencies().forEach(drift::require));
+  public void comparePylock(Path file, OutdatedLockCheck lockCheck) {
+    Pipfile.readForCheck(file, lockCheck)
+        .ifPresent(pipfile -> pipfile.dependencies().forEach(lockCheck::checkLocked));
   }
 
-  private static String command(ShellContext shell) {
+  private static String baseCommand(ShellContext shell) {
     return shell.isInProject()
         ? "pipenv"
         : "PIPENV_PIPFILE=" + ShellTokenizer.quote(shell.project().resolve("Pipfile")) + " pipenv";

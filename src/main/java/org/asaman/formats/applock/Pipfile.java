@@ -15,36 +15,37 @@ import org.asaman.formats.toml.TomlTableReader;
 import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The `Pipfile` beside a lock.
+/// Reads a `Pipfile`, to check that its lock is up to date.
 record Pipfile(TomlTableReader root) {
-  private static final Set<String> NO_CATEGORIES =
+  private static final Set<String> NON_CATEGORY_KEYS =
       Set.of("source", "requires", "scripts", "pipfile", "pipenv", "default", "develop");
 
-  /// It writes the same text as Python's `json.dumps`.
+  /// Produces the same text as Python's `json.dumps`, so that hashes match Pipenv's.
   private static final JsonMapper JSON =
       JsonMapper.builder()
           .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
           .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
           .build();
 
-  /// Returns the `Pipfile` beside a lock, and makes it the manifest of `drift`. Without one, there
-  /// is nothing to compare.
-  static Optional<Pipfile> toCompare(Path lock, OutdatedLockCheck drift) {
-    drift.setManifest("Pipfile");
-    Optional<Pipfile> pipfile = beside(lock);
+  /// Reads the `Pipfile` next to a lock, and sets it as the manifest of `lockCheck`. If the file is
+  /// missing, records that changes cannot be detected.
+  static Optional<Pipfile> readForCheck(Path lock, OutdatedLockCheck lockCheck) {
+    lockCheck.setManifestName("Pipfile");
+    Optional<Pipfile> pipfile = readNextTo(lock);
     if (pipfile.isEmpty()) {
-      drift.limitTo(OutdatedLockCheck.Finds.NOTHING);
+      lockCheck.limitDetectionTo(OutdatedLockCheck.DetectableChanges.NOTHING);
     }
     return pipfile;
   }
 
-  private static Optional<Pipfile> beside(Path lock) {
+  private static Optional<Pipfile> readNextTo(Path lock) {
     return Optional.of(FileSnapshot.track(lock.resolveSibling("Pipfile")))
         .filter(Files::isRegularFile)
         .map(file -> new Pipfile(TomlTableReader.readSettings(file, TomlTableReader.LOCK_LIMIT)));
   }
 
-  /// A table may hold conditions, so this returns only the packages with a plain version.
+  /// Returns the packages declared with a plain version string. Packages declared with a table are
+  /// skipped, because they may be conditional.
   List<DependencyEdge> dependencies() {
     TomlTableReader packages = root.tableOrEmpty("packages");
     return packages.keys().stream()
@@ -54,12 +55,13 @@ record Pipfile(TomlTableReader root) {
         .toList();
   }
 
-  /// The hashes that Pipenv may have written into the lock. Newer versions normalize the names.
-  List<String> hashes() {
-    return List.of(hash(ProjectName::normalise), hash(name -> name));
+  /// Returns the hashes that Pipenv may have recorded for this `Pipfile`. There are two, because
+  /// only newer Pipenv versions normalize package names.
+  List<String> contentHashes() {
+    return List.of(computeHash(ProjectName::normalise), computeHash(name -> name));
   }
 
-  private String hash(UnaryOperator<String> spelling) {
+  private String computeHash(UnaryOperator<String> nameNormalizer) {
     Map<String, Object> values = root.values();
     Map<String, Object> content = new TreeMap<>(Map.of("default", Map.of(), "develop", Map.of()));
     content.put(
@@ -71,11 +73,11 @@ record Pipfile(TomlTableReader root) {
                 "requires",
                 values.getOrDefault("requires", Map.of()))));
     for (String category :
-        root.keys().stream().filter(key -> !NO_CATEGORIES.contains(key)).toList()) {
+        root.keys().stream().filter(key -> !NON_CATEGORY_KEYS.contains(key)).toList()) {
       Map<String, Object> packages = new TreeMap<>();
       root.table(category)
           .values()
-          .forEach((name, value) -> packages.put(spelling.apply(name), value));
+          .forEach((name, value) -> packages.put(nameNormalizer.apply(name), value));
       content.put(
           Map.of("packages", "default", "dev-packages", "develop").getOrDefault(category, category),
           packages);

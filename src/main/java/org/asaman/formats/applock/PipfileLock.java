@@ -38,11 +38,11 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Reads `Pipfile.lock`. Its categories are groups, and `develop` is the group `dev`.
+/// Reads `Pipfile.lock`. Pipenv's categories become dependency groups, with `develop` named `dev`.
 final class PipfileLock implements LockContents {
-  private static final String DEFAULT = "default";
-  private static final String HINT = "run pipenv lock again";
-  private static final List<String> SOURCES = List.of("git", "hg", "svn", "bzr", "file", "path");
+  private static final String DEFAULT_GROUP = "default";
+  private static final String RELOCK_HINT = "run pipenv lock again";
+  private static final List<String> DIRECT_SOURCE_KEYS = List.of("git", "hg", "svn", "bzr", "file", "path");
   private static final JsonMapper JSON =
       JsonMapper.builder()
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -57,11 +57,12 @@ final class PipfileLock implements LockContents {
       return fields.path(key).stringValueOpt();
     }
 
-    /// Pipenv ignores conditions on groups: the category decides.
+    /// Returns the marker with conditions on `dependency_groups` treated as true. Pipenv ignores
+    /// them, and uses the entry's category instead.
     Optional<Marker> marker() {
       return text("markers")
           .filter(text -> !text.isBlank())
-          .map(text -> RequirementLineFactory.assuming("dependency_groups", Marker.parse(text)));
+          .map(text -> RequirementLineFactory.ignoreVariable("dependency_groups", Marker.parse(text)));
     }
 
     Optional<Version> version() {
@@ -80,12 +81,12 @@ final class PipfileLock implements LockContents {
       return hashes.valueStream().map(hash -> Hash.parse(hash.stringValue())).distinct().toList();
     }
 
-    RequirementLine as(RequirementTarget target) {
+    RequirementLine toRequirement(RequirementTarget target) {
       return new RequirementLine(origin, target, List.of(), Map.of());
     }
 
-    RequirementLine odd(String what, String hint) {
-      return as(new RequirementTarget.Odd(ProjectName.tryParse(name), version(), origin.problem(what, hint)));
+    RequirementLine toInvalidRequirement(String message, String hint) {
+      return toRequirement(new RequirementTarget.Odd(ProjectName.tryParse(name), version(), origin.problem(message, hint)));
     }
   }
 
@@ -99,14 +100,14 @@ final class PipfileLock implements LockContents {
   }
 
   static PipfileLock read(Path file) {
-    Optional<String> piped = PipedInput.text(file);
-    if (piped.isEmpty() && !Files.isRegularFile(FileSnapshot.track(file))) {
+    Optional<String> pipedText = PipedInput.text(file);
+    if (pipedText.isEmpty() && !Files.isRegularFile(FileSnapshot.track(file))) {
       throw AsamanException.badFile(file, Files.exists(file) ? "is not a file" : "not found", "");
     }
     PipfileLock lock = new PipfileLock(file);
     try (JsonParser parser =
-        piped.isPresent() ? JSON.createParser(piped.get()) : JSON.createParser(file)) {
-      if (piped.isEmpty() && Files.size(file) > TomlTableReader.LOCK_LIMIT) {
+        pipedText.isPresent() ? JSON.createParser(pipedText.get()) : JSON.createParser(file)) {
+      if (pipedText.isEmpty() && Files.size(file) > TomlTableReader.LOCK_LIMIT) {
         throw AsamanException.badFile(
             file, "is larger than " + (TomlTableReader.LOCK_LIMIT >> 20) + " MiB", "");
       }
@@ -119,20 +120,20 @@ final class PipfileLock implements LockContents {
           .refuse(
               "cannot be read as JSON: "
                   + e.getOriginalMessage().replaceFirst("(?s)(:| \\().*", ""),
-              HINT);
+              RELOCK_HINT);
     }
     if (lock.meta.path("pipfile-spec").asInt(0) != 6) {
-      throw AsamanException.badFile(file, "does not have the format pipfile-spec 6", HINT);
+      throw AsamanException.badFile(file, "does not have the format pipfile-spec 6", RELOCK_HINT);
     }
     return lock;
   }
 
-  /// Reads token by token, to keep the line of each entry.
+  /// Parses the JSON token by token, to record the line number of each entry.
   private void parse(JsonParser parser) {
-    startObject(parser);
+    expectObjectStart(parser);
     while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
-      String group = group(parser.currentName());
-      startObject(parser);
+      String group = toGroupName(parser.currentName());
+      expectObjectStart(parser);
       if (group.equals("_meta")) {
         meta = JSON.readTree(parser);
         continue;
@@ -140,62 +141,62 @@ final class PipfileLock implements LockContents {
       groups.add(group);
       while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
         String name = parser.currentName();
-        LineLocation origin = origin(parser);
+        LineLocation origin = currentLocation(parser);
         parser.nextToken();
         entries.add(new Entry(group, name, origin, JSON.readTree(parser)));
       }
     }
     if (parser.nextToken() != null) {
-      throw origin(parser).refuse("has text after its end", HINT);
+      throw currentLocation(parser).refuse("has text after its end", RELOCK_HINT);
     }
   }
 
-  private void startObject(JsonParser parser) {
+  private void expectObjectStart(JsonParser parser) {
     if (parser.nextToken() != JsonToken.START_OBJECT) {
-      throw origin(parser).refuse("expected a JSON object", HINT);
+      throw currentLocation(parser).refuse("expected a JSON object", RELOCK_HINT);
     }
   }
 
-  private LineLocation origin(JsonParser parser) {
+  private LineLocation currentLocation(JsonParser parser) {
     return new LineLocation(file.toString(), Math.max(1, parser.currentTokenLocation().getLineNr()));
   }
 
-  private static String group(String category) {
+  private static String toGroupName(String category) {
     return switch (category) {
       case "develop", "dev-packages" -> "dev";
-      case "packages" -> DEFAULT;
+      case "packages" -> DEFAULT_GROUP;
       default -> category;
     };
   }
 
   @Override
   public List<RequirementLine> select(DependencySelection selection, Supplier<Map<String, String>> markers) {
-    DependencySelection named =
+    DependencySelection mappedSelection =
         new DependencySelection(
-            selection.installed(),
-            selection.groups().stream().map(PipfileLock::group).collect(Collectors.toSet()),
+            selection.forInstall(),
+            selection.groups().stream().map(PipfileLock::toGroupName).collect(Collectors.toSet()),
             selection.extras(),
             selection.allGroups(),
             selection.allExtras());
-    named.require(file.toString(), groups, List.of());
-    return each(entry ->
-        (entry.group().equals(DEFAULT) || named.hasGroup(entry.group()))
+    mappedSelection.requireKnownNames(file.toString(), groups, List.of());
+    return convertEntries(entry ->
+        (entry.group().equals(DEFAULT_GROUP) || mappedSelection.hasGroup(entry.group()))
                 && entry.marker().map(marker -> marker.evaluate(markers.get())).orElse(true)
-            ? Optional.of(line(entry, Optional.empty(), selection.purpose()))
+            ? Optional.of(toRequirement(entry, Optional.empty(), selection.purpose()))
             : Optional.empty());
   }
 
   @Override
-  public List<RequirementLine> all() {
-    return each(entry -> Optional.of(line(entry, entry.marker(), LinePurpose.INSTALL)));
+  public List<RequirementLine> allEntries() {
+    return convertEntries(entry -> Optional.of(toRequirement(entry, entry.marker(), RequirementPurpose.INSTALL)));
   }
 
   @Override
   public List<String> optionalGroups() {
-    return groups.stream().filter(group -> !group.equals(DEFAULT)).toList();
+    return groups.stream().filter(group -> !group.equals(DEFAULT_GROUP)).toList();
   }
 
-  /// Pipenv only warns of another Python than [#python].
+  /// Returns empty, because Pipenv only warns if the interpreter differs from [#pythonVersion].
   @Override
   public Optional<SpecifierSet> requiresPython() {
     return Optional.empty();
@@ -205,81 +206,82 @@ final class PipfileLock implements LockContents {
     return meta.path("hash").path("sha256").asString("");
   }
 
-  Optional<String> python() {
+  Optional<String> pythonVersion() {
     return Stream.of("python_full_version", "python_version")
         .flatMap(key -> meta.path("requires").path(key).stringValueOpt().stream())
         .findFirst();
   }
 
-  private List<RequirementLine> each(Function<Entry, Optional<RequirementLine>> reader) {
-    List<RequirementLine> lines = new ArrayList<>();
+  private List<RequirementLine> convertEntries(Function<Entry, Optional<RequirementLine>> converter) {
+    List<RequirementLine> requirements = new ArrayList<>();
     for (Entry entry : entries) {
       try {
-        reader.apply(entry).ifPresent(lines::add);
+        converter.apply(entry).ifPresent(requirements::add);
       } catch (IllegalArgumentException e) {
-        lines.add(entry.odd(entry.name() + ": " + e.getMessage(), HINT));
+        requirements.add(entry.toInvalidRequirement(entry.name() + ": " + e.getMessage(), RELOCK_HINT));
       }
     }
-    return lines;
+    return requirements;
   }
 
-  private RequirementLine line(Entry entry, Optional<Marker> marker, LinePurpose purpose) {
+  private RequirementLine toRequirement(Entry entry, Optional<Marker> marker, RequirementPurpose purpose) {
     ProjectName name = ProjectName.of(entry.name());
-    Optional<String> source = SOURCES.stream().filter(entry.fields()::has).findFirst();
-    if (source.isEmpty()) {
+    Optional<String> sourceKey = DIRECT_SOURCE_KEYS.stream().filter(entry.fields()::has).findFirst();
+    if (sourceKey.isEmpty()) {
       String version =
           entry.text("version").orElseThrow(() -> new IllegalArgumentException("has no 'version'"));
-      SpecifierSet pin = version.equals("*") ? SpecifierSet.ANY : SpecifierSet.parse(version);
+      SpecifierSet specifier = version.equals("*") ? SpecifierSet.ANY : SpecifierSet.parse(version);
       RequirementTarget target =
-          new RequirementTarget.Named(new Requirement(name, new TreeSet<>(), pin, marker, Optional.empty()));
+          new RequirementTarget.Named(new Requirement(name, new TreeSet<>(), specifier, marker, Optional.empty()));
       return new RequirementLine(
-          entry.origin(), target, entry.hashes(), Map.of(), List.of(), index(entry.text("index")));
+          entry.origin(), target, entry.hashes(), Map.of(), List.of(), findIndex(entry.text("index")));
     }
     boolean editable = entry.fields().path("editable").booleanValue(false);
-    if (source
+    if (sourceKey
         .filter(Set.of("file", "path")::contains)
         .flatMap(entry::text)
         .filter(path ->
-            RequirementLineFactory.isOwnFolder(path, editable)
-                || (purpose == LinePurpose.BUILD
+            RequirementLineFactory.isOwnProjectPath(path, editable)
+                || (purpose == RequirementPurpose.BUILD
                     && !path.contains("://")
-                    && DirectUrlEntry.archive(path, file, name, marker).isEmpty()))
+                    && DirectUrlEntry.parseArchive(path, file, name, marker).isEmpty()))
         .isPresent()) {
-      return entry.as(
+      return entry.toRequirement(
           new RequirementTarget.OwnProject(
               Optional.of(name),
               marker,
-              source.flatMap(entry::text).flatMap(place -> LocalFolder.of(place, editable, file))));
+              sourceKey.flatMap(entry::text).flatMap(location -> LocalFolder.of(location, editable, file))));
     }
-    Optional<RequirementTarget> buildable =
-        purpose == LinePurpose.INSTALL
+    Optional<RequirementTarget> buildableTarget =
+        purpose == RequirementPurpose.INSTALL
             ? Optional.empty()
             : entry
-                .text(source.get())
-                .flatMap(place ->
-                    source.get().equals("git")
-                        ? GitSource.of(place, entry.text("ref"), entry.text("subdirectory"))
-                            .map(commit ->
+                .text(sourceKey.get())
+                .flatMap(location ->
+                    sourceKey.get().equals("git")
+                        ? GitSource.of(location, entry.text("ref"), entry.text("subdirectory"))
+                            .map(gitSource ->
                                 new RequirementTarget.Git(
-                                    name, entry.version(), marker, commit.asked(entry.text("ref"))))
-                        : DirectUrlEntry.archive(place, file, name, marker));
-    if (buildable.isPresent()) {
-      return new RequirementLine(entry.origin(), buildable.get(), entry.hashes(), Map.of());
+                                    name, entry.version(), marker, gitSource.asked(entry.text("ref"))))
+                        : DirectUrlEntry.parseArchive(location, file, name, marker));
+    if (buildableTarget.isPresent()) {
+      return new RequirementLine(entry.origin(), buildableTarget.get(), entry.hashes(), Map.of());
     }
-    DirectSource whence =
+    DirectSource directSource =
         new DirectSource(
-            Stream.of(source.get(), "ref", "subdirectory")
+            Stream.of(sourceKey.get(), "ref", "subdirectory")
                 .flatMap(key -> entry.text(key).stream())
                 .collect(Collectors.joining(" ")));
-    return entry.as(new RequirementTarget.Elsewhere(name, entry.version(), marker, whence));
+    return entry.toRequirement(new RequirementTarget.Elsewhere(name, entry.version(), marker, directSource));
   }
 
-  /// An entry that names no index comes from the first source.
-  private Optional<LockedIndex> index(Optional<String> name) {
+  /// Looks up an index by name in the lock's sources. Without a name, the first source is the
+  /// default.
+  private Optional<LockedIndex> findIndex(Optional<String> name) {
     JsonNode source =
         meta.path("sources")
             .valueStream()
-            .filter(one -> name.isEmpty() || one.path("name").stringValueOpt().equals(name))
+            .filter(candidate -> name.isEmpty() || candidate.path("name").stringValueOpt().equals(name))
             .findFirst()
             .orElse(JSON.missingNode());
     return LockedIndex.of(
@@ -287,15 +289,16 @@ final class PipfileLock implements LockContents {
   }
 
   @Override
-  public void findDrift(Path lockFile, OutdatedLockCheck drift) {
-    Pipfile.toCompare(lockFile, drift)
+  public void compareWithManifest(Path lockFile, OutdatedLockCheck lockCheck) {
+    Pipfile.readForCheck(lockFile, lockCheck)
         .ifPresent(pipfile -> {
-          pipfile.dependencies().forEach(drift::require);
-          // Without sources, Pipenv hashes the index of the machine that locked.
+          pipfile.dependencies().forEach(lockCheck::checkLocked);
+          // Without a declared source, Pipenv's hash includes the default index of the machine that
+          // created the lock, so the hash cannot be recomputed.
           if (!pipfile.root().has("source")) {
-            drift.limitTo(OutdatedLockCheck.Finds.ADDITIONS);
-          } else if (!pipfile.hashes().contains(pipfileHash())) {
-            drift.addChanged("its packages or sources");
+            lockCheck.limitDetectionTo(OutdatedLockCheck.DetectableChanges.ADDITIONS);
+          } else if (!pipfile.contentHashes().contains(pipfileHash())) {
+            lockCheck.addChangedSetting("its packages or sources");
           }
         });
   }

@@ -11,52 +11,55 @@ import java.util.stream.Stream;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Selects from a lock of Poetry 1, whose entries state neither groups nor markers.
+/// Selects packages from a Poetry 1 lock, whose entries record neither groups nor markers.
 record Poetry1Selector(Map<ProjectName, List<TomlTableReader>> packages, DependencySelection selection) {
-  /// Poetry resolves with all optional dependencies, and drops the unwanted ones afterwards.
-  ReachableEntries walk(PyprojectDependencies project, Map<String, String> markers) {
-    var graph = new DependencyWalker.Graph(project, packages, Poetry1Selector::edges, markers);
-    List<DependencyEdge> main = new ArrayList<>(project.dependencies());
-    project.extras().forEach(extra -> main.addAll(project.extra(extra)));
-    ReachableEntries reached =
-        graph.from(
+  /// Finds the entries reachable from the project, its selected groups and all its extras. Poetry
+  /// also resolves with all optional dependencies, and drops the unselected ones afterwards.
+  ReachableEntries findReachable(PyprojectDependencies project, Map<String, String> markers) {
+    var graph = new DependencyWalker.Graph(project, packages, Poetry1Selector::dependenciesOf, markers);
+    List<DependencyEdge> mainDependencies = new ArrayList<>(project.dependencies());
+    project.extras().forEach(extra -> mainDependencies.addAll(project.extraDependencies(extra)));
+    ReachableEntries reachable =
+        graph.findReachable(
             Stream.concat(
-                    main.stream(), project.ofGroups(selection.groupsOf(project.groups())).stream())
+                    mainDependencies.stream(), project.groupDependencies(selection.filterGroups(project.groups())).stream())
                 .toList());
-    if (selection.allGroups()) { // without the groups, a higher version may fit
-      reached.entries().addAll(graph.from(main).entries());
+    // An install without the groups may resolve to higher versions, so include those too.
+    if (selection.allGroups()) {
+      reachable.entries().addAll(graph.findReachable(mainDependencies).entries());
     }
-    return reached;
+    return reachable;
   }
 
-  /// The optional packages that the selected extras allow. As in Poetry, only names count here.
-  Set<ProjectName> ofExtras(TomlTableReader extras) {
-    Deque<ProjectName> open = new ArrayDeque<>();
-    selection.extrasOf(extras.keys()).forEach(extra -> open.addAll(listed(extras, extra)));
+  /// Returns the packages that the selected extras require, transitively. Like Poetry, this ignores
+  /// versions and markers.
+  Set<ProjectName> packagesOfSelectedExtras(TomlTableReader extrasTable) {
+    Deque<ProjectName> queue = new ArrayDeque<>();
+    selection.filterExtras(extrasTable.keys()).forEach(extra -> queue.addAll(packagesOfExtra(extrasTable, extra)));
     Set<ProjectName> names = new HashSet<>();
-    while (!open.isEmpty()) {
-      ProjectName name = open.remove();
+    while (!queue.isEmpty()) {
+      ProjectName name = queue.remove();
       if (names.add(name)) {
-        RequirementLineFactory.names(
+        RequirementLineFactory.collectNames(
                 packages.getOrDefault(name, List.of()),
                 entry -> entry.tableOrEmpty("dependencies").keys())
-            .forEach(key -> ProjectName.tryParse(key).ifPresent(open::add));
+            .forEach(key -> ProjectName.tryParse(key).ifPresent(queue::add));
       }
     }
     return names;
   }
 
-  private static List<DependencyEdge> edges(TomlTableReader entry, String extra) {
-    List<ProjectName> wanted = listed(entry.tableOrEmpty("extras"), extra);
-    return PoetryDeclarations.parse(entry.tableOrEmpty("dependencies")).stream()
-        .filter(edge -> !edge.optional() || wanted.contains(edge.name()))
+  private static List<DependencyEdge> dependenciesOf(TomlTableReader entry, String extra) {
+    List<ProjectName> extraPackages = packagesOfExtra(entry.tableOrEmpty("extras"), extra);
+    return PoetryDeclarations.parseDependencies(entry.tableOrEmpty("dependencies")).stream()
+        .filter(edge -> !edge.optional() || extraPackages.contains(edge.name()))
         .toList();
   }
 
-  /// The names in a list such as `["h2 (>=3,<5)"]`.
-  private static List<ProjectName> listed(TomlTableReader extras, String extra) {
-    return PyprojectDependencies.spellings(extras, extra).stream()
-        .flatMap(key -> extras.texts(key).stream())
+  /// Returns the package names in an extra's list, such as `h2` for `["h2 (>=3,<5)"]`.
+  private static List<ProjectName> packagesOfExtra(TomlTableReader extrasTable, String extra) {
+    return PyprojectDependencies.matchingKeys(extrasTable, extra).stream()
+        .flatMap(key -> extrasTable.texts(key).stream())
         .flatMap(text -> ProjectName.tryParse(text.split("[^\\w.-]", 2)[0]).stream())
         .toList();
   }

@@ -12,25 +12,25 @@ import org.asaman.formats.requirements.Version;
 
 /// A version constraint in Poetry's syntax, such as `^1.2 || ~2.0`.
 public record PoetryConstraint(List<SpecifierSet> alternatives) {
-  private static final Pattern RANGE = Pattern.compile("([~^])(\\d{1,9}(?:\\.\\d{1,9}){0,2}).*");
+  private static final Pattern CARET_OR_TILDE_PATTERN = Pattern.compile("([~^])(\\d{1,9}(?:\\.\\d{1,9}){0,2}).*");
 
-  /// A constraint that cannot be read allows every version, so that no package is missed.
+  /// Parses a constraint. An invalid one allows every version, so that no package is missed.
   public static PoetryConstraint parse(String text) {
     try {
       return new PoetryConstraint(
-          Stream.of(text.split("\\|\\|?", -1)).map(PoetryConstraint::clauses).toList());
+          Stream.of(text.split("\\|\\|?", -1)).map(PoetryConstraint::parseClauses).toList());
     } catch (IllegalArgumentException _) {
       return new PoetryConstraint(List.of(SpecifierSet.ANY));
     }
   }
 
-  /// For Python, `3.11` means every 3.11.x.
-  public static PoetryConstraint ofPython(String text) {
+  /// Parses a constraint on the Python version, where `3.11` means `3.11.*`.
+  public static PoetryConstraint parsePython(String text) {
     return parse(text.replaceAll("(^|\\||==) ?(\\d+\\.\\d+) ?(?=$|\\|)", "$1$2.*"));
   }
 
   boolean allows(Version version) {
-    return alternatives.stream().anyMatch(one -> one.contains(version));
+    return alternatives.stream().anyMatch(specifiers -> specifiers.contains(version));
   }
 
   boolean allowsPython(Map<String, String> markers) {
@@ -43,28 +43,28 @@ public record PoetryConstraint(List<SpecifierSet> alternatives) {
         .orElse(true);
   }
 
-  private static SpecifierSet clauses(String text) {
+  private static SpecifierSet parseClauses(String text) {
     return SpecifierSet.parse(
         Stream.of(text.replaceAll("([<>=~^])\\s+", "$1").split("[,\\s]+"))
             .filter(clause -> !clause.isEmpty() && !clause.equals("*"))
-            .map(PoetryConstraint::standard)
+            .map(PoetryConstraint::toPep440)
             .collect(Collectors.joining(",")));
   }
 
-  private static String standard(String clause) {
-    Matcher range = RANGE.matcher(clause);
-    if (!range.matches()) {
+  private static String toPep440(String clause) {
+    Matcher matcher = CARET_OR_TILDE_PATTERN.matcher(clause);
+    if (!matcher.matches()) {
       return clause.replaceFirst("^=?(?=\\d)", "==");
     }
-    List<Integer> parts = Stream.of(range.group(2).split("\\.")).map(Integer::valueOf).toList();
-    int raised =
+    List<Integer> parts = Stream.of(matcher.group(2).split("\\.")).map(Integer::valueOf).toList();
+    int bumpIndex =
         Math.min(
             parts.size() - 1,
-            range.group(1).equals("~")
+            matcher.group(1).equals("~")
                 ? 1
                 : (int) parts.stream().takeWhile(part -> part == 0).count());
-    String kept =
-        parts.stream().limit(raised).map(part -> part + ".").collect(Collectors.joining());
-    return ">=" + clause.substring(1) + ",<" + kept + (parts.get(raised) + 1);
+    String prefix =
+        parts.stream().limit(bumpIndex).map(part -> part + ".").collect(Collectors.joining());
+    return ">=" + clause.substring(1) + ",<" + prefix + (parts.get(bumpIndex) + 1);
   }
 }

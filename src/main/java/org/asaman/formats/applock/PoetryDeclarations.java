@@ -16,65 +16,67 @@ record PoetryDeclarations(TomlTableReader pyproject) implements ToolDeclarations
 
   @Override
   public boolean describesProject() {
-    return !tool().keys().isEmpty();
+    return !poetryTable().keys().isEmpty();
   }
 
   @Override
   public Optional<ProjectName> name() {
-    return RequirementLineFactory.nameIfValid(tool());
+    return RequirementLineFactory.nameIfValid(poetryTable());
   }
 
   @Override
   public boolean listsDynamicDependencies() {
-    return tool().has("dependencies");
+    return poetryTable().has("dependencies");
   }
 
   @Override
   public List<DependencyEdge> dependencies() {
     return Stream.of("dependencies", "group.main.dependencies")
-        .flatMap(key -> parse(tool().at(key)).stream())
+        .flatMap(key -> parseDependencies(poetryTable().at(key)).stream())
         .toList();
   }
 
   @Override
   public List<String> groups() {
-    List<String> names = new ArrayList<>(tool().tableOrEmpty("group").keys());
-    if (tool().has("dev-dependencies")) {
+    List<String> names = new ArrayList<>(poetryTable().tableOrEmpty("group").keys());
+    if (poetryTable().has("dev-dependencies")) {
       names.add("dev");
     }
     return names;
   }
 
   @Override
-  public List<DependencyEdge> group(String name, Consumer<String> include) {
-    TomlTableReader groups = tool().tableOrEmpty("group");
+  public List<DependencyEdge> groupDependencies(String name, Consumer<String> includeGroup) {
+    TomlTableReader groups = poetryTable().tableOrEmpty("group");
     List<DependencyEdge> edges = new ArrayList<>();
-    for (String key : PyprojectDependencies.spellings(groups, name)) {
-      edges.addAll(parse(groups.table(key).tableOrEmpty("dependencies")));
-      groups.table(key).texts("include-groups").forEach(include);
+    for (String key : PyprojectDependencies.matchingKeys(groups, name)) {
+      edges.addAll(parseDependencies(groups.table(key).tableOrEmpty("dependencies")));
+      groups.table(key).texts("include-groups").forEach(includeGroup);
     }
     return edges;
   }
 
   @Override
-  public List<DependencyEdge> legacyGroups(Set<String> names) {
-    return names.contains("dev") ? parse(tool().tableOrEmpty("dev-dependencies")) : List.of();
+  public List<DependencyEdge> legacyGroupDependencies(Set<String> names) {
+    return names.contains("dev") ? parseDependencies(poetryTable().tableOrEmpty("dev-dependencies")) : List.of();
   }
 
-  /// Older versions of Poetry read only their own tables.
-  List<DependencyEdge> ofAllGroups() {
-    TomlTableReader groups = tool().tableOrEmpty("group");
+  /// Returns the dependencies of all groups in `[tool.poetry.group]`. The standard
+  /// `[dependency-groups]` are excluded, because older Poetry versions ignore them.
+  List<DependencyEdge> allGroupDependencies() {
+    TomlTableReader groups = poetryTable().tableOrEmpty("group");
     return groups.keys().stream()
-        .flatMap(name -> parse(groups.table(name).tableOrEmpty("dependencies")).stream())
+        .flatMap(name -> parseDependencies(groups.table(name).tableOrEmpty("dependencies")).stream())
         .toList();
   }
 
-  private TomlTableReader tool() {
+  private TomlTableReader poetryTable() {
     return pyproject.at("tool.poetry");
   }
 
-  /// Reads a table of Poetry. Each name has a constraint, a table, or an array of tables.
-  static List<DependencyEdge> parse(TomlTableReader table) {
+  /// Parses a Poetry dependency table, which maps each name to a constraint, a table or an array of
+  /// tables.
+  static List<DependencyEdge> parseDependencies(TomlTableReader table) {
     List<DependencyEdge> edges = new ArrayList<>();
     for (String key : table.keys()) {
       ProjectName name =
@@ -93,34 +95,34 @@ record PoetryDeclarations(TomlTableReader pyproject) implements ToolDeclarations
                 _ -> true,
                 /* optional= */ false));
       } else {
-        for (TomlTableReader one : table.isTable(key) ? List.of(table.table(key)) : table.tables(key)) {
+        for (TomlTableReader dependency : table.isTable(key) ? List.of(table.table(key)) : table.tables(key)) {
           edges.add(
               new DependencyEdge(
-                  one,
+                  dependency,
                   name,
-                  one.texts("extras"),
-                  PoetryConstraint.parse(one.textIfAny("version").orElse("*"))::allows,
-                  markers -> meetsConditions(one, markers),
-                  one.isTrue("optional")));
+                  dependency.texts("extras"),
+                  PoetryConstraint.parse(dependency.textIfAny("version").orElse("*"))::allows,
+                  markers -> appliesTo(dependency, markers),
+                  dependency.isTrue("optional")));
         }
       }
     }
     return edges;
   }
 
-  private static boolean meetsConditions(TomlTableReader one, Map<String, String> markers) {
-    return DependencyEdge.holds(one, one.parsedIfAny("markers", Marker::parse), markers)
-        && PoetryConstraint.ofPython(one.textIfAny("python").orElse("*")).allowsPython(markers)
-        && DependencyEdge.holds(
-            one,
-            one.textIfAny("platform").equals(Optional.of("*"))
+  private static boolean appliesTo(TomlTableReader dependency, Map<String, String> markers) {
+    return DependencyEdge.evaluateIgnoringExtras(dependency, dependency.parsedIfAny("markers", Marker::parse), markers)
+        && PoetryConstraint.parsePython(dependency.textIfAny("python").orElse("*")).allowsPython(markers)
+        && DependencyEdge.evaluateIgnoringExtras(
+            dependency,
+            dependency.textIfAny("platform").equals(Optional.of("*"))
                 ? Optional.empty()
-                : one.parsedIfAny("platform", PoetryDeclarations::platform),
+                : dependency.parsedIfAny("platform", PoetryDeclarations::parsePlatform),
             markers);
   }
 
-  /// Such as `linux || darwin`, or `!=win32`.
-  private static Marker platform(String text) {
+  /// Converts a Poetry platform constraint, such as `linux || darwin` or `!=win32`, to a marker.
+  private static Marker parsePlatform(String text) {
     return Marker.parse(
         text.replace(" ", "")
             .replace("==", "")

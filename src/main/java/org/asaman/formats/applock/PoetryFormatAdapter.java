@@ -22,7 +22,7 @@ final class PoetryFormatAdapter implements FormatAdapter {
 
   @Override
   public LockContents readLock(Path file) {
-    return PoetryLock.of(file, ParsedLock.readToml(file));
+    return PoetryLock.of(file, LockSelector.readToml(file));
   }
 
   @Override
@@ -37,12 +37,12 @@ final class PoetryFormatAdapter implements FormatAdapter {
 
   @Override
   public List<String> pipCommands(ShellContext shell, String arguments) {
-    return List.of(command(shell) + " run pip" + arguments);
+    return List.of(baseCommand(shell) + " run pip" + arguments);
   }
 
   @Override
   public String environmentExpression(ShellContext shell) {
-    return "\"$(" + command(shell) + " env info --path)\"";
+    return "\"$(" + baseCommand(shell) + " env info --path)\"";
   }
 
   @Override
@@ -65,7 +65,7 @@ final class PoetryFormatAdapter implements FormatAdapter {
     return Optional.of("poetry-repository-" + indexName);
   }
 
-  private static String command(ShellContext shell) {
+  private static String baseCommand(ShellContext shell) {
     return shell.withProjectOption("poetry", "-P");
   }
 }

@@ -17,22 +17,22 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Reads `poetry.lock`: what the group `main` and the selected groups and extras need.
+/// Reads `poetry.lock`, and selects the packages of the `main` group and of the requested groups
+/// and extras.
 ///
-/// @param old whether Poetry 1 wrote it
-/// @param project read only for an old lock
-/// @param fileKeys the keys of `metadata.files`, where formats 1.x list the files, by normalized
-///   name
+/// @param project supplies the `pyproject.toml`, which only Poetry 1 locks need
+/// @param fileKeys maps normalized package names to their keys in `metadata.files`, where lock
+///   formats 1.x list the files
 record PoetryLock(
     TomlTableReader root,
     List<TomlTableReader> entries,
     Map<ProjectName, List<TomlTableReader>> packages,
-    boolean old,
+    boolean isPoetry1,
     Supplier<Optional<PyprojectDependencies>> project,
     Map<String, String> fileKeys)
     implements LockContents {
-  private static final String MAIN = "main";
-  private static final Set<String> NOT_FROM_AN_INDEX = Set.of("git", "url", "file", "directory");
+  private static final String MAIN_GROUP = "main";
+  private static final Set<String> DIRECT_SOURCE_TYPES = Set.of("git", "url", "file", "directory");
 
   static PoetryLock of(Path file, TomlTableReader root) {
     TomlTableReader metadata = root.table("metadata");
@@ -45,9 +45,9 @@ record PoetryLock(
     return new PoetryLock(
         root,
         entries,
-        RequirementLineFactory.byName(entries),
+        RequirementLineFactory.groupByName(entries),
         version.matches("1\\..|2\\.0"),
-        () -> PyprojectDependencies.beside(file),
+        () -> PyprojectDependencies.readNextTo(file),
         metadata.tableOrEmpty("files").keys().stream()
             .collect(Collectors.toMap(ProjectName::normalise, key -> key, (first, _) -> first)));
   }
@@ -55,126 +55,130 @@ record PoetryLock(
   @Override
   public List<RequirementLine> select(DependencySelection selection, Supplier<Map<String, String>> markers) {
     List<String> knownExtras = root.tableOrEmpty("extras").keys();
-    selection.require(
+    selection.requireKnownNames(
         root.file(),
-        Stream.concat(Stream.of(MAIN), optionalGroups().stream()).toList(),
+        Stream.concat(Stream.of(MAIN_GROUP), optionalGroups().stream()).toList(),
         knownExtras);
-    if (old) {
-      return selectOld(selection, markers);
+    if (isPoetry1) {
+      return selectFromPoetry1(selection, markers);
     }
-    Map<String, Set<String>> extras = Map.of("extra", selection.extrasOf(knownExtras));
-    return RequirementLineFactory.each(
+    Map<String, Set<String>> selectedExtras = Map.of("extra", selection.filterExtras(knownExtras));
+    return RequirementLineFactory.convertEntries(
         entries,
         entry -> {
-          List<Optional<Marker>> conditions =
-              groups(entry).stream()
-                  .filter(group -> group.equals(MAIN) || selection.hasGroup(group))
-                  .map(group -> marker(entry, group))
+          List<Optional<Marker>> groupMarkers =
+              groupsOf(entry).stream()
+                  .filter(group -> group.equals(MAIN_GROUP) || selection.hasGroup(group))
+                  .map(group -> markerForGroup(entry, group))
                   .toList();
-          if (!conditions.isEmpty()
-              && selection.equals(DependencySelection.TO_BUILD)
+          if (!groupMarkers.isEmpty()
+              && selection.equals(DependencySelection.BUILD_DEFAULTS)
               && !entry.isTrue("optional")) {
-            Optional<Marker> kept = conditions.getFirst(); // asaman-generate copies it
-            return RequirementLineFactory.under(
-                entry, kept, markers, () -> line(entry, kept, LinePurpose.BUILD));
+            // Keep the marker, because asaman-generate copies it to its output.
+            Optional<Marker> mainMarker = groupMarkers.getFirst();
+            return RequirementLineFactory.convertWithMarker(
+                entry, mainMarker, markers, () -> toRequirement(entry, mainMarker, RequirementPurpose.BUILD));
           }
-          boolean needed =
-              conditions.stream()
+          boolean isNeeded =
+              groupMarkers.stream()
                   .anyMatch(marker ->
                       marker.isEmpty()
-                          || (selection.isOpen()
-                              ? new MarkerSatisfiability(entry, markers.get(), extras, List.of())
-                                  .satisfy(marker.get())
-                              : RequirementLineFactory.holds(entry, marker.get(), markers.get(), extras)));
-          return needed
-              ? Optional.of(line(entry, Optional.empty(), selection.purpose()))
+                          || (selection.hasAllGroupsOrExtras()
+                              ? new MarkerSatisfiability(entry, markers.get(), selectedExtras, List.of())
+                                  .isSatisfiable(marker.get())
+                              : RequirementLineFactory.evaluateMarker(entry, marker.get(), markers.get(), selectedExtras)));
+          return isNeeded
+              ? Optional.of(toRequirement(entry, Optional.empty(), selection.purpose()))
               : Optional.empty();
         });
   }
 
-  /// Without the project's file, any entry may be a direct dependency.
-  private List<RequirementLine> selectOld(
+  /// Selects packages from a Poetry 1 lock. Without a `pyproject.toml`, every entry counts as
+  /// reachable, since any could be a direct dependency.
+  private List<RequirementLine> selectFromPoetry1(
       DependencySelection selection, Supplier<Map<String, String>> markers) {
     Poetry1Selector selector = new Poetry1Selector(packages, selection);
-    ReachableEntries reached =
+    ReachableEntries reachable =
         project
             .get()
-            .map(found -> selector.walk(found, markers.get()))
+            .map(pyproject -> selector.findReachable(pyproject, markers.get()))
             .orElseGet(() -> new ReachableEntries(new HashSet<>(entries), new ArrayList<>()));
-    Set<ProjectName> wanted = selector.ofExtras(root.tableOrEmpty("extras"));
-    List<RequirementLine> lines =
-        RequirementLineFactory.each(
+    Set<ProjectName> extraPackages = selector.packagesOfSelectedExtras(root.tableOrEmpty("extras"));
+    List<RequirementLine> requirements =
+        RequirementLineFactory.convertEntries(
             entries,
             entry ->
-                reached.entries().contains(entry)
+                reachable.entries().contains(entry)
                         && (!entry.isTrue("optional")
-                            || wanted.contains(entry.parsed("name", ProjectName::of)))
-                    ? Optional.of(line(entry, Optional.empty(), selection.purpose()))
+                            || extraPackages.contains(entry.parsed("name", ProjectName::of)))
+                    ? Optional.of(toRequirement(entry, Optional.empty(), selection.purpose()))
                     : Optional.empty());
-    return Stream.concat(lines.stream(), reached.odd().stream()).toList();
+    return Stream.concat(requirements.stream(), reachable.invalidEntries().stream()).toList();
   }
 
   @Override
-  public List<RequirementLine> all() {
-    return RequirementLineFactory.each(
-        entries, entry -> Optional.of(line(entry, marker(entry, MAIN), LinePurpose.INSTALL)));
+  public List<RequirementLine> allEntries() {
+    return RequirementLineFactory.convertEntries(
+        entries, entry -> Optional.of(toRequirement(entry, markerForGroup(entry, MAIN_GROUP), RequirementPurpose.INSTALL)));
   }
 
   @Override
   public List<String> optionalGroups() {
     List<String> groups =
-        old
+        isPoetry1
             ? project.get().map(PyprojectDependencies::groups).orElse(List.of())
-            : RequirementLineFactory.names(entries, PoetryLock::groups);
-    return groups.stream().filter(group -> !group.equals(MAIN)).toList();
+            : RequirementLineFactory.collectNames(entries, PoetryLock::groupsOf);
+    return groups.stream().filter(group -> !group.equals(MAIN_GROUP)).toList();
   }
 
   @Override
   public Optional<SpecifierSet> requiresPython() {
     return root.table("metadata")
         .textIfAny("python-versions")
-        .map(text -> PoetryConstraint.ofPython(text).alternatives())
+        .map(text -> PoetryConstraint.parsePython(text).alternatives())
         .filter(ranges -> ranges.size() == 1)
         .map(List::getFirst);
   }
 
-  private static List<String> groups(TomlTableReader entry) {
-    return entry.has("groups") ? entry.texts("groups") : List.of(MAIN);
+  private static List<String> groupsOf(TomlTableReader entry) {
+    return entry.has("groups") ? entry.texts("groups") : List.of(MAIN_GROUP);
   }
 
-  /// One marker for all groups, or one for each.
-  private static Optional<Marker> marker(TomlTableReader table, String group) {
+  /// Returns an entry's marker for a group. Poetry writes either a single marker or a table with
+  /// one per group.
+  private static Optional<Marker> markerForGroup(TomlTableReader table, String group) {
     return table.isTable("markers")
         ? table.table("markers").parsedIfAny(group, Marker::parse)
         : table.parsedIfAny("markers", Marker::parse);
   }
 
-  private RequirementLine line(TomlTableReader entry, Optional<Marker> marker, LinePurpose purpose) {
+  private RequirementLine toRequirement(TomlTableReader entry, Optional<Marker> marker, RequirementPurpose purpose) {
     ProjectName name = entry.parsed("name", ProjectName::of);
     TomlTableReader source = entry.tableOrEmpty("source");
     String type = source.textIfAny("type").orElse("");
     if (type.equals("directory")
-        && RequirementLineFactory.isOwnFolder(source.text("url"), entry.isTrue("develop"))) {
-      return RequirementLineFactory.own(entry, marker);
+        && RequirementLineFactory.isOwnProjectPath(source.text("url"), entry.isTrue("develop"))) {
+      return RequirementLineFactory.ownProject(entry, marker);
     }
-    if (NOT_FROM_AN_INDEX.contains(type)) {
-      return new DirectUrlEntry(entry, name, marker).line(purpose);
+    if (DIRECT_SOURCE_TYPES.contains(type)) {
+      return new DirectUrlEntry(entry, name, marker).toRequirement(purpose);
     }
-    return RequirementLineFactory.from(
+    return RequirementLineFactory.withIndex(
         LockedIndex.of(source.textIfAny("url"), source.textIfAny("reference")),
-        RequirementLineFactory.release(entry, files(entry, name), marker, purpose));
+        RequirementLineFactory.indexRelease(entry, filesOf(entry, name), marker, purpose));
   }
 
-  /// Formats 1.x have one list for all locked versions of a package.
-  private List<TomlTableReader> files(TomlTableReader entry, ProjectName name) {
+  /// Returns the files of an entry. Lock formats 1.x share one list among all versions of a
+  /// package, so files of other versions are filtered out by name.
+  private List<TomlTableReader> filesOf(TomlTableReader entry, ProjectName name) {
     if (entry.has("files")) {
       return entry.tables("files");
     }
-    List<String> others =
+    List<String> otherVersionFragments =
         packages.getOrDefault(name, List.of()).stream()
-            .map(other -> other.text("version"))
+            .map(otherEntry -> otherEntry.text("version"))
             .filter(version -> !version.equals(entry.text("version")))
-            .flatMap(version -> Stream.of("-", ".tar", ".zip").map(end -> "-" + version + end))
+            .flatMap(version -> Stream.of("-", ".tar", ".zip").map(suffix -> "-" + version + suffix))
             .toList();
     return root
         .at("metadata.files")
@@ -182,22 +186,22 @@ record PoetryLock(
         .stream()
         .filter(file ->
             file.text("file").contains("-" + entry.text("version") + "-")
-                || others.stream().noneMatch(file.text("file")::contains))
+                || otherVersionFragments.stream().noneMatch(file.text("file")::contains))
         .toList();
   }
 
   @Override
-  public void findDrift(Path lockFile, OutdatedLockCheck drift) {
-    drift
-        .project(lockFile)
-        .ifPresent(declared -> {
-          drift.require(declared.dependencies(), declared);
-          declared.extras().forEach(extra -> drift.require(declared.extra(extra), declared));
-          drift.require(new PoetryDeclarations(declared.root()).ofAllGroups(), declared);
-          drift.findUnneeded(
-              declared,
+  public void compareWithManifest(Path lockFile, OutdatedLockCheck lockCheck) {
+    lockCheck
+        .readPyproject(lockFile)
+        .ifPresent(pyproject -> {
+          lockCheck.checkLocked(pyproject.dependencies(), pyproject);
+          pyproject.extras().forEach(extra -> lockCheck.checkLocked(pyproject.extraDependencies(extra), pyproject));
+          lockCheck.checkLocked(new PoetryDeclarations(pyproject.root()).allGroupDependencies(), pyproject);
+          lockCheck.checkForUnneeded(
+              pyproject,
               entries,
-              entry -> PoetryDeclarations.parse(entry.tableOrEmpty("dependencies")));
+              entry -> PoetryDeclarations.parseDependencies(entry.tableOrEmpty("dependencies")));
         });
   }
 }

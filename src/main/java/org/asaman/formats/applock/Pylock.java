@@ -20,8 +20,8 @@ import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads `pylock.toml` (PEP 751).
 record Pylock(Path folder, TomlTableReader root) implements LockContents {
-  private static final Pattern CHOICE = Pattern.compile("\\b(extras?|dependency_groups)\\b");
-  private static final String HINT = "lock it again with the tool that wrote it";
+  private static final Pattern EXTRA_OR_GROUP_PATTERN = Pattern.compile("\\b(extras?|dependency_groups)\\b");
+  private static final String RELOCK_HINT = "lock it again with the tool that wrote it";
 
   static Pylock of(Path file, TomlTableReader root) {
     String version = root.text("lock-version");
@@ -34,38 +34,38 @@ record Pylock(Path folder, TomlTableReader root) implements LockContents {
 
   @Override
   public List<RequirementLine> select(DependencySelection selection, Supplier<Map<String, String>> markers) {
-    selection.require(root.file(), root.texts("dependency-groups"), root.texts("extras"));
+    selection.requireKnownNames(root.file(), root.texts("dependency-groups"), root.texts("extras"));
     Set<String> groups = new TreeSet<>(root.parsedAll("default-groups", ProjectName::normalise));
-    groups.addAll(selection.groupsOf(root.texts("dependency-groups")));
-    Map<String, Set<String>> sets =
-        Map.of("extras", selection.extrasOf(root.texts("extras")), "dependency_groups", groups);
-    return RequirementLineFactory.each(
+    groups.addAll(selection.filterGroups(root.texts("dependency-groups")));
+    Map<String, Set<String>> extrasAndGroups =
+        Map.of("extras", selection.filterExtras(root.texts("extras")), "dependency_groups", groups);
+    return RequirementLineFactory.convertEntries(
         root.tables("packages"),
         entry -> {
           Optional<Marker> marker = entry.parsedIfAny("marker", Marker::parse);
-          // asaman-generate copies a marker, unless it asks for extras or groups.
+          // Keep the marker for asaman-generate to copy, unless it refers to extras or groups.
           if (marker.isEmpty()
-              || (!selection.installed() && !CHOICE.matcher(marker.get().toString()).find())) {
-            return RequirementLineFactory.under(
-                entry, marker, markers, () -> line(entry, marker, selection.purpose()));
+              || (!selection.forInstall() && !EXTRA_OR_GROUP_PATTERN.matcher(marker.get().toString()).find())) {
+            return RequirementLineFactory.convertWithMarker(
+                entry, marker, markers, () -> toRequirement(entry, marker, selection.purpose()));
           }
-          boolean needed =
-              selection.isOpen()
-                  ? new MarkerSatisfiability(entry, markers.get(), sets, List.of()).satisfy(marker.get())
-                  : RequirementLineFactory.holds(entry, marker.get(), markers.get(), sets);
-          return needed
-              ? Optional.of(line(entry, Optional.empty(), selection.purpose()))
+          boolean isNeeded =
+              selection.hasAllGroupsOrExtras()
+                  ? new MarkerSatisfiability(entry, markers.get(), extrasAndGroups, List.of()).isSatisfiable(marker.get())
+                  : RequirementLineFactory.evaluateMarker(entry, marker.get(), markers.get(), extrasAndGroups);
+          return isNeeded
+              ? Optional.of(toRequirement(entry, Optional.empty(), selection.purpose()))
               : Optional.empty();
         });
   }
 
   @Override
-  public List<RequirementLine> all() {
-    return RequirementLineFactory.each(
+  public List<RequirementLine> allEntries() {
+    return RequirementLineFactory.convertEntries(
         root.tables("packages"),
         entry ->
             Optional.of(
-                line(entry, entry.parsedIfAny("marker", Marker::parse), LinePurpose.INSTALL)));
+                toRequirement(entry, entry.parsedIfAny("marker", Marker::parse), RequirementPurpose.INSTALL)));
   }
 
   @Override
@@ -73,60 +73,60 @@ record Pylock(Path folder, TomlTableReader root) implements LockContents {
     return root.parsedIfAny("requires-python", SpecifierSet::parse);
   }
 
-  private RequirementLine line(TomlTableReader entry, Optional<Marker> marker, LinePurpose purpose) {
+  private RequirementLine toRequirement(TomlTableReader entry, Optional<Marker> marker, RequirementPurpose purpose) {
     ProjectName name = entry.parsed("name", ProjectName::of);
     List<TomlTableReader> sdist = entry.tableIfAny("sdist").stream().toList();
     List<TomlTableReader> files = Stream.concat(sdist.stream(), entry.tables("wheels").stream()).toList();
     if (Stream.of("vcs", "directory", "archive").filter(entry::has).count()
         > (files.isEmpty() ? 1 : 0)) {
-      throw entry.refuse("name", name + " is locked from several sources", HINT);
+      throw entry.refuse("name", name + " is locked from several sources", RELOCK_HINT);
     }
     if (entry
         .tableIfAny("directory")
-        .filter(own -> RequirementLineFactory.isOwnFolder(own.text("path"), own.isTrue("editable")))
+        .filter(directory -> RequirementLineFactory.isOwnProjectPath(directory.text("path"), directory.isTrue("editable")))
         .isPresent()) {
-      return RequirementLineFactory.own(entry, marker);
+      return RequirementLineFactory.ownProject(entry, marker);
     }
     if (files.isEmpty()) {
-      return purpose == LinePurpose.BUILD && entry.has("archive")
-          ? archive(entry.table("archive"), name, marker)
-          : new DirectUrlEntry(entry, name, marker).line(purpose);
+      return purpose == RequirementPurpose.BUILD && entry.has("archive")
+          ? toArchiveRequirement(entry.table("archive"), name, marker)
+          : new DirectUrlEntry(entry, name, marker).toRequirement(purpose);
     }
-    return RequirementLineFactory.from(
+    return RequirementLineFactory.withIndex(
         LockedIndex.of(entry.textIfAny("index"), Optional.empty()),
-        RequirementLineFactory.withFiles(
+        RequirementLineFactory.pinnedWithFiles(
             entry,
             name,
             files,
             file ->
-                purpose == LinePurpose.INSTALL || sdist.contains(file)
-                    ? strongHashes(file, name)
-                    : hashes(file),
+                purpose == RequirementPurpose.INSTALL || sdist.contains(file)
+                    ? requireStrongHashes(file, name)
+                    : readStrongHashes(file),
             marker,
             purpose));
   }
 
-  private static List<Hash> strongHashes(TomlTableReader file, ProjectName name) {
-    List<Hash> hashes = hashes(file);
+  private static List<Hash> requireStrongHashes(TomlTableReader file, ProjectName name) {
+    List<Hash> hashes = readStrongHashes(file);
     if (hashes.isEmpty()) {
-      throw file.refuse("hashes", "a file of " + name + " has no strong hash", HINT);
+      throw file.refuse("hashes", "a file of " + name + " has no strong hash", RELOCK_HINT);
     }
     return hashes;
   }
 
-  /// The hashes of a file; weak ones are passed over.
-  private static List<Hash> hashes(TomlTableReader file) {
+  /// Returns the SHA-256, SHA-384 and SHA-512 hashes of a file, ignoring weak ones such as MD5.
+  private static List<Hash> readStrongHashes(TomlTableReader file) {
     TomlTableReader hashes = file.tableOrEmpty("hashes");
     return hashes.keys().stream()
         .filter(Set.of("sha256", "sha384", "sha512")::contains)
-        .map(key -> hashes.parsed(key, hex -> new Hash(key, hex)))
+        .map(algorithm -> hashes.parsed(algorithm, hex -> new Hash(algorithm, hex)))
         .toList();
   }
 
-  private RequirementLine archive(TomlTableReader archive, ProjectName name, Optional<Marker> marker) {
-    List<Hash> hashes = hashes(archive);
+  private RequirementLine toArchiveRequirement(TomlTableReader archive, ProjectName name, Optional<Marker> marker) {
+    List<Hash> hashes = readStrongHashes(archive);
     if (hashes.isEmpty()) {
-      throw archive.refuse("hashes", "the archive of " + name + " has no hash that is taken", HINT);
+      throw archive.refuse("hashes", "the archive of " + name + " has no hash that is taken", RELOCK_HINT);
     }
     if (archive.has("subdirectory")) {
       throw archive.refuse(
@@ -142,7 +142,7 @@ record Pylock(Path folder, TomlTableReader root) implements LockContents {
                 archive.parsed("path", text -> folder.resolve(text).normalize()),
                 marker)
             : new RequirementTarget.Url(Optional.of(name), new TreeSet<>(), archive.address("url"), marker);
-    return RequirementLineFactory.line(archive, target, hashes);
+    return RequirementLineFactory.create(archive, target, hashes);
   }
 
   @Override
@@ -153,21 +153,22 @@ record Pylock(Path folder, TomlTableReader root) implements LockContents {
   }
 
   @Override
-  public void findDrift(Path lockFile, OutdatedLockCheck drift) {
-    drift.limitTo(OutdatedLockCheck.Finds.ADDITIONS);
+  public void compareWithManifest(Path lockFile, OutdatedLockCheck lockCheck) {
+    lockCheck.limitDetectionTo(OutdatedLockCheck.DetectableChanges.ADDITIONS);
     root.textIfAny("created-by")
-        .flatMap(PackageManager::ofPylockAuthor)
+        .flatMap(PackageManager::ofPylockCreator)
         .orElse(PackageManager.PIP)
         .format()
-        .comparePylock(lockFile, drift);
+        .comparePylock(lockFile, lockCheck);
   }
 
-  /// Compares the lock with `pyproject.toml`, unless it may cover only a part of the project.
-  static void compareWithProject(Path file, OutdatedLockCheck drift) {
+  /// Compares a `pylock.toml` with `pyproject.toml`. Skips locks that may cover only part of the
+  /// project, such as `pylock.dev.toml`.
+  static void compareWithProject(Path file, OutdatedLockCheck lockCheck) {
     if (file.endsWith("pylock.toml") && !CompiledRequirements.read(file).isPartial()) {
-      drift.project(file).ifPresent(project -> drift.require(project.dependencies(), project));
+      lockCheck.readPyproject(file).ifPresent(project -> lockCheck.checkLocked(project.dependencies(), project));
     } else {
-      drift.limitTo(OutdatedLockCheck.Finds.NOTHING);
+      lockCheck.limitDetectionTo(OutdatedLockCheck.DetectableChanges.NOTHING);
     }
   }
 }

@@ -14,114 +14,116 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// The dependencies in the `pyproject.toml` beside a lock.
+/// The dependencies that a `pyproject.toml` declares, in standard and tool-specific tables.
 record PyprojectDependencies(TomlTableReader root) {
-  /// Empty if there is no such file, or it describes no project.
-  static Optional<PyprojectDependencies> beside(Path lock) {
+  /// Reads the `pyproject.toml` next to a lock. Returns empty if it is missing or declares no
+  /// project.
+  static Optional<PyprojectDependencies> readNextTo(Path lock) {
     return Optional.of(lock.resolveSibling("pyproject.toml"))
         .filter(FileSnapshot::isRegularFile)
         .map(file -> new PyprojectDependencies(TomlTableReader.readSettings(file, TomlTableReader.LOCK_LIMIT)))
-        .filter(found ->
-            found.root.has("project")
-                || found.tools().anyMatch(ToolDeclarations::describesProject));
+        .filter(pyproject ->
+            pyproject.root.has("project")
+                || pyproject.toolDeclarations().anyMatch(ToolDeclarations::describesProject));
   }
 
-  /// Its dependencies, with those of all extras and groups.
-  List<DependencyEdge> all() {
+  /// Returns the project's dependencies, including those of all extras and groups.
+  List<DependencyEdge> allDependencies() {
     return Stream.of(
             dependencies(),
-            extras().stream().flatMap(name -> extra(name).stream()).toList(),
-            ofGroups(Set.copyOf(groups())))
+            extras().stream().flatMap(name -> extraDependencies(name).stream()).toList(),
+            groupDependencies(Set.copyOf(groups())))
         .flatMap(List::stream)
         .toList();
   }
 
-  /// Whether a lock may have other versions than it requires.
+  /// Returns true if the project overrides or excludes dependencies, so that its lock may not
+  /// satisfy the declared requirements.
   boolean hasOverrides() {
-    return tools().anyMatch(ToolDeclarations::hasOverrides);
+    return toolDeclarations().anyMatch(ToolDeclarations::hasOverrides);
   }
 
-  /// Whether only a build tells some of its dependencies.
-  boolean isDynamic() {
-    return project().texts("dynamic").stream().anyMatch(key -> key.endsWith("dependencies"))
-        && tools().noneMatch(ToolDeclarations::listsDynamicDependencies);
+  /// Returns true if some dependencies are known only after running the build backend.
+  boolean hasDynamicDependencies() {
+    return projectTable().texts("dynamic").stream().anyMatch(key -> key.endsWith("dependencies"))
+        && toolDeclarations().noneMatch(ToolDeclarations::listsDynamicDependencies);
   }
 
   Optional<ProjectName> name() {
-    return RequirementLineFactory.nameIfValid(project())
-        .or(() -> tools().flatMap(tool -> tool.name().stream()).findFirst());
+    return RequirementLineFactory.nameIfValid(projectTable())
+        .or(() -> toolDeclarations().flatMap(tool -> tool.name().stream()).findFirst());
   }
 
   List<DependencyEdge> dependencies() {
     List<DependencyEdge> edges =
-        new ArrayList<>(DependencyEdge.parseAll(project(), "dependencies"));
-    tools().forEach(tool -> edges.addAll(tool.dependencies()));
+        new ArrayList<>(DependencyEdge.parseAll(projectTable(), "dependencies"));
+    toolDeclarations().forEach(tool -> edges.addAll(tool.dependencies()));
     return edges;
   }
 
   List<String> extras() {
-    return project().tableOrEmpty("optional-dependencies").keys().stream()
+    return projectTable().tableOrEmpty("optional-dependencies").keys().stream()
         .map(ProjectName::normalise)
         .toList();
   }
 
-  List<DependencyEdge> extra(String name) {
-    return listed(project().tableOrEmpty("optional-dependencies"), name);
+  List<DependencyEdge> extraDependencies(String name) {
+    return parseDependencyList(projectTable().tableOrEmpty("optional-dependencies"), name);
   }
 
   List<String> groups() {
     return Stream.concat(
             root.tableOrEmpty("dependency-groups").keys().stream(),
-            tools().flatMap(tool -> tool.groups().stream()))
+            toolDeclarations().flatMap(tool -> tool.groups().stream()))
         .toList();
   }
 
-  /// The dependencies of these groups and of the groups that they include.
-  List<DependencyEdge> ofGroups(Set<String> names) {
-    TomlTableReader standard = root.tableOrEmpty("dependency-groups");
+  /// Returns the dependencies of the named groups and of the groups that they include.
+  List<DependencyEdge> groupDependencies(Set<String> names) {
+    TomlTableReader standardGroups = root.tableOrEmpty("dependency-groups");
     List<DependencyEdge> edges = new ArrayList<>();
-    Set<String> seen = new HashSet<>();
-    Deque<String> open = new ArrayDeque<>(names);
-    while (!open.isEmpty()) {
-      String name = ProjectName.normalise(open.remove());
-      if (!seen.add(name)) {
+    Set<String> visitedGroups = new HashSet<>();
+    Deque<String> queue = new ArrayDeque<>(names);
+    while (!queue.isEmpty()) {
+      String name = ProjectName.normalise(queue.remove());
+      if (!visitedGroups.add(name)) {
         continue;
       }
-      tools()
+      toolDeclarations()
           .filter(ToolDeclarations::precedesStandardGroups)
-          .forEach(tool -> edges.addAll(tool.group(name, open::add)));
-      for (String key : spellings(standard, name)) {
+          .forEach(tool -> edges.addAll(tool.groupDependencies(name, queue::add)));
+      for (String key : matchingKeys(standardGroups, name)) {
         var _ =
-            standard.textsAndTables(
+            standardGroups.textsAndTables(
                 key,
-                text -> edges.add(DependencyEdge.parse(standard, text)),
-                include -> open.add(include.text("include-group")));
+                text -> edges.add(DependencyEdge.parse(standardGroups, text)),
+                include -> queue.add(include.text("include-group")));
       }
-      tools()
+      toolDeclarations()
           .filter(tool -> !tool.precedesStandardGroups())
-          .forEach(tool -> edges.addAll(tool.group(name, open::add)));
+          .forEach(tool -> edges.addAll(tool.groupDependencies(name, queue::add)));
     }
-    tools().forEach(tool -> edges.addAll(tool.legacyGroups(seen)));
+    toolDeclarations().forEach(tool -> edges.addAll(tool.legacyGroupDependencies(visitedGroups)));
     return edges;
   }
 
-  static List<DependencyEdge> listed(TomlTableReader lists, String name) {
-    return spellings(lists, name).stream()
-        .flatMap(key -> DependencyEdge.parseAll(lists, key).stream())
+  static List<DependencyEdge> parseDependencyList(TomlTableReader table, String normalizedName) {
+    return matchingKeys(table, normalizedName).stream()
+        .flatMap(key -> DependencyEdge.parseAll(table, key).stream())
         .toList();
   }
 
-  /// The keys that have this normalized name.
-  static List<String> spellings(TomlTableReader table, String name) {
-    return table.keys().stream().filter(key -> ProjectName.normalise(key).equals(name)).toList();
+  /// Returns the table's keys that normalize to the given name, such as `My_Extra` for `my-extra`.
+  static List<String> matchingKeys(TomlTableReader table, String normalizedName) {
+    return table.keys().stream().filter(key -> ProjectName.normalise(key).equals(normalizedName)).toList();
   }
 
-  private TomlTableReader project() {
+  private TomlTableReader projectTable() {
     return root.tableOrEmpty("project");
   }
 
-  /// Returns the tables of all package managers, whichever of them wrote the lock.
-  private Stream<ToolDeclarations> tools() {
+  /// Returns the declarations for all package managers, regardless of which one wrote the lock.
+  private Stream<ToolDeclarations> toolDeclarations() {
     return PackageManager.formats()
         .map(format -> format.declarations(root))
         .sorted(Comparator.comparing(ToolDeclarations::precedesStandardGroups).reversed());

@@ -11,28 +11,30 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// The entries that a walk through the dependencies of a lock reached, and the faults on its way.
-record ReachableEntries(Set<TomlTableReader> entries, List<RequirementLine> odd) {
+/// The lock entries that a walk of the dependency graph reached, and the invalid entries that it
+/// encountered.
+record ReachableEntries(Set<TomlTableReader> entries, List<RequirementLine> invalidEntries) {
   ReachableEntries() {
     this(new HashSet<>(), new ArrayList<>());
   }
 
-  /// Runs a step, and records its fault as that of this entry.
-  void attempt(TomlTableReader entry, Runnable step) {
+  /// Runs one step of the dependency walk. If the step fails, records `entry` as invalid instead of
+  /// throwing.
+  void runRecordingError(TomlTableReader entry, Runnable step) {
     try {
       step.run();
     } catch (AsamanException e) {
-      odd.add(RequirementLineFactory.odd(entry, e));
+      invalidEntries.add(RequirementLineFactory.invalid(entry, e));
     }
   }
 
-  /// The lines of those candidates that were reached, then the faults.
-  List<RequirementLine> lines(List<TomlTableReader> candidates, Function<TomlTableReader, RequirementLine> reader) {
+  /// Converts the reachable candidates to requirements, in order, and appends the invalid entries.
+  List<RequirementLine> toRequirements(List<TomlTableReader> candidates, Function<TomlTableReader, RequirementLine> converter) {
     return Stream.concat(
-            RequirementLineFactory.each(
-                candidates, entry -> Optional.of(entry).filter(entries::contains).map(reader))
+            RequirementLineFactory.convertEntries(
+                candidates, entry -> Optional.of(entry).filter(entries::contains).map(converter))
                 .stream(),
-            odd.stream())
+            invalidEntries.stream())
         .toList();
   }
 }

@@ -31,30 +31,31 @@ import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// What a lock file pins, as lines of a requirements file.
+/// Converts the entries of TOML lock files to requirements.
 final class RequirementLineFactory {
-  private static final Marker ALWAYS = Marker.parse("'' in os_name");
+  private static final Marker ALWAYS_TRUE = Marker.parse("'' in os_name");
 
   private RequirementLineFactory() {}
 
-  /// The lines of these entries. A fault in one entry affects no other.
-  static List<RequirementLine> each(
-      List<TomlTableReader> entries, Function<TomlTableReader, Optional<RequirementLine>> reader) {
-    List<RequirementLine> lines = new ArrayList<>();
+  /// Converts lock entries to requirements. An entry that fails becomes an invalid requirement,
+  /// without affecting the others.
+  static List<RequirementLine> convertEntries(
+      List<TomlTableReader> entries, Function<TomlTableReader, Optional<RequirementLine>> converter) {
+    List<RequirementLine> requirements = new ArrayList<>();
     for (TomlTableReader entry : entries) {
       try {
-        reader.apply(entry).ifPresent(lines::add);
+        converter.apply(entry).ifPresent(requirements::add);
       } catch (AsamanException e) {
-        lines.add(odd(entry, e));
+        requirements.add(invalid(entry, e));
       }
     }
-    return lines;
+    return requirements;
   }
 
-  static RequirementLine odd(TomlTableReader entry, AsamanException fault) {
-    return line(
+  static RequirementLine invalid(TomlTableReader entry, AsamanException error) {
+    return create(
         entry,
-        new RequirementTarget.Odd(nameIfValid(entry), versionIfValid(entry), fault.problem()),
+        new RequirementTarget.Odd(nameIfValid(entry), versionIfValid(entry), error.problem()),
         List.of());
   }
 
@@ -66,21 +67,22 @@ final class RequirementLineFactory {
     return entry.isText("version") ? Version.tryParse(entry.text("version")) : Optional.empty();
   }
 
-  static Map<ProjectName, List<TomlTableReader>> byName(List<TomlTableReader> entries) {
-    Map<ProjectName, List<TomlTableReader>> named = new LinkedHashMap<>();
+  static Map<ProjectName, List<TomlTableReader>> groupByName(List<TomlTableReader> entries) {
+    Map<ProjectName, List<TomlTableReader>> entriesByName = new LinkedHashMap<>();
     for (TomlTableReader entry : entries) {
       nameIfValid(entry)
-          .ifPresent(name -> named.computeIfAbsent(name, _ -> new ArrayList<>()).add(entry));
+          .ifPresent(name -> entriesByName.computeIfAbsent(name, _ -> new ArrayList<>()).add(entry));
     }
-    return named;
+    return entriesByName;
   }
 
-  /// The names that the entries have. A faulty entry is reported when it is selected.
-  static List<String> names(List<TomlTableReader> entries, Function<TomlTableReader, List<String>> reader) {
+  /// Collects distinct names, such as group names, from all entries. Skips invalid entries, which
+  /// are reported only when selected.
+  static List<String> collectNames(List<TomlTableReader> entries, Function<TomlTableReader, List<String>> namesOf) {
     return entries.stream()
         .flatMap(entry -> {
           try {
-            return reader.apply(entry).stream();
+            return namesOf.apply(entry).stream();
           } catch (AsamanException _) {
             return Stream.<String>empty();
           }
@@ -89,35 +91,36 @@ final class RequirementLineFactory {
         .toList();
   }
 
-  /// Reads a line that keeps its marker. A fault counts only where the marker holds.
-  static Optional<RequirementLine> under(
+  /// Converts a lock entry that has an optional marker. If conversion fails and the marker does not
+  /// apply to this environment, returns empty instead of throwing.
+  static Optional<RequirementLine> convertWithMarker(
       TomlTableReader entry,
       Optional<Marker> marker,
       Supplier<Map<String, String>> markers,
-      Supplier<RequirementLine> reader) {
+      Supplier<RequirementLine> converter) {
     try {
-      return Optional.of(reader.get());
+      return Optional.of(converter.get());
     } catch (AsamanException e) {
-      if (marker.isEmpty() || holds(entry, marker.get(), markers.get(), Map.of())) {
+      if (marker.isEmpty() || evaluateMarker(entry, marker.get(), markers.get(), Map.of())) {
         throw e;
       }
       return Optional.empty();
     }
   }
 
-  /// Whether a path means the lock's own folder, or an editable project below it.
-  static boolean isOwnFolder(String path, boolean editable) {
-    List<String> parts =
+  /// Returns true if the path is the lock's own folder, or an editable project below it.
+  static boolean isOwnProjectPath(String path, boolean editable) {
+    List<String> segments =
         Stream.of(path.split("[/\\\\]"))
             .filter(part -> !part.isEmpty() && !part.equals("."))
             .toList();
-    boolean inside = !path.matches("(?s)[/\\\\~].*|.*[:$].*") && !parts.contains("..");
-    return inside
-        && (parts.isEmpty()
+    boolean isInside = !path.matches("(?s)[/\\\\~].*|.*[:$].*") && !segments.contains("..");
+    return isInside
+        && (segments.isEmpty()
             || (editable && !ArchiveExtensions.isWheel(path) && !ArchiveExtensions.isSdist(path)));
   }
 
-  static RequirementLine own(TomlTableReader entry, Optional<Marker> marker) {
+  static RequirementLine ownProject(TomlTableReader entry, Optional<Marker> marker) {
     TomlTableReader source =
         Stream.of("source", "directory")
             .filter(entry::isTable)
@@ -131,27 +134,29 @@ final class RequirementLineFactory {
             .filter(source::isText)
             .findFirst()
             .flatMap(key -> LocalFolder.of(source.text(key), editable, Path.of(entry.file())));
-    return line(entry, new RequirementTarget.OwnProject(nameIfValid(entry), marker, folder), List.of());
+    return create(entry, new RequirementTarget.OwnProject(nameIfValid(entry), marker, folder), List.of());
   }
 
-  /// A release from an index whose `files` each have a `hash`, as Poetry and PDM list them.
-  static RequirementLine release(
-      TomlTableReader entry, List<TomlTableReader> files, Optional<Marker> marker, LinePurpose purpose) {
+  /// Creates the requirement for an index package in Poetry's or PDM's format, where each file has
+  /// a `hash` key.
+  static RequirementLine indexRelease(
+      TomlTableReader entry, List<TomlTableReader> files, Optional<Marker> marker, RequirementPurpose purpose) {
     ProjectName name = entry.parsed("name", ProjectName::of);
-    return withFiles(entry, name, files, RequirementLineFactory::hash, marker, purpose);
+    return pinnedWithFiles(entry, name, files, RequirementLineFactory::readHash, marker, purpose);
   }
 
-  private static List<Hash> hash(TomlTableReader file) {
+  private static List<Hash> readHash(TomlTableReader file) {
     return List.of(file.parsed("hash", Hash::parse));
   }
 
-  static RequirementLine from(Optional<LockedIndex> index, RequirementLine line) {
+  static RequirementLine withIndex(Optional<LockedIndex> index, RequirementLine line) {
     return new RequirementLine(
         line.origin(), line.target(), line.hashes(), Map.of(), line.files(), index);
   }
 
-  /// uv writes a string and PEP 751 a TOML date. The time is only a hint, so a bad one is ignored.
-  private static Optional<Instant> uploaded(TomlTableReader file) {
+  /// Reads a file's upload time, which is a string in `uv.lock` and a TOML date-time in PEP 751.
+  /// The time is only advisory, so an invalid value is ignored.
+  private static Optional<Instant> readUploadTime(TomlTableReader file) {
     String key = file.has("upload_time") ? "upload_time" : "upload-time";
     try {
       return file.isText(key) ? Optional.of(Instant.parse(file.text(key))) : file.instantIfAny(key);
@@ -160,86 +165,87 @@ final class RequirementLineFactory {
     }
   }
 
-  /// The version that a package is locked at, of which the sdist has one of the hashes.
+  /// Creates a `name==version` requirement for a lock entry, with the given hashes.
   static RequirementLine pinned(
-      TomlTableReader table, ProjectName name, List<Hash> hashes, Optional<Marker> marker) {
-    SpecifierSet pin = SpecifierSet.pinnedTo(table.parsed("version", Version::parse));
+      TomlTableReader entry, ProjectName name, List<Hash> hashes, Optional<Marker> marker) {
+    SpecifierSet pin = SpecifierSet.pinnedTo(entry.parsed("version", Version::parse));
     Requirement requirement = new Requirement(name, new TreeSet<>(), pin, marker, Optional.empty());
-    return line(table, new RequirementTarget.Named(requirement), hashes);
+    return create(entry, new RequirementTarget.Named(requirement), hashes);
   }
 
-  /// The same with the names and upload times of these files. A line to build has the hashes of its
-  /// sdists, if it has any.
-  static RequirementLine withFiles(
-      TomlTableReader table,
+  /// Like [#pinned], but also records the names and upload times of the locked files. A requirement
+  /// for a build gets only the sdist hashes, if the entry has an sdist.
+  static RequirementLine pinnedWithFiles(
+      TomlTableReader entry,
       ProjectName name,
       List<TomlTableReader> files,
-      Function<TomlTableReader, List<Hash>> hashes,
+      Function<TomlTableReader, List<Hash>> hashesOf,
       Optional<Marker> marker,
-      LinePurpose purpose) {
-    List<LockedFile> names = new ArrayList<>();
+      RequirementPurpose purpose) {
+    List<LockedFile> lockedFiles = new ArrayList<>();
     for (TomlTableReader file : files) {
       for (String fileName : fileNames(file)) {
-        hashes
+        hashesOf
             .apply(file)
-            .forEach(hash -> names.add(new LockedFile(fileName, hash, uploaded(file))));
+            .forEach(hash -> lockedFiles.add(new LockedFile(fileName, hash, readUploadTime(file))));
       }
     }
     List<LockedFile> sdists =
-        names.stream().filter(file -> ArchiveExtensions.isSdist(file.name())).toList();
+        lockedFiles.stream().filter(file -> ArchiveExtensions.isSdist(file.name())).toList();
     RequirementLine line =
         pinned(
-            table,
+            entry,
             name,
-            (purpose == LinePurpose.INSTALL || sdists.isEmpty() ? names : sdists)
+            (purpose == RequirementPurpose.INSTALL || sdists.isEmpty() ? lockedFiles : sdists)
                 .stream().map(LockedFile::hash).distinct().toList(),
             marker);
     return new RequirementLine(
-        line.origin(), line.target(), line.hashes(), Map.of(), names, Optional.empty());
+        line.origin(), line.target(), line.hashes(), Map.of(), lockedFiles, Optional.empty());
   }
 
-  /// Some installers go by the stated name and others by the address, so both count.
+  /// Returns the names of a locked file. There may be several, because some installers use the
+  /// declared name and others derive it from the URL.
   private static List<String> fileNames(TomlTableReader file) {
-    List<String> all =
+    List<String> names =
         Stream.of("name", "file", "filename", "url", "path")
             .flatMap(key -> file.textIfAny(key).stream())
             .map(RequirementLineFactory::fileName)
             .distinct()
             .toList();
-    return all.isEmpty()
+    return names.isEmpty()
         ? List.of("")
-        : all.stream()
-            .filter(name -> name.equals(all.getFirst()) || ArchiveExtensions.isWheel(name))
+        : names.stream()
+            .filter(name -> name.equals(names.getFirst()) || ArchiveExtensions.isWheel(name))
             .toList();
   }
 
-  private static String fileName(String place) {
-    String path = place.replaceFirst("[?#].*", "");
+  private static String fileName(String location) {
+    String path = location.replaceFirst("[?#].*", "");
     return DirectReference.decoded(path.substring(path.lastIndexOf('/') + 1));
   }
 
-  static RequirementLine line(TomlTableReader table, RequirementTarget target, List<Hash> hashes) {
+  static RequirementLine create(TomlTableReader table, RequirementTarget target, List<Hash> hashes) {
     return new RequirementLine(new LineLocation(table.file(), table.line()), target, hashes, Map.of());
   }
 
-  static boolean holds(
-      TomlTableReader table, Marker marker, Map<String, String> markers, Map<String, Set<String>> sets) {
+  static boolean evaluateMarker(
+      TomlTableReader table, Marker marker, Map<String, String> markers, Map<String, Set<String>> extrasAndGroups) {
     return ExceptionTranslator.parse(
-        () -> marker.evaluate(markers, sets),
+        () -> marker.evaluate(markers, extrasAndGroups),
         reason -> table.refuse("marker", "'marker': " + reason, ""));
   }
 
-  /// The marker with every condition on this variable taken as true.
-  static Marker assuming(String variable, Marker marker) {
+  /// Returns the marker with every comparison of `variable` replaced by true.
+  static Marker ignoreVariable(String variable, Marker marker) {
     return switch (marker) {
-      case Marker.Comparison one ->
-          List.of(one.left(), one.right()).contains(Marker.Operand.variable(variable))
-              ? ALWAYS
-              : one;
-      case Marker.Sequence several ->
+      case Marker.Comparison comparison ->
+          List.of(comparison.left(), comparison.right()).contains(Marker.Operand.variable(variable))
+              ? ALWAYS_TRUE
+              : comparison;
+      case Marker.Sequence sequence ->
           new Marker.Sequence(
-              several.parts().stream().map(part -> assuming(variable, part)).toList(),
-              several.words());
+              sequence.parts().stream().map(part -> ignoreVariable(variable, part)).toList(),
+              sequence.words());
     };
   }
 }

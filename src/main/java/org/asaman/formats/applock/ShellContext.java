@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.asaman.formats.requirements.ShellTokenizer;
 
-/// The situation in which the user will run a suggested command.
+/// Describes the user's shell and project, so that hints can suggest commands that work there.
 ///
 /// @param project the project's folder; the empty path for the working directory
 /// @param pythonVersion the minor version for a new virtual environment, such as `3.13`

@@ -6,9 +6,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.asaman.formats.requirements.ProjectName;
 
-/// What a package manager's `[tool.*]` tables add to the standard tables of a `pyproject.toml`.
+/// The project metadata and dependencies in a package manager's `[tool.*]` tables of a
+/// `pyproject.toml`.
 interface ToolDeclarations {
-  /// Whether the tables describe a project even without `[project]`.
+  /// Returns true if the tool's tables define a project even without `[project]`.
   default boolean describesProject() {
     return false;
   }
@@ -17,12 +18,13 @@ interface ToolDeclarations {
     return Optional.empty();
   }
 
-  /// Whether the lock may have versions that the project's requirements exclude.
+  /// Returns true if the tool's tables override or exclude dependencies, so that the lock may not
+  /// satisfy the declared requirements.
   default boolean hasOverrides() {
     return false;
   }
 
-  /// Whether the tables list the dependencies that `[project]` marks as dynamic.
+  /// Returns true if the tool's tables list the dependencies that `[project]` marks as dynamic.
   default boolean listsDynamicDependencies() {
     return false;
   }
@@ -37,18 +39,20 @@ interface ToolDeclarations {
 
   /// Returns the dependencies of the group with this normalized name.
   ///
-  /// @param include receives the name of each group that this group includes
-  default List<DependencyEdge> group(String name, Consumer<String> include) {
+  /// @param includeGroup receives the name of each group that this group includes
+  default List<DependencyEdge> groupDependencies(String name, Consumer<String> includeGroup) {
     return List.of();
   }
 
-  /// Whether the entries of [#group] come before those in `[dependency-groups]`.
+  /// Returns true if the tool's group dependencies are listed before those in
+  /// `[dependency-groups]`.
   default boolean precedesStandardGroups() {
     return false;
   }
 
-  /// Returns what deprecated tables add to these groups. These entries come last.
-  default List<DependencyEdge> legacyGroups(Set<String> names) {
+  /// Returns the groups' dependencies from deprecated tables, such as
+  /// `[tool.poetry.dev-dependencies]`. They are listed after all others.
+  default List<DependencyEdge> legacyGroupDependencies(Set<String> names) {
     return List.of();
   }
 }

@@ -16,9 +16,11 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Follows the dependencies in a `uv.lock` from its projects, as `uv sync --all-packages` does.
+/// Walks the dependency graph of a `uv.lock` from its workspace members, as `uv sync
+/// --all-packages` does.
 final class UvDependencyWalker {
-  /// What a package needs by itself, or for one of its extras.
+  /// A node of the dependency graph: a package with one of its extras, or with `""` for its base
+  /// dependencies.
   private record Visit(TomlTableReader entry, String extra) {}
 
   private final UvLock lock;
@@ -26,136 +28,141 @@ final class UvDependencyWalker {
   private final DependencySelection selection;
   private final Map<ProjectName, List<TomlTableReader>> packages;
   private final List<Set<String>> conflicts;
-  private final Deque<Visit> open = new ArrayDeque<>();
+  private final Deque<Visit> queue = new ArrayDeque<>();
 
-  /// The active projects, extras and groups, by the names that markers have for them.
-  private final Set<String> chosen = new HashSet<>();
+  /// The active projects, extras and groups, encoded as in uv's conflict markers. See
+  /// [#encodeItem].
+  private final Set<String> activeItems = new HashSet<>();
 
-  /// Whether the walk stands for every installation of a part of what is chosen.
-  private boolean anyPart;
+  /// If true, a marker applies when any subset of the active extras and groups satisfies it, so the
+  /// walk covers all possible installations.
+  private boolean matchAnySubset;
 
   UvDependencyWalker(UvLock lock, Map<String, String> markers, DependencySelection selection) {
     this.lock = lock;
     this.markers = markers;
     this.selection = selection;
-    packages = RequirementLineFactory.byName(lock.entries());
+    packages = RequirementLineFactory.groupByName(lock.entries());
     conflicts =
         lock.root().tableLists("conflicts").stream()
             .map(items ->
                 items.stream()
                     .filter(item -> item.has("package"))
-                    .map(UvDependencyWalker::conflicting)
+                    .map(UvDependencyWalker::encodeConflictItem)
                     .collect(Collectors.toSet()))
             .toList();
   }
 
-  ReachableEntries run() {
-    // A dependency can turn on an extra that an earlier marker asked for.
+  ReachableEntries findReachable() {
+    // Repeat until nothing changes, because a dependency can activate an extra that an earlier
+    // marker tested.
     while (true) {
-      int before = chosen.size();
-      anyPart =
-          selection.isOpen()
+      int previousCount = activeItems.size();
+      matchAnySubset =
+          selection.hasAllGroupsOrExtras()
               || conflicts.stream()
-                  .anyMatch(names -> names.stream().filter(chosen::contains).count() > 1);
-      ReachableEntries reached = walk();
-      if (chosen.size() == before) {
-        return reached;
+                  .anyMatch(conflict -> conflict.stream().filter(activeItems::contains).count() > 1);
+      ReachableEntries reachable = walkOnce();
+      if (activeItems.size() == previousCount) {
+        return reachable;
       }
     }
   }
 
-  private ReachableEntries walk() {
-    ReachableEntries reached = new ReachableEntries();
-    start(reached);
-    Set<Visit> seen = new HashSet<>();
-    while (!open.isEmpty()) {
-      Visit visit = open.remove();
+  private ReachableEntries walkOnce() {
+    ReachableEntries reachable = new ReachableEntries();
+    enqueueRoots(reachable);
+    Set<Visit> visited = new HashSet<>();
+    while (!queue.isEmpty()) {
+      Visit visit = queue.remove();
       TomlTableReader entry = visit.entry();
-      if (seen.add(visit)) {
-        reached.entries().add(entry);
-        reached.attempt(
+      if (visited.add(visit)) {
+        reachable.entries().add(entry);
+        reachable.runRecordingError(
             entry,
             () ->
                 follow(
                     visit.extra().isEmpty()
                         ? entry.tables("dependencies")
                         : entry.tableOrEmpty("optional-dependencies").tables(visit.extra()),
-                    reached));
+                    reachable));
       }
     }
-    return reached;
+    return reachable;
   }
 
-  private void start(ReachableEntries reached) {
+  private void enqueueRoots(ReachableEntries reachable) {
     List<TomlTableReader> groupTables = new ArrayList<>();
-    for (TomlTableReader project : lock.projects()) {
-      chosen.add(choice("project", name(project)));
-      visit(project, selection.extrasOf(UvLock.extras(project)));
+    for (TomlTableReader project : lock.memberEntries()) {
+      activeItems.add(encodeItem("project", name(project)));
+      enqueue(project, selection.filterExtras(UvLock.extraNames(project)));
       selection
-          .groupsOf(UvLock.groups(project))
-          .forEach(group -> chosen.add(choice("group", name(project), group)));
+          .filterGroups(UvLock.groupNames(project))
+          .forEach(group -> activeItems.add(encodeItem("group", name(project), group)));
       groupTables.add(UvLock.groupDependencies(project));
     }
-    // With --package, the root's group counts only if the member has none of that name.
-    List<String> hidden =
-        lock.isPart() ? RequirementLineFactory.names(lock.projects(), UvLock::groups) : List.of();
+    // With --package, a member's group shadows the workspace root's group of the same name.
+    List<String> shadowedGroups =
+        lock.isMemberSubset() ? RequirementLineFactory.collectNames(lock.memberEntries(), UvLock::groupNames) : List.of();
     lock.rootGroups().keys().stream()
-        .filter(group -> selection.hasGroup(group) && !hidden.contains(group))
-        .forEach(group -> follow(lock.rootGroups().tables(group), reached));
+        .filter(group -> selection.hasGroup(group) && !shadowedGroups.contains(group))
+        .forEach(group -> follow(lock.rootGroups().tables(group), reachable));
     for (TomlTableReader groups : groupTables) {
       groups.keys().stream()
           .filter(selection::hasGroup)
-          .forEach(group -> follow(groups.tables(group), reached));
+          .forEach(group -> follow(groups.tables(group), reachable));
     }
-    follow(lock.scriptRequirements(), reached);
+    follow(lock.scriptRequirements(), reachable);
   }
 
-  private void visit(TomlTableReader entry, Collection<String> extras) {
-    open.add(new Visit(entry, ""));
+  private void enqueue(TomlTableReader entry, Collection<String> extras) {
+    queue.add(new Visit(entry, ""));
     for (String extra : extras) {
-      open.add(new Visit(entry, extra));
-      chosen.add(choice("extra", name(entry), extra));
+      queue.add(new Visit(entry, extra));
+      activeItems.add(encodeItem("extra", name(entry), extra));
     }
   }
 
-  private void follow(List<TomlTableReader> dependencies, ReachableEntries reached) {
+  private void follow(List<TomlTableReader> dependencies, ReachableEntries reachable) {
     for (TomlTableReader dependency : dependencies) {
-      reached.attempt(dependency, () -> follow(dependency));
+      reachable.runRecordingError(dependency, () -> follow(dependency));
     }
   }
 
   private void follow(TomlTableReader dependency) {
     Optional<Marker> marker = dependency.parsedIfAny("marker", Marker::parse);
-    if (marker.isEmpty() || holdsWithItsExtras(dependency, marker.get())) {
-      for (TomlTableReader entry : entries(dependency)) {
-        visit(entry, dependency.textOrTexts("extra"));
-        visit(entry, dependency.texts("extras"));
+    if (marker.isEmpty() || evaluateWithOwnExtras(dependency, marker.get())) {
+      for (TomlTableReader entry : resolveEntries(dependency)) {
+        enqueue(entry, dependency.textOrTexts("extra"));
+        enqueue(entry, dependency.texts("extras"));
       }
     }
   }
 
-  /// The marker of a dependency may ask for the extras that this dependency turns on.
-  private boolean holdsWithItsExtras(TomlTableReader dependency, Marker marker) {
-    List<String> added =
+  /// Evaluates a dependency's marker with the dependency's own extras temporarily active, since the
+  /// marker may test them.
+  private boolean evaluateWithOwnExtras(TomlTableReader dependency, Marker marker) {
+    List<String> addedExtras =
         dependency.textOrTexts("extra").stream()
-            .map(extra -> choice("extra", name(dependency), extra))
-            .filter(chosen::add)
+            .map(extra -> encodeItem("extra", name(dependency), extra))
+            .filter(activeItems::add)
             .toList();
     try {
-      return holds(dependency, marker);
+      return evaluate(dependency, marker);
     } finally {
-      added.forEach(chosen::remove);
+      addedExtras.forEach(activeItems::remove);
     }
   }
 
-  private boolean holds(TomlTableReader entry, Marker marker) {
-    return anyPart
-        ? new MarkerSatisfiability(entry, markers, Map.of("extra", chosen), conflicts).satisfy(marker)
-        : RequirementLineFactory.holds(entry, marker, markers, Map.of("extra", chosen));
+  private boolean evaluate(TomlTableReader entry, Marker marker) {
+    return matchAnySubset
+        ? new MarkerSatisfiability(entry, markers, Map.of("extra", activeItems), conflicts).isSatisfiable(marker)
+        : RequirementLineFactory.evaluateMarker(entry, marker, markers, Map.of("extra", activeItems));
   }
 
-  /// The package that a dependency means here; several if the lock leaves a choice.
-  private List<TomlTableReader> entries(TomlTableReader dependency) {
+  /// Returns the lock entry that a dependency refers to in this environment, or several if the lock
+  /// is ambiguous.
+  private List<TomlTableReader> resolveEntries(TomlTableReader dependency) {
     ProjectName name = name(dependency);
     Optional<Version> version = dependency.parsedIfAny("version", Version::parse);
     List<TomlTableReader> candidates =
@@ -168,7 +175,7 @@ final class UvDependencyWalker {
               .filter(entry ->
                   dependency.has("source")
                       ? source(entry).equals(source(dependency))
-                      : isForThisEnvironment(entry))
+                      : matchesResolutionMarkers(entry))
               .toList();
     }
     if (candidates.isEmpty()) {
@@ -178,9 +185,9 @@ final class UvDependencyWalker {
     return candidates;
   }
 
-  private boolean isForThisEnvironment(TomlTableReader entry) {
-    List<Marker> forks = entry.parsedAll("resolution-markers", Marker::parse);
-    return forks.isEmpty() || forks.stream().anyMatch(marker -> holds(entry, marker));
+  private boolean matchesResolutionMarkers(TomlTableReader entry) {
+    List<Marker> forkMarkers = entry.parsedAll("resolution-markers", Marker::parse);
+    return forkMarkers.isEmpty() || forkMarkers.stream().anyMatch(marker -> evaluate(entry, marker));
   }
 
   private static Map<String, String> source(TomlTableReader entry) {
@@ -192,21 +199,22 @@ final class UvDependencyWalker {
     return entry.parsed("name", ProjectName::of);
   }
 
-  private static String conflicting(TomlTableReader item) {
+  private static String encodeConflictItem(TomlTableReader item) {
     ProjectName project = item.parsed("package", ProjectName::of);
     return Stream.of("extra", "group")
         .filter(item::has)
-        .map(kind -> choice(kind, project, item.text(kind)))
+        .map(kind -> encodeItem(kind, project, item.text(kind)))
         .findFirst()
-        .orElse(choice("project", project));
+        .orElse(encodeItem("project", project));
   }
 
-  /// Such as `extra-3-app-gpu`: uv writes `extra == 'extra-3-app-gpu'`.
-  private static String choice(String kind, ProjectName project, String name) {
-    return choice(kind, project) + "-" + ProjectName.normalise(name);
+  /// Encodes an extra or group as in uv's conflict markers. For example, extra `gpu` of project
+  /// `app` becomes `extra-3-app-gpu`.
+  private static String encodeItem(String kind, ProjectName project, String name) {
+    return encodeItem(kind, project) + "-" + ProjectName.normalise(name);
   }
 
-  private static String choice(String kind, ProjectName project) {
+  private static String encodeItem(String kind, ProjectName project) {
     return kind + "-" + project.value().length() + "-" + project;
   }
 }

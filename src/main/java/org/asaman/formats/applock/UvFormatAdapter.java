@@ -25,7 +25,7 @@ final class UvFormatAdapter implements FormatAdapter {
 
   @Override
   public LockContents readLock(Path file) {
-    return UvLock.of(ParsedLock.readToml(file));
+    return UvLock.of(LockSelector.readToml(file));
   }
 
   @Override
@@ -42,15 +42,15 @@ final class UvFormatAdapter implements FormatAdapter {
   public List<String> pipCommands(ShellContext shell, String arguments) {
     String venv = environmentExpression(shell);
     // Ignore uv's settings, because `no-binary` would reject the wheels.
-    String install = "uv pip" + arguments + " --no-config --python " + venv;
-    return Files.exists(environment(shell))
-        ? List.of(install)
-        : List.of("uv venv --python " + shell.pythonVersion().get() + " " + venv, install);
+    String pipCommand = "uv pip" + arguments + " --no-config --python " + venv;
+    return Files.exists(venvPath(shell))
+        ? List.of(pipCommand)
+        : List.of("uv venv --python " + shell.pythonVersion().get() + " " + venv, pipCommand);
   }
 
   @Override
   public String environmentExpression(ShellContext shell) {
-    return ShellTokenizer.quote(environment(shell));
+    return ShellTokenizer.quote(venvPath(shell));
   }
 
   @Override
@@ -63,7 +63,7 @@ final class UvFormatAdapter implements FormatAdapter {
     String name = String.valueOf(file.getFileName());
     return name.equals(lockName())
         || name.endsWith(".py.lock")
-        || InlineScript.ofLock(file).isPresent();
+        || InlineScript.readForLock(file).isPresent();
   }
 
   @Override
@@ -81,7 +81,7 @@ final class UvFormatAdapter implements FormatAdapter {
     return new UvDeclarations(pyproject);
   }
 
-  private static Path environment(ShellContext shell) {
+  private static Path venvPath(ShellContext shell) {
     return shell
         .project()
         .resolve(shell.environment().getOrDefault("UV_PROJECT_ENVIRONMENT", ".venv"));

@@ -21,21 +21,23 @@ import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads `uv.lock`. [UvDependencyWalker] finds the packages that an environment needs.
 ///
-/// @param members the names of the projects; none where the lock does not list them
-/// @param rootGroups the groups of a root that is no project or, for a part, of any root
-/// @param isPart whether the members were chosen with `--package`
-/// @param lines those that are already read, as a run makes many selections
+/// @param members the workspace members; empty if the lock does not list them
+/// @param rootGroups the dependency groups of the workspace root, if the root is not a project or
+///   `isMemberSubset` is true
+/// @param isMemberSubset true if the members were selected with `--package`
+/// @param requirementCache the entries parsed so far, since one command selects from the lock many
+///   times
 record UvLock(
     TomlTableReader root,
     List<TomlTableReader> entries,
     Set<ProjectName> members,
     TomlTableReader rootGroups,
-    boolean isPart,
-    Map<LineKey, RequirementLine> lines)
+    boolean isMemberSubset,
+    Map<CacheKey, RequirementLine> requirementCache)
     implements LockContents {
-  private static final Set<String> FOLDERS = Set.of("editable", "virtual", "directory");
+  private static final Set<String> FOLDER_SOURCE_KEYS = Set.of("editable", "virtual", "directory");
 
-  record LineKey(TomlTableReader entry, LinePurpose purpose) {}
+  record CacheKey(TomlTableReader entry, RequirementPurpose purpose) {}
 
   static UvLock of(TomlTableReader root) {
     long version = root.numberIfAny("version").orElse(0);
@@ -47,44 +49,44 @@ record UvLock(
         root.tables("package"),
         Set.copyOf(root.tableOrEmpty("manifest").parsedAll("members", ProjectName::of)),
         root.at("manifest.dependency-groups"),
-        /* isPart= */ false,
+        /* isMemberSubset= */ false,
         new ConcurrentHashMap<>());
   }
 
-  UvLock only(Set<ProjectName> chosen) {
+  UvLock restrictToMembers(Set<ProjectName> selectedMembers) {
     TomlTableReader groups =
-        projects().stream()
-            .filter(one -> RequirementLineFactory.isOwnFolder(place(one), /* editable= */ false))
+        memberEntries().stream()
+            .filter(member -> RequirementLineFactory.isOwnProjectPath(sourcePath(member), /* editable= */ false))
             .findFirst()
             .map(UvLock::groupDependencies)
             .orElse(rootGroups);
-    return new UvLock(root, entries, chosen, groups, /* isPart= */ true, lines);
+    return new UvLock(root, entries, selectedMembers, groups, /* isMemberSubset= */ true, requirementCache);
   }
 
   @Override
   public List<RequirementLine> select(DependencySelection selection, Supplier<Map<String, String>> markers) {
-    boolean emptyWorkspace = entries.isEmpty() && root.has("requires-python");
-    if (!emptyWorkspace
-        && projects().isEmpty()
+    boolean isEmptyWorkspace = entries.isEmpty() && root.has("requires-python");
+    if (!isEmptyWorkspace
+        && memberEntries().isEmpty()
         && rootGroups.keys().isEmpty()
         && scriptRequirements().isEmpty()) {
       throw root.refuse("package", "no package is the project that was locked", "");
     }
-    selection.require(root.file(), optionalGroups(), optionalExtras());
+    selection.requireKnownNames(root.file(), optionalGroups(), optionalExtras());
     return new UvDependencyWalker(this, markers.get(), selection)
-        .run()
-        .lines(entries, entry -> line(entry, selection.purpose()));
+        .findReachable()
+        .toRequirements(entries, entry -> toRequirement(entry, selection.purpose()));
   }
 
   @Override
-  public List<RequirementLine> all() {
-    return RequirementLineFactory.each(entries, entry -> Optional.of(line(entry, LinePurpose.INSTALL)));
+  public List<RequirementLine> allEntries() {
+    return RequirementLineFactory.convertEntries(entries, entry -> Optional.of(toRequirement(entry, RequirementPurpose.INSTALL)));
   }
 
   @Override
   public List<String> optionalGroups() {
     return Stream.concat(
-            rootGroups.keys().stream(), RequirementLineFactory.names(projects(), UvLock::groups).stream())
+            rootGroups.keys().stream(), RequirementLineFactory.collectNames(memberEntries(), UvLock::groupNames).stream())
         .toList();
   }
 
@@ -93,29 +95,29 @@ record UvLock(
     return root.parsedIfAny("requires-python", SpecifierSet::parse);
   }
 
-  List<TomlTableReader> projects() {
-    return entries.stream().filter(this::isProject).toList();
+  List<TomlTableReader> memberEntries() {
+    return entries.stream().filter(this::isMember).toList();
   }
 
   List<String> optionalExtras() {
-    return RequirementLineFactory.names(projects(), UvLock::extras);
+    return RequirementLineFactory.collectNames(memberEntries(), UvLock::extraNames);
   }
 
-  /// The real path of each member.
+  /// Returns the folder of each workspace member, with symlinks resolved.
   Map<ProjectName, Path> memberFolders() {
     Map<ProjectName, Path> folders = new TreeMap<>();
-    projects()
+    memberEntries()
         .forEach(member ->
-            folders.put(member.parsed("name", ProjectName::of), RealPath.of(folder(member))));
+            folders.put(member.parsed("name", ProjectName::of), RealPath.of(memberFolder(member))));
     return folders;
   }
 
-  private static String place(TomlTableReader member) {
+  private static String sourcePath(TomlTableReader member) {
     TomlTableReader source = member.table("source");
     return source.text(source.keys().getFirst());
   }
 
-  Path folder(TomlTableReader member) {
+  Path memberFolder(TomlTableReader member) {
     TomlTableReader source = member.table("source");
     return source.parsed(source.keys().getFirst(), Path.of(root.file())::resolveSibling);
   }
@@ -130,15 +132,16 @@ record UvLock(
             items.stream().filter(item -> item.keys().equals(List.of("package"))).count() > 1);
   }
 
-  /// Returns the options of the first extras and groups in a selection that exclude each other.
-  List<String> conflict(DependencySelection selection) {
-    Set<ProjectName> names = memberFolders().keySet();
+  /// Returns the first set of conflicting extras and groups in a selection, as options such as
+  /// `--extra cpu`. Returns an empty list if there is no conflict.
+  List<String> findConflictingOptions(DependencySelection selection) {
+    Set<ProjectName> memberNames = memberFolders().keySet();
     return root.tableLists("conflicts").stream()
         .map(items ->
             items.stream()
                 .filter(item ->
                     item.parsedIfAny("package", ProjectName::of)
-                        .filter(names::contains)
+                        .filter(memberNames::contains)
                         .isPresent())
                 .flatMap(item ->
                     Stream.concat(
@@ -162,14 +165,15 @@ record UvLock(
     return root.tableOrEmpty("manifest").tables("requirements");
   }
 
-  /// uv reads both names.
+  /// Returns a project's table of dependency groups, for which uv accepts two key names.
   static TomlTableReader groupDependencies(TomlTableReader project) {
     return project.tableOrEmpty(
         project.has("dependency-groups") ? "dependency-groups" : "dev-dependencies");
   }
 
-  /// Only the metadata names empty groups and extras.
-  static List<String> groups(TomlTableReader project) {
+  /// Returns a project's group names. Empty groups, like empty extras, appear only in its
+  /// `metadata` table.
+  static List<String> groupNames(TomlTableReader project) {
     TomlTableReader metadata = project.tableOrEmpty("metadata");
     return Stream.of(
             groupDependencies(project),
@@ -179,61 +183,62 @@ record UvLock(
         .toList();
   }
 
-  static List<String> extras(TomlTableReader project) {
+  static List<String> extraNames(TomlTableReader project) {
     return Stream.concat(
             project.tableOrEmpty("optional-dependencies").keys().stream(),
             project.tableOrEmpty("metadata").texts("provides-extras").stream())
         .toList();
   }
 
-  /// A member of the workspace; if the lock lists none, the project in the lock's folder.
-  private boolean isProject(TomlTableReader entry) {
-    if (!isFolder(entry)) {
+  /// Returns true for a workspace member or, if the lock lists no members, for the project in the
+  /// lock's folder.
+  private boolean isMember(TomlTableReader entry) {
+    if (!hasFolderSource(entry)) {
       return false;
     }
     TomlTableReader source = entry.table("source");
     return members.isEmpty()
-        ? FOLDERS.stream()
-            .anyMatch(kind ->
-                source.isText(kind)
-                    && RequirementLineFactory.isOwnFolder(source.text(kind), /* editable= */ false))
+        ? FOLDER_SOURCE_KEYS.stream()
+            .anyMatch(key ->
+                source.isText(key)
+                    && RequirementLineFactory.isOwnProjectPath(source.text(key), /* editable= */ false))
         : RequirementLineFactory.nameIfValid(entry).filter(members::contains).isPresent();
   }
 
-  /// Whether it comes from a folder of the user's, and from nowhere else.
-  private static boolean isFolder(TomlTableReader entry) {
-    List<String> kinds = entry.isTable("source") ? entry.table("source").keys() : List.of();
-    return !kinds.isEmpty() && FOLDERS.containsAll(kinds);
+  /// Returns true if the entry's only source is a local folder.
+  private static boolean hasFolderSource(TomlTableReader entry) {
+    List<String> sourceKeys = entry.isTable("source") ? entry.table("source").keys() : List.of();
+    return !sourceKeys.isEmpty() && FOLDER_SOURCE_KEYS.containsAll(sourceKeys);
   }
 
-  private RequirementLine line(TomlTableReader entry, LinePurpose purpose) {
-    return lines.computeIfAbsent(new LineKey(entry, purpose), _ -> readLine(entry, purpose));
+  private RequirementLine toRequirement(TomlTableReader entry, RequirementPurpose purpose) {
+    return requirementCache.computeIfAbsent(new CacheKey(entry, purpose), _ -> parseRequirement(entry, purpose));
   }
 
-  private static RequirementLine readLine(TomlTableReader entry, LinePurpose purpose) {
+  private static RequirementLine parseRequirement(TomlTableReader entry, RequirementPurpose purpose) {
     ProjectName name = entry.parsed("name", ProjectName::of);
     TomlTableReader source = entry.table("source");
-    // A folder has no wheel to verify, and no hash to build from.
-    if (isFolder(entry)) {
-      return RequirementLineFactory.own(entry, Optional.empty());
+    // A local folder has no wheel to verify, and no hashed archive to build from.
+    if (hasFolderSource(entry)) {
+      return RequirementLineFactory.ownProject(entry, Optional.empty());
     }
     if (!source.has("registry")) {
-      return new DirectUrlEntry(entry, name, Optional.empty()).line(purpose);
+      return new DirectUrlEntry(entry, name, Optional.empty()).toRequirement(purpose);
     }
     List<TomlTableReader> files = new ArrayList<>(entry.tableIfAny("sdist").stream().toList());
     files.addAll(entry.tables("wheels"));
-    if (purpose == LinePurpose.BUILD) {
-      // uv writes no hashes for a flat index. Such a line needs --no-hash.
-      boolean bare = entry.has("sdist") && !entry.table("sdist").has("hash");
-      files.removeIf(file -> bare || !file.has("hash"));
+    if (purpose == RequirementPurpose.BUILD) {
+      // uv writes no hashes for a flat index. Building such a requirement needs --no-hash.
+      boolean sdistLacksHash = entry.has("sdist") && !entry.table("sdist").has("hash");
+      files.removeIf(file -> sdistLacksHash || !file.has("hash"));
     }
-    return RequirementLineFactory.from(
+    return RequirementLineFactory.withIndex(
         LockedIndex.of(source.textIfAny("registry"), Optional.empty()),
-        RequirementLineFactory.withFiles(
-            entry, name, files, file -> hashes(file, name), Optional.empty(), purpose));
+        RequirementLineFactory.pinnedWithFiles(
+            entry, name, files, file -> requireHash(file, name), Optional.empty(), purpose));
   }
 
-  private static List<Hash> hashes(TomlTableReader file, ProjectName name) {
+  private static List<Hash> requireHash(TomlTableReader file, ProjectName name) {
     if (!file.has("hash")) {
       throw file.refuse(
           "url", "a file of " + name + " has no hash: uv installs whatever it gets", "");
@@ -241,16 +246,16 @@ record UvLock(
     return List.of(file.parsed("hash", Hash::parse));
   }
 
-  /// Those of these groups that a plain `uv sync` installs.
+  /// Filters `groups` to those that `uv sync` installs by default.
   static List<String> defaultGroups(Path lock, List<String> groups) {
-    Path project = lock.resolveSibling("pyproject.toml");
+    Path pyproject = lock.resolveSibling("pyproject.toml");
     List<String> defaults =
-        Optional.of(project)
+        Optional.of(pyproject)
             .filter(FileSnapshot::isRegularFile)
             .map(file -> TomlTableReader.readSettings(file, TomlTableReader.LOCK_LIMIT).at("tool.uv"))
-            .filter(uv -> uv.has("default-groups"))
-            .map(uv ->
-                uv.textOrTexts("default-groups").stream().map(ProjectName::normalise).toList())
+            .filter(uvSettings -> uvSettings.has("default-groups"))
+            .map(uvSettings ->
+                uvSettings.textOrTexts("default-groups").stream().map(ProjectName::normalise).toList())
             .orElse(List.of("dev"));
     return groups.stream()
         .filter(group -> defaults.contains("all") || defaults.contains(group))
@@ -258,7 +263,7 @@ record UvLock(
   }
 
   @Override
-  public void findDrift(Path lockFile, OutdatedLockCheck drift) {
-    new UvOutdatedLockCheck(this, drift).find(lockFile);
+  public void compareWithManifest(Path lockFile, OutdatedLockCheck lockCheck) {
+    new UvOutdatedLockCheck(this, lockCheck).run(lockFile);
   }
 }

@@ -21,56 +21,58 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Finds the settings of a uv project that have changed since its `uv.lock` was made.
+/// Finds the settings of a uv project that have changed since its `uv.lock` was generated.
 record UvLockSettingsCheck(UvLock lock, Map<String, String> markers) {
-  private static final int HIGHEST_MINOR = 30;
+  private static final int MAX_PYTHON_MINOR = 30;
 
-  /// Returns the names of these settings.
+  /// Returns the names of the changed settings, such as `requires-python`.
   ///
-  /// @param workspace the folders that the settings name as members
-  List<String> changed(List<Path> workspace) {
-    Path file = Path.of(lock.root().file()).resolveSibling("pyproject.toml");
-    if (!FileSnapshot.isRegularFile(file)) {
+  /// @param workspaceFolders the member folders that uv's workspace settings declare
+  List<String> findChangedSettings(List<Path> workspaceFolders) {
+    Path pyproject = Path.of(lock.root().file()).resolveSibling("pyproject.toml");
+    if (!FileSnapshot.isRegularFile(pyproject)) {
       return List.of();
     }
-    TomlTableReader uv = TomlTableReader.readSettings(file, TomlTableReader.LOCK_LIMIT).at("tool.uv");
-    Map<String, Boolean> checks = new LinkedHashMap<>();
-    checks.put("requires-python", hasSamePythons());
-    checks.put("workspace", workspace.stream().allMatch(this::hasMember));
-    checks.put("conflicts", hasConflicts(uv.tableLists("conflicts")));
-    checks.put(
+    TomlTableReader uvSettings = TomlTableReader.readSettings(pyproject, TomlTableReader.LOCK_LIMIT).at("tool.uv");
+    Map<String, Boolean> upToDateBySetting = new LinkedHashMap<>();
+    upToDateBySetting.put("requires-python", matchesRequiresPython());
+    upToDateBySetting.put("workspace", workspaceFolders.stream().allMatch(this::isMemberLockedOrIgnored));
+    upToDateBySetting.put("conflicts", matchesConflicts(uvSettings.tableLists("conflicts")));
+    upToDateBySetting.put(
         "sources",
-        uv.has("no-sources") || uv.has("no-sources-package") || (hasSources(uv) && hasIndexes(uv)));
-    checks.put("environments", uv.has("environments") || !lock.root().has("supported-markers"));
-    checks.put(
+        uvSettings.has("no-sources") || uvSettings.has("no-sources-package") || (matchesSources(uvSettings) && matchesIndexes(uvSettings)));
+    upToDateBySetting.put("environments", uvSettings.has("environments") || !lock.root().has("supported-markers"));
+    upToDateBySetting.put(
         "resolution",
-        uv.textIfAny("resolution")
+        uvSettings.textIfAny("resolution")
             .map(lock.root().at("options").textIfAny("resolution-mode").orElse("highest")::equals)
             .orElse(true));
-    // With --preview, uv leaves out the settings that did not matter.
-    if (lock.projects().stream().anyMatch(member -> member.has("metadata"))) {
-      checks.put(
-          "constraint-dependencies", isRecorded(uv, "constraint-dependencies", "constraints"));
-      checks.put("override-dependencies", isRecorded(uv, "override-dependencies", "overrides"));
-      checks.put(
+    // A lock without member metadata was written with --preview. It omits settings that did not
+    // affect the resolution, so those cannot be compared.
+    if (lock.memberEntries().stream().anyMatch(member -> member.has("metadata"))) {
+      upToDateBySetting.put(
+          "constraint-dependencies", matchesRequirements(uvSettings, "constraint-dependencies", "constraints"));
+      upToDateBySetting.put("override-dependencies", matchesRequirements(uvSettings, "override-dependencies", "overrides"));
+      upToDateBySetting.put(
           "exclude-dependencies",
-          Set.copyOf(uv.parsedAll("exclude-dependencies", ProjectName::of))
+          Set.copyOf(uvSettings.parsedAll("exclude-dependencies", ProjectName::of))
               .equals(
                   Set.copyOf(lock.root().at("manifest").parsedAll("excludes", ProjectName::of))));
     }
-    return checks.entrySet().stream()
+    return upToDateBySetting.entrySet().stream()
         .filter(check -> !check.getValue())
         .map(Map.Entry::getKey)
         .toList();
   }
 
-  /// uv rewrites the specifiers, so this compares the minor versions that they allow.
-  private boolean hasSamePythons() {
+  /// Returns true if the declared and locked `requires-python` allow the same minor versions. The
+  /// specifiers cannot be compared directly, because uv rewrites them.
+  private boolean matchesRequiresPython() {
     List<PyprojectDependencies> members =
         lock.memberFolders().values().stream()
-            .flatMap(folder -> PyprojectDependencies.beside(PackageManager.UV.lockIn(folder)).stream())
+            .flatMap(folder -> PyprojectDependencies.readNextTo(PackageManager.UV.lockIn(folder)).stream())
             .toList();
-    Optional<SpecifierSet> declared =
+    Optional<SpecifierSet> declaredRange =
         members.stream()
             .flatMap(member ->
                 member
@@ -79,33 +81,34 @@ record UvLockSettingsCheck(UvLock lock, Map<String, String> markers) {
                     .parsedIfAny("requires-python", SpecifierSet::parse)
                     .stream())
             .reduce(SpecifierSet::and);
-    // An early layer of an image may have only the root's pyproject.toml.
-    return declared.isEmpty()
-        || members.size() < lock.projects().size()
+    // Members may be missing, as in an early Docker layer that has only the root's pyproject.toml.
+    return declaredRange.isEmpty()
+        || members.size() < lock.memberEntries().size()
         || lock.requiresPython().isEmpty()
-        || IntStream.rangeClosed(0, HIGHEST_MINOR)
+        || IntStream.rangeClosed(0, MAX_PYTHON_MINOR)
             .mapToObj(minor -> Version.parse("3." + minor + ".99"))
             .allMatch(python ->
-                declared.get().contains(python) == lock.requiresPython().get().contains(python));
+                declaredRange.get().contains(python) == lock.requiresPython().get().contains(python));
   }
 
-  private boolean hasMember(Path folder) {
+  private boolean isMemberLockedOrIgnored(Path folder) {
     return lock.memberFolders().containsValue(RealPath.of(folder))
-        || PyprojectDependencies.beside(PackageManager.UV.lockIn(folder))
+        || PyprojectDependencies.readNextTo(PackageManager.UV.lockIn(folder))
             .filter(member ->
                 member.root().has("project") && !member.root().at("tool.uv").has("managed"))
             .isEmpty();
   }
 
-  /// uv adds the conflicts that follow from the declared ones.
-  private boolean hasConflicts(List<List<TomlTableReader>> declared) {
-    List<Set<String>> locked =
-        lock.root().tableLists("conflicts").stream().map(UvLockSettingsCheck::names).toList();
-    return locked.containsAll(declared.stream().map(UvLockSettingsCheck::names).toList())
-        && (locked.isEmpty() || !declared.isEmpty() || lock.projects().size() > 1);
+  /// Returns true if the lock matches the declared conflicts. It may list more, because uv adds the
+  /// conflicts that they imply.
+  private boolean matchesConflicts(List<List<TomlTableReader>> declaredConflicts) {
+    List<Set<String>> lockedConflicts =
+        lock.root().tableLists("conflicts").stream().map(UvLockSettingsCheck::conflictItemNames).toList();
+    return lockedConflicts.containsAll(declaredConflicts.stream().map(UvLockSettingsCheck::conflictItemNames).toList())
+        && (lockedConflicts.isEmpty() || !declaredConflicts.isEmpty() || lock.memberEntries().size() > 1);
   }
 
-  private static Set<String> names(List<TomlTableReader> conflict) {
+  private static Set<String> conflictItemNames(List<TomlTableReader> conflict) {
     return conflict.stream()
         .flatMap(item ->
             Stream.of("extra", "group")
@@ -117,85 +120,88 @@ record UvLockSettingsCheck(UvLock lock, Map<String, String> markers) {
         .collect(Collectors.toSet());
   }
 
-  /// Whether each package comes from the git reference or the index that its source names. A member
-  /// may override a source, so this checks only a single project.
-  private boolean hasSources(TomlTableReader uv) {
-    TomlTableReader sources = uv.tableOrEmpty("sources");
-    Map<ProjectName, List<TomlTableReader>> entries = RequirementLineFactory.byName(lock.entries());
-    return lock.projects().size() > 1
+  /// Returns true if each package is locked from the git reference or index that
+  /// `[tool.uv.sources]` names. Workspaces with several members always pass, because a member may
+  /// override a source.
+  private boolean matchesSources(TomlTableReader uvSettings) {
+    TomlTableReader sources = uvSettings.tableOrEmpty("sources");
+    Map<ProjectName, List<TomlTableReader>> entries = RequirementLineFactory.groupByName(lock.entries());
+    return lock.memberEntries().size() > 1
         || sources.keys().stream()
-            .filter(name -> sources.isTable(name) && isRequired(ProjectName.of(name)))
+            .filter(name -> sources.isTable(name) && isDirectDependency(ProjectName.of(name)))
             .allMatch(name ->
                 entries.getOrDefault(ProjectName.of(name), List.of()).stream()
-                    .anyMatch(entry -> isFrom(entry.at("source"), sources.table(name), uv)));
+                    .anyMatch(entry -> matchesSource(entry.at("source"), sources.table(name), uvSettings)));
   }
 
-  private static boolean isFrom(TomlTableReader locked, TomlTableReader source, TomlTableReader uv) {
-    if (source.has("git")) {
-      String address =
-          URLDecoder.decode(locked.textIfAny("git").orElse("").replace("+", "%2B"), UTF_8);
-      return locked.has("git")
+  private static boolean matchesSource(TomlTableReader lockedSource, TomlTableReader declaredSource, TomlTableReader uvSettings) {
+    if (declaredSource.has("git")) {
+      String gitUrl =
+          URLDecoder.decode(lockedSource.textIfAny("git").orElse("").replace("+", "%2B"), UTF_8);
+      return lockedSource.has("git")
           && Stream.of("tag", "branch", "rev")
-              .flatMap(key -> source.textIfAny(key).stream())
-              .allMatch(reference -> address.contains("=" + reference + "#"));
+              .flatMap(key -> declaredSource.textIfAny(key).stream())
+              .allMatch(reference -> gitUrl.contains("=" + reference + "#"));
     }
-    return source.has("marker")
-        || address(source, uv)
-            .map(url -> url.equals(plain(locked.textIfAny("registry").orElse(""))))
+    return declaredSource.has("marker")
+        || findIndexUrl(declaredSource, uvSettings)
+            .map(url -> url.equals(normalizeUrl(lockedSource.textIfAny("registry").orElse(""))))
             .orElse(true);
   }
 
-  /// Whether each index that a requirement was pinned to is still among its sources.
-  private boolean hasIndexes(TomlTableReader uv) {
-    TomlTableReader sources = uv.tableOrEmpty("sources");
-    return lock.projects().size() > 1
-        || lock.projects().stream()
+  /// Returns true if `[tool.uv.sources]` still declares every index that a locked requirement is
+  /// pinned to.
+  private boolean matchesIndexes(TomlTableReader uvSettings) {
+    TomlTableReader sources = uvSettings.tableOrEmpty("sources");
+    return lock.memberEntries().size() > 1
+        || lock.memberEntries().stream()
             .map(project -> project.at("metadata"))
             .flatMap(metadata ->
                 Stream.concat(
                     metadata.tables("requires-dist").stream(),
                     metadata.at("requires-dev").keys().stream()
                         .flatMap(group -> metadata.at("requires-dev").tables(group).stream())))
-            .filter(need -> need.has("index"))
-            .allMatch(need ->
-                PyprojectDependencies.spellings(sources, need.text("name")).stream()
+            .filter(requirement -> requirement.has("index"))
+            .allMatch(requirement ->
+                PyprojectDependencies.matchingKeys(sources, requirement.text("name")).stream()
                     .flatMap(name ->
                         sources.isTable(name)
                             ? Stream.of(sources.table(name))
                             : sources.tables(name).stream())
                     .anyMatch(source ->
                         source.has("index")
-                            && address(source, uv)
-                                .map(plain(need.text("index"))::equals)
+                            && findIndexUrl(source, uvSettings)
+                                .map(normalizeUrl(requirement.text("index"))::equals)
                                 .orElse(true)));
   }
 
-  /// The address of the index that a source names. Empty if the lock spells it differently, as with
-  /// a login or a path.
-  private static Optional<String> address(TomlTableReader source, TomlTableReader uv) {
-    return uv.tables("index").stream()
+  /// Returns the URL of the index that a source names. Returns empty if the lock would record it
+  /// differently, as for a local path or a URL with credentials.
+  private static Optional<String> findIndexUrl(TomlTableReader source, TomlTableReader uvSettings) {
+    return uvSettings.tables("index").stream()
         .filter(index ->
             source.has("index") && index.textIfAny("name").equals(source.textIfAny("index")))
-        .map(index -> plain(index.text("url")))
+        .map(index -> normalizeUrl(index.text("url")))
         .filter(url -> url.matches("https?://[^@$]*"))
         .findFirst();
   }
 
-  private static String plain(String url) {
+  private static String normalizeUrl(String url) {
     return url.toLowerCase(Locale.ROOT).replaceFirst(":(80|443)/", "/").replaceFirst("/$", "");
   }
 
-  /// A source counts only for a direct dependency.
-  private boolean isRequired(ProjectName name) {
-    return lock.projects().stream()
-        .flatMap(member -> UvRequirement.locked(member, markers).stream())
-        .anyMatch(need -> need.project().equals(name));
+  /// Returns true if a workspace member requires the package directly. uv applies
+  /// `[tool.uv.sources]` only to such dependencies.
+  private boolean isDirectDependency(ProjectName name) {
+    return lock.memberEntries().stream()
+        .flatMap(member -> UvRequirement.fromLocked(member, markers).stream())
+        .anyMatch(requirement -> requirement.projectName().equals(name));
   }
 
-  private boolean isRecorded(TomlTableReader uv, String setting, String key) {
-    Set<UvRequirement> now = UvRequirement.declared("", uv.parsedAll(setting, Requirement::parse), markers);
-    Set<UvRequirement> then = UvRequirement.locked("", lock.root().at("manifest").tables(key), markers);
-    return now.stream().allMatch(need -> then.stream().anyMatch(old -> old.meets(need)))
-        && then.stream().allMatch(old -> now.stream().anyMatch(old::meets));
+  private boolean matchesRequirements(TomlTableReader uvSettings, String setting, String manifestKey) {
+    Set<UvRequirement> declaredRequirements = UvRequirement.fromDeclared("", uvSettings.parsedAll(setting, Requirement::parse), markers);
+    Set<UvRequirement> lockedRequirements = UvRequirement.fromLocked("", lock.root().at("manifest").tables(manifestKey), markers);
+    return declaredRequirements.stream().allMatch(requirement -> lockedRequirements.stream().anyMatch(lockedRequirement -> lockedRequirement.matches(requirement)))
+        && lockedRequirements.stream().allMatch(lockedRequirement -> declaredRequirements.stream().anyMatch(lockedRequirement::matches));
   }
 }

@@ -11,89 +11,92 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Compares a uv lock with its workspace or script, and records the differences in `drift`.
-record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck drift) {
-  void find(Path file) {
-    if (PackageManager.UV.isProjectLock(file)) {
+/// Compares a uv lock with its workspace or script, and records the differences in `lockCheck`.
+record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck lockCheck) {
+  void run(Path lockFile) {
+    if (PackageManager.UV.isProjectLock(lockFile)) {
       compareMembers();
-      new UvLockSettingsCheck(lock, drift.markers())
-          .changed(drift.workspace())
-          .forEach(drift::addChanged);
+      new UvLockSettingsCheck(lock, lockCheck.markers())
+          .findChangedSettings(lockCheck.workspaceFolders())
+          .forEach(lockCheck::addChangedSetting);
     } else {
-      compareScript(file);
+      compareScript(lockFile);
     }
   }
 
-  private void compareScript(Path file) {
-    InlineScript script = InlineScript.ofLock(file).orElseThrow(IllegalArgumentException::new);
-    drift.setManifest(String.valueOf(script.file().getFileName()));
+  private void compareScript(Path lockFile) {
+    InlineScript script = InlineScript.readForLock(lockFile).orElseThrow(IllegalArgumentException::new);
+    lockCheck.setManifestName(String.valueOf(script.file().getFileName()));
     compare(
-        UvRequirement.locked("", lock.scriptRequirements(), drift.markers()),
-        UvRequirement.declared(
-            "", script.metadata().parsedAll("dependencies", Requirement::parse), drift.markers()));
+        UvRequirement.fromLocked("", lock.scriptRequirements(), lockCheck.markers()),
+        UvRequirement.fromDeclared(
+            "", script.metadata().parsedAll("dependencies", Requirement::parse), lockCheck.markers()));
   }
 
-  /// uv writes down what each member of a workspace required.
+  /// Compares each workspace member's `pyproject.toml` with the requirements that uv recorded for
+  /// it in the lock.
   private void compareMembers() {
-    for (TomlTableReader member : lock.projects()) {
-      PyprojectDependencies.beside(PackageManager.UV.lockIn(lock.folder(member)))
-          .filter(project -> project.root().has("project") && !project.isDynamic())
+    for (TomlTableReader member : lock.memberEntries()) {
+      PyprojectDependencies.readNextTo(PackageManager.UV.lockIn(lock.memberFolder(member)))
+          .filter(project -> project.root().has("project") && !project.hasDynamicDependencies())
           .ifPresentOrElse(
               project -> {
                 if (!member.has("metadata")) {
-                  compareDependencies(member, project);
+                  compareWithoutMetadata(member, project);
                   if (member.has("dependencies")) {
-                    drift.limitTo(OutdatedLockCheck.Finds.NOTHING);
+                    lockCheck.limitDetectionTo(OutdatedLockCheck.DetectableChanges.NOTHING);
                   }
                   return;
                 }
-                Set<UvRequirement> then = UvRequirement.locked(member, drift.markers());
-                Set<UvRequirement> now = UvRequirement.declared(project.root(), drift.markers());
-                // A group with its own requires-python gets markers that only the lock has.
+                Set<UvRequirement> lockedRequirements = UvRequirement.fromLocked(member, lockCheck.markers());
+                Set<UvRequirement> declaredRequirements = UvRequirement.fromDeclared(project.root(), lockCheck.markers());
+                // Skip groups, because uv adds markers in the lock for a group with its own
+                // requires-python.
                 if (project.root().at("tool.uv").has("dependency-groups")) {
-                  then.removeIf(UvRequirement::isOfGroup);
-                  now.removeIf(UvRequirement::isOfGroup);
+                  lockedRequirements.removeIf(UvRequirement::isInGroup);
+                  declaredRequirements.removeIf(UvRequirement::isInGroup);
                 }
-                compare(then, now);
+                compare(lockedRequirements, declaredRequirements);
               },
-              () -> drift.limitTo(OutdatedLockCheck.Finds.NOTHING));
+              () -> lockCheck.limitDetectionTo(OutdatedLockCheck.DetectableChanges.NOTHING));
     }
   }
 
-  private void compare(Set<UvRequirement> then, Set<UvRequirement> now) {
-    now.stream()
-        .filter(need -> then.stream().noneMatch(old -> old.meets(need)))
-        .forEach(need -> drift.addUnmet(need.name()));
-    then.stream()
-        .filter(need -> now.stream().noneMatch(need::meets))
-        .forEach(need -> drift.addUnneeded(need.name()));
+  private void compare(Set<UvRequirement> lockedRequirements, Set<UvRequirement> declaredRequirements) {
+    declaredRequirements.stream()
+        .filter(requirement -> lockedRequirements.stream().noneMatch(lockedRequirement -> lockedRequirement.matches(requirement)))
+        .forEach(requirement -> lockCheck.addUnmet(requirement.name()));
+    lockedRequirements.stream()
+        .filter(requirement -> declaredRequirements.stream().noneMatch(requirement::matches))
+        .forEach(requirement -> lockCheck.addUnneeded(requirement.name()));
   }
 
-  /// With `--preview`, uv leaves that out. Then only the locked dependencies can be compared.
-  private void compareDependencies(TomlTableReader member, PyprojectDependencies project) {
-    List<TomlTableReader> listed = new ArrayList<>(member.tables("dependencies"));
-    for (TomlTableReader lists :
+  /// Compares a member's declared requirements with its resolved dependencies. This is the fallback
+  /// for locks written with `--preview`, which omit the member's `metadata` table.
+  private void compareWithoutMetadata(TomlTableReader member, PyprojectDependencies project) {
+    List<TomlTableReader> lockedDependencies = new ArrayList<>(member.tables("dependencies"));
+    for (TomlTableReader table :
         List.of(member.tableOrEmpty("optional-dependencies"), UvLock.groupDependencies(member))) {
-      lists.keys().forEach(name -> listed.addAll(lists.tables(name)));
+      table.keys().forEach(name -> lockedDependencies.addAll(table.tables(name)));
     }
 
-    Set<String> declared = new HashSet<>();
-    for (UvRequirement need : UvRequirement.declared(project.root(), drift.markers())) {
-      ProjectName name = need.project();
-      declared.add(name.value());
-      if (listed.stream().anyMatch(entry -> entry.text("name").equals(name.value()))) {
+    Set<String> declaredNames = new HashSet<>();
+    for (UvRequirement requirement : UvRequirement.fromDeclared(project.root(), lockCheck.markers())) {
+      ProjectName name = requirement.projectName();
+      declaredNames.add(name.value());
+      if (lockedDependencies.stream().anyMatch(entry -> entry.text("name").equals(name.value()))) {
         if (!lock.hasOverrides()) {
-          drift.requireVersion(name, need.specifier()::contains);
+          lockCheck.checkLockedVersion(name, requirement.specifier()::contains);
         }
       } else if (!project.name().equals(Optional.of(name))
           && !lock.root().tableOrEmpty("manifest").has("excludes")) {
-        drift.addUnmet(name.value());
+        lockCheck.addUnmet(name.value());
       }
     }
-    listed.stream()
+    lockedDependencies.stream()
         .filter(entry -> !entry.has("marker"))
         .map(entry -> entry.text("name"))
-        .filter(name -> !declared.contains(name))
-        .forEach(drift::addUnneeded);
+        .filter(name -> !declaredNames.contains(name))
+        .forEach(lockCheck::addUnneeded);
   }
 }

@@ -18,138 +18,140 @@ import org.asaman.formats.requirements.Specifier;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// One requirement of a project that applies here, as its `pyproject.toml` or `uv.lock` has it.
+/// A requirement that applies to the current environment, normalized so that `pyproject.toml` and
+/// `uv.lock` can be compared.
 ///
-/// @param list the extra or group that has it; empty for a main dependency
-/// @param name with its extras
-/// @param versions empty if the lock takes it from no index, and so leaves them out
-record UvRequirement(String list, String name, Optional<Set<String>> versions) {
-  private static final Pattern EXTRA = Pattern.compile("extra == \"([^\"]*)\"");
+/// @param section `extra NAME` or `group NAME`; empty for a main dependency
+/// @param name the package name with its extras, such as `httpx[http2]`
+/// @param versionClauses absent for a package from git, a URL or a path, whose specifier the lock
+///   omits
+record UvRequirement(String section, String name, Optional<Set<String>> versionClauses) {
+  private static final Pattern EXTRA_MARKER_PATTERN = Pattern.compile("extra == \"([^\"]*)\"");
 
-  /// Whether this entry of the lock stands for a declared one.
-  boolean meets(UvRequirement declared) {
-    return list.equals(declared.list)
-        && name.equals(declared.name)
-        && (versions.isEmpty() || versions.equals(declared.versions));
+  /// Returns true if this requirement from the lock corresponds to the declared one.
+  boolean matches(UvRequirement declaredRequirement) {
+    return section.equals(declaredRequirement.section)
+        && name.equals(declaredRequirement.name)
+        && (versionClauses.isEmpty() || versionClauses.equals(declaredRequirement.versionClauses));
   }
 
-  ProjectName project() {
+  ProjectName projectName() {
     return ProjectName.of(name.replaceFirst("\\[.*", ""));
   }
 
   SpecifierSet specifier() {
-    return SpecifierSet.parse(String.join(",", versions.orElse(Set.of())));
+    return SpecifierSet.parse(String.join(",", versionClauses.orElse(Set.of())));
   }
 
-  boolean isOfGroup() {
-    return list.startsWith("group ");
+  boolean isInGroup() {
+    return section.startsWith("group ");
   }
 
-  static Set<UvRequirement> declared(TomlTableReader pyproject, Map<String, String> markers) {
-    Set<UvRequirement> all = new LinkedHashSet<>();
-    BiConsumer<String, List<Requirement>> add =
-        (list, needed) -> all.addAll(declared(list, needed, markers));
+  static Set<UvRequirement> fromDeclared(TomlTableReader pyproject, Map<String, String> markers) {
+    Set<UvRequirement> result = new LinkedHashSet<>();
+    BiConsumer<String, List<Requirement>> addSection =
+        (section, requirements) -> result.addAll(fromDeclared(section, requirements, markers));
     TomlTableReader extras = pyproject.at("project.optional-dependencies");
     TomlTableReader groups = pyproject.tableOrEmpty("dependency-groups");
-    add.accept("", pyproject.at("project").parsedAll("dependencies", Requirement::parse));
-    add.accept(
+    addSection.accept("", pyproject.at("project").parsedAll("dependencies", Requirement::parse));
+    addSection.accept(
         "group dev", pyproject.at("tool.uv").parsedAll("dev-dependencies", Requirement::parse));
     extras
         .keys()
         .forEach(name ->
-            add.accept(
+            addSection.accept(
                 "extra " + ProjectName.normalise(name),
                 extras.parsedAll(name, Requirement::parse)));
     groups
         .keys()
         .forEach(name ->
-            add.accept(
-                "group " + ProjectName.normalise(name), ofGroup(groups, name, new HashSet<>())));
-    return all;
+            addSection.accept(
+                "group " + ProjectName.normalise(name), expandGroup(groups, name, new HashSet<>())));
+    return result;
   }
 
-  static Set<UvRequirement> declared(
-      String list, List<Requirement> requirements, Map<String, String> markers) {
+  static Set<UvRequirement> fromDeclared(
+      String section, List<Requirement> requirements, Map<String, String> markers) {
     return requirements.stream()
-        .flatMap(needed -> of(list, needed, /* withVersions= */ true, markers).stream())
+        .flatMap(requirement -> normalize(section, requirement, /* withVersions= */ true, markers).stream())
         .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
-  private static List<Requirement> ofGroup(TomlTableReader groups, String name, Set<String> seen) {
-    return PyprojectDependencies.spellings(groups, ProjectName.normalise(name)).stream()
-        .filter(seen::add)
+  private static List<Requirement> expandGroup(TomlTableReader groups, String name, Set<String> visitedGroups) {
+    return PyprojectDependencies.matchingKeys(groups, ProjectName.normalise(name)).stream()
+        .filter(visitedGroups::add)
         .flatMap(key ->
             groups
                 .textsAndTables(
                     key,
                     text -> List.of(groups.parse(key, text, Requirement::parse)),
-                    include -> ofGroup(groups, include.text("include-group"), seen))
+                    include -> expandGroup(groups, include.text("include-group"), visitedGroups))
                 .stream())
         .flatMap(List::stream)
         .toList();
   }
 
-  static Set<UvRequirement> locked(TomlTableReader member, Map<String, String> markers) {
-    Set<UvRequirement> all = new LinkedHashSet<>();
-    BiConsumer<String, List<TomlTableReader>> add =
-        (list, entries) -> all.addAll(locked(list, entries, markers));
-    add.accept("", member.at("metadata").tables("requires-dist"));
+  static Set<UvRequirement> fromLocked(TomlTableReader member, Map<String, String> markers) {
+    Set<UvRequirement> result = new LinkedHashSet<>();
+    BiConsumer<String, List<TomlTableReader>> addSection =
+        (section, entries) -> result.addAll(fromLocked(section, entries, markers));
+    addSection.accept("", member.at("metadata").tables("requires-dist"));
     for (TomlTableReader groups :
         List.of(member.at("metadata.requires-dev"), member.at("metadata.dependency-groups"))) {
-      groups.keys().forEach(name -> add.accept("group " + name, groups.tables(name)));
+      groups.keys().forEach(name -> addSection.accept("group " + name, groups.tables(name)));
     }
-    return all;
+    return result;
   }
 
-  static Set<UvRequirement> locked(String list, List<TomlTableReader> entries, Map<String, String> markers) {
-    Set<UvRequirement> all = new LinkedHashSet<>();
+  static Set<UvRequirement> fromLocked(String section, List<TomlTableReader> entries, Map<String, String> markers) {
+    Set<UvRequirement> result = new LinkedHashSet<>();
     for (TomlTableReader entry : entries) {
-      Requirement needed =
+      Requirement requirement =
           new Requirement(
               entry.parsed("name", ProjectName::of),
               new TreeSet<>(entry.texts("extras")),
               entry.parsedIfAny("specifier", SpecifierSet::parse).orElse(SpecifierSet.ANY),
               entry.parsedIfAny("marker", Marker::parse),
               Optional.empty());
-      all.addAll(
-          of(
-              list,
-              needed,
+      result.addAll(
+          normalize(
+              section,
+              requirement,
               Stream.of("git", "url", "path", "directory", "editable", "virtual")
                   .noneMatch(entry::has),
               markers));
     }
-    return all;
+    return result;
   }
 
-  private static List<UvRequirement> of(
-      String list, Requirement needed, boolean withVersions, Map<String, String> markers) {
-    if (needed.marker().filter(Marker::ordersText).isPresent()) {
-      throw new IllegalArgumentException("uv leaves this condition out of its lock: " + needed);
+  private static List<UvRequirement> normalize(
+      String section, Requirement requirement, boolean withVersions, Map<String, String> markers) {
+    if (requirement.marker().filter(Marker::ordersText).isPresent()) {
+      throw new IllegalArgumentException("uv leaves this condition out of its lock: " + requirement);
     }
     String name =
-        needed.name()
-            + (needed.extras().isEmpty()
+        requirement.name()
+            + (requirement.extras().isEmpty()
                 ? ""
-                : needed.extras().stream()
+                : requirement.extras().stream()
                     .map(ProjectName::normalise)
                     .sorted()
                     .collect(Collectors.joining(",", "[", "]")));
-    Optional<Set<String>> versions =
+    Optional<Set<String>> versionClauses =
         withVersions
             ? Optional.of(
-                needed.specifier().clauses().stream()
+                requirement.specifier().clauses().stream()
                     .map(Specifier::canonical)
                     .collect(Collectors.toSet()))
             : Optional.empty();
-    return needed.appliesTo(markers, Set.of())
-        ? List.of(new UvRequirement(list, name, versions))
-        : EXTRA
-            .matcher(needed.marker().map(Marker::toString).orElse(""))
+    return requirement.appliesTo(markers, Set.of())
+        ? List.of(new UvRequirement(section, name, versionClauses))
+        : EXTRA_MARKER_PATTERN
+            .matcher(requirement.marker().map(Marker::toString).orElse(""))
             .results()
-            .map(found -> found.group(1))
-            .filter(extra -> needed.appliesTo(markers, Set.of(extra)))
-            .map(extra -> new UvRequirement("extra " + extra, name, versions))
+            .map(match -> match.group(1))
+            .filter(extra -> requirement.appliesTo(markers, Set.of(extra)))
+            .map(extra -> new UvRequirement("extra " + extra, name, versionClauses))
             .toList();
   }
 }

@@ -113,7 +113,7 @@ public record Config(
   /// The table of `asaman sync` for a lock or requirements file.
   public Optional<SyncTable> tableOf(Path input) {
     return sync.stream()
-        .filter(table -> RealPath.ofEntry(table.input()).equals(RealPath.ofEntry(input)))
+        .filter(table -> RealPath.resolveParent(table.input()).equals(RealPath.resolveParent(input)))
         .findFirst();
   }
 
@@ -126,7 +126,7 @@ public record Config(
           words.removeIf(table::hides);
           words.addAll(table.options());
           if (words.stream().noneMatch(word -> word.startsWith("--output="))) {
-            words.add("--output=" + ProjectRoot.of(input).resolve("wheels"));
+            words.add("--output=" + ProjectRoot.find(input).resolve("wheels"));
           }
           return with(words, sync);
         })

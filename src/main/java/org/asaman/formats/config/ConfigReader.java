@@ -71,7 +71,7 @@ public record ConfigReader(Path folder) {
   public static Config beside(Path requirements, Consumer<Path> trust) {
     Path folder = Optional.ofNullable(requirements.getParent()).orElse(Path.of(""));
     Optional<InlineScript> script =
-        InlineScript.ofLock(requirements)
+        InlineScript.readForLock(requirements)
             .filter(found -> found.metadata().at("tool").has("asaman"));
     if (script.isPresent()) {
       trust.accept(script.get().file());

@@ -11,52 +11,54 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Reads `direct_url.json` (PEP 610), where installers note the origin of a package.
+/// Reads and writes `direct_url.json` (PEP 610), where installers record the origin of a package.
 public final class DirectUrlJson {
-  public static final String FILE = "direct_url.json";
+  public static final String FILE_NAME = "direct_url.json";
 
   private DirectUrlJson() {}
 
-  /// The folder that a package was installed from; empty for any other origin or an invalid note.
-  public static Optional<DirectReference> folder(byte[] content, ProjectName name) {
+  /// Returns the local folder that a package was installed from. Returns empty for any other
+  /// origin, or for invalid JSON.
+  public static Optional<DirectReference> parseSourceFolder(byte[] content, ProjectName name) {
     try {
-      JsonNode note = JsonMapper.shared().readTree(content);
-      return Optional.of(note.path("url").asString(""))
-          .filter(url -> url.startsWith("file:") && note.has("dir_info"))
+      JsonNode json = JsonMapper.shared().readTree(content);
+      return Optional.of(json.path("url").asString(""))
+          .filter(url -> url.startsWith("file:") && json.has("dir_info"))
           .map(url ->
               new DirectReference(
                   Optional.of(name),
                   url,
-                  note.at("/dir_info/editable").asBoolean(false),
+                  json.at("/dir_info/editable").asBoolean(false),
                   Optional.empty()));
     } catch (JacksonException _) {
       return Optional.empty();
     }
   }
 
-  /// The note for a line that names a commit or a URL. It has no login.
-  public static Optional<String> of(RequirementLine line) {
-    ObjectNode note = JsonMapper.shared().createObjectNode();
-    switch (line.target()) {
+  /// Returns the `direct_url.json` for a git or URL requirement, without credentials. Returns empty
+  /// for other requirements.
+  public static Optional<String> render(RequirementLine requirement) {
+    ObjectNode json = JsonMapper.shared().createObjectNode();
+    switch (requirement.target()) {
       case RequirementTarget.Git(_, _, _, GitSource source) -> {
-        note.put("url", withoutLogin(source.address()));
-        ObjectNode commit =
-            note.putObject("vcs_info").put("vcs", "git").put("commit_id", source.commit());
-        source.revision().ifPresent(name -> commit.put("requested_revision", name));
+        json.put("url", stripCredentials(source.address()));
+        ObjectNode vcsInfo =
+            json.putObject("vcs_info").put("vcs", "git").put("commit_id", source.commit());
+        source.revision().ifPresent(revision -> vcsInfo.put("requested_revision", revision));
         if (!source.directory().isEmpty()) {
-          note.put("subdirectory", source.directory());
+          json.put("subdirectory", source.directory());
         }
       }
       case RequirementTarget.Url url ->
-          note.put("url", withoutLogin(url.uri().toString())).putObject("archive_info");
+          json.put("url", stripCredentials(url.uri().toString())).putObject("archive_info");
       default -> {
         return Optional.empty();
       }
     }
-    return Optional.of(note.toString());
+    return Optional.of(json.toString());
   }
 
-  private static String withoutLogin(String address) {
-    return address.replaceFirst("://(?!git@)[^/]*@", "://");
+  private static String stripCredentials(String url) {
+    return url.replaceFirst("://(?!git@)[^/]*@", "://");
   }
 }

@@ -11,39 +11,43 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.asaman.formats.snapshot.FileSnapshot;
 
-/// Lists a folder, and leaves nothing open.
+/// Lists folders eagerly, so that callers have no directory stream to close.
 public final class FolderListing {
   private FolderListing() {}
 
-  /// What lies directly in a folder, sorted by name.
-  public static List<Path> entries(Path folder) throws IOException {
-    return temporaryEntries(FileSnapshot.trackListing(folder, "*"));
+  /// Returns a folder's direct children, sorted by name, and records the listing in the
+  /// [FileSnapshot].
+  public static List<Path> list(Path folder) throws IOException {
+    return listUntracked(FileSnapshot.trackListing(folder, "*"));
   }
 
-  /// Like [#entries], for a folder that this run creates and deletes. No later run depends on it.
-  public static List<Path> temporaryEntries(Path folder) throws IOException {
+  /// Like [#list], but not recorded in the [FileSnapshot]. Use it for temporary folders, which
+  /// cannot affect a later run.
+  public static List<Path> listUntracked(Path folder) throws IOException {
     try (Stream<Path> entries = Files.list(folder)) {
       return entries.sorted().toList();
     }
   }
 
-  /// The folder and all below it, each folder before its content. Links are not followed.
-  public static List<Path> tree(Path folder) throws IOException {
+  /// Returns the folder and all its descendants, parents first. Does not follow symlinks.
+  public static List<Path> walk(Path folder) throws IOException {
     try (Stream<Path> paths = Files.walk(folder)) {
       return paths.toList();
     }
   }
 
-  /// What lies directly in a folder and matches a glob, in no certain order.
-  public static List<Path> matching(Path folder, String glob) throws IOException {
+  /// Returns a folder's direct children that match a glob, in unspecified order, and records the
+  /// listing in the [FileSnapshot].
+  public static List<Path> glob(Path folder, String glob) throws IOException {
     try (DirectoryStream<Path> entries =
         Files.newDirectoryStream(FileSnapshot.trackListing(folder, glob), glob)) {
       return StreamSupport.stream(entries.spliterator(), false).toList();
     }
   }
 
-  /// Like [#matching], for a folder that no later run depends on.
-  public static List<Path> untrackedMatching(Path folder, String glob) throws IOException {
+  /// Like [#glob], but not recorded in the [FileSnapshot]. Use it for folders that cannot affect a
+  /// later run.
+  public static List<Path> globUntracked(Path folder, String glob) throws IOException {
     List<Path> entries = new ArrayList<>();
     try (DirectoryStream<Path> stream = Files.newDirectoryStream(folder, glob)) {
       stream.forEach(entries::add);

@@ -10,20 +10,21 @@ import org.asaman.formats.snapshot.FileSnapshot;
 
 /// Reads which commit is checked out, without running git.
 final class GitHead {
-  private static final long LIMIT = 64L << 20;
+  private static final long MAX_FILE_BYTES = 64L << 20;
 
   private GitHead() {}
 
-  /// Empty outside a repository, and if its files do not say.
-  static Optional<String> of(Path folder) {
+  /// Returns the `HEAD` commit of the repository that contains the folder. Returns empty outside a
+  /// repository, or if `HEAD` cannot be resolved.
+  static Optional<String> findCommit(Path folder) {
     try {
-      for (Path each = folder; each != null; each = each.getParent()) {
-        Path git = each.resolve(".git");
-        if (FileSnapshot.exists(git)) {
-          return commit(
-              FileSnapshot.isDirectory(git)
-                  ? git
-                  : each.resolve(text(git).replaceFirst("^gitdir: ", "")));
+      for (Path ancestor = folder; ancestor != null; ancestor = ancestor.getParent()) {
+        Path dotGit = ancestor.resolve(".git");
+        if (FileSnapshot.exists(dotGit)) {
+          return resolveHead(
+              FileSnapshot.isDirectory(dotGit)
+                  ? dotGit
+                  : ancestor.resolve(readOrEmpty(dotGit).replaceFirst("^gitdir: ", "")));
         }
       }
       return Optional.empty();
@@ -32,21 +33,21 @@ final class GitHead {
     }
   }
 
-  private static Optional<String> commit(Path git) throws IOException {
-    String head = text(git.resolve("HEAD")).replaceFirst("^ref: ", "");
-    Path common = git.resolve(text(git.resolve("commondir")));
-    Stream<String> packed =
-        text(common.resolve("packed-refs"))
+  private static Optional<String> resolveHead(Path gitDir) throws IOException {
+    String head = readOrEmpty(gitDir.resolve("HEAD")).replaceFirst("^ref: ", "");
+    Path commonDir = gitDir.resolve(readOrEmpty(gitDir.resolve("commondir")));
+    Stream<String> packedCommits =
+        readOrEmpty(commonDir.resolve("packed-refs"))
             .lines()
             .filter(line -> line.endsWith(" " + head))
             .map(line -> line.split(" ", 2)[0]);
-    return Stream.concat(Stream.of(head, text(common.resolve(head))), packed)
+    return Stream.concat(Stream.of(head, readOrEmpty(commonDir.resolve(head))), packedCommits)
         .filter(id -> id.matches("[0-9a-f]{40,64}"))
         .findFirst();
   }
 
-  private static String text(Path file) throws IOException {
-    return Files.isRegularFile(FileSnapshot.track(file)) && Files.size(file) <= LIMIT
+  private static String readOrEmpty(Path file) throws IOException {
+    return Files.isRegularFile(FileSnapshot.track(file)) && Files.size(file) <= MAX_FILE_BYTES
         ? Files.readString(file).strip()
         : "";
   }

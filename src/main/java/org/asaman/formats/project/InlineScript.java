@@ -12,73 +12,74 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// A script that holds its own metadata in a comment (PEP 723).
+/// A Python script with inline metadata (PEP 723).
 public record InlineScript(Path file, TomlTableReader metadata) {
-  /// uv adds this to the script's name.
-  public static final String LOCK = ".lock";
+  /// uv names a script's lock by appending this suffix, as in `tool.py.lock`.
+  public static final String LOCK_SUFFIX = ".lock";
 
-  private static final int MOST_BYTES = 1 << 20;
+  private static final int MAX_SCAN_BYTES = 1 << 20;
 
-  private static final Predicate<String> LIKE_START =
+  private static final Predicate<String> LOOKS_LIKE_BLOCK_START =
       Pattern.compile("(?i)#\\h*///\\h*script\\h*").asMatchPredicate();
 
-  /// Empty if the file is missing or has no such block in its first MiB. A block that cannot be
-  /// read is an error.
-  public static Optional<InlineScript> of(Path file) {
+  /// Reads a script's inline metadata. Returns empty if the file is missing or has no metadata
+  /// block in its first MiB. Throws if the block is malformed.
+  public static Optional<InlineScript> read(Path file) {
     if (Files.isSymbolicLink(file) && Files.notExists(file)) {
       throw AsamanException.badFile(file, "is a link to a missing file", "restore the script");
     }
-    List<String> lines = ProjectFiles.start(file, MOST_BYTES).lines().toList();
-    // A file in UTF-16 has these between its letters.
-    int[] starts =
+    List<String> lines = ProjectFiles.readPrefix(file, MAX_SCAN_BYTES).lines().toList();
+    // Ignore NUL and replacement characters, so that a block in a UTF-16 file is detected and
+    // rejected.
+    int[] blockStarts =
         IntStream.range(0, lines.size())
             .filter(i ->
                 lines.get(i).indexOf('/') >= 0
-                    && LIKE_START.test(lines.get(i).replaceAll("[\\x00\\uFFFD]", "")))
+                    && LOOKS_LIKE_BLOCK_START.test(lines.get(i).replaceAll("[\\x00\\uFFFD]", "")))
             .toArray();
-    if (starts.length == 0) {
-      requireNoSettings(file, lines, 0);
+    if (blockStarts.length == 0) {
+      rejectStraySettings(file, lines, 0);
       return Optional.empty();
     }
-    int first = starts[0] + 1;
-    if (!lines.get(starts[0]).equals("# /// script")) {
-      throw refused(
+    int bodyStart = blockStarts[0] + 1;
+    if (!lines.get(blockStarts[0]).equals("# /// script")) {
+      throw errorAt(
           file,
-          first,
+          bodyStart,
           "the block of metadata has a malformed start",
           "write exactly '# /// script', in UTF-8");
     }
-    List<String> comments =
+    List<String> commentLines =
         lines.stream()
-            .skip(first)
+            .skip(bodyStart)
             .takeWhile(line -> line.equals("#") || line.startsWith("# "))
             .toList();
-    int last = comments.lastIndexOf("# ///");
-    if (last < 0) {
-      throw refused(
+    int bodyLength = commentLines.lastIndexOf("# ///");
+    if (bodyLength < 0) {
+      throw errorAt(
           file,
-          first,
+          bodyStart,
           "the block of metadata is not closed",
           "start each of its lines with '# ', and end it with exactly '# ///'");
     }
-    if (starts.length > 1 && lines.lastIndexOf("# ///") > starts[1]) {
-      throw refused(file, starts[1] + 1, "there is a second block of metadata", "join the two");
+    if (blockStarts.length > 1 && lines.lastIndexOf("# ///") > blockStarts[1]) {
+      throw errorAt(file, blockStarts[1] + 1, "there is a second block of metadata", "join the two");
     }
-    requireNoSettings(file, lines.subList(0, first), 0);
-    requireNoSettings(file, lines, first + last);
-    // Empty lines keep the numbers of the others.
+    rejectStraySettings(file, lines.subList(0, bodyStart), 0);
+    rejectStraySettings(file, lines, bodyStart + bodyLength);
+    // Pad with empty lines, so that TOML errors have the script's line numbers.
     String toml =
-        comments.stream()
-            .limit(last)
+        commentLines.stream()
+            .limit(bodyLength)
             .map(line -> line.replaceFirst("^# ?", ""))
-            .collect(Collectors.joining("\n", "\n".repeat(first), "\n"));
+            .collect(Collectors.joining("\n", "\n".repeat(bodyStart), "\n"));
     return Optional.of(new InlineScript(file, TomlTableReader.parse(file.toString(), toml, "")));
   }
 
-  private static void requireNoSettings(Path file, List<String> lines, int from) {
-    for (int i = from; i < lines.size() && file.toString().endsWith(".py"); i++) {
+  private static void rejectStraySettings(Path file, List<String> lines, int startIndex) {
+    for (int i = startIndex; i < lines.size() && file.toString().endsWith(".py"); i++) {
       if (lines.get(i).matches("\\s*#\\s*\\[{1,2}tool\\.asaman(\\.[^]]*)?]{1,2}\\s*(#.*)?")) {
-        throw refused(
+        throw errorAt(
             file,
             i + 1,
             "these settings are outside the block of metadata",
@@ -87,20 +88,20 @@ public record InlineScript(Path file, TomlTableReader metadata) {
     }
   }
 
-  private static AsamanException refused(Path file, int line, String what, String hint) {
-    return new AsamanException(new Problem.BadPlace(file.toString(), line, 0, what, hint));
+  private static AsamanException errorAt(Path file, int line, String message, String hint) {
+    return new AsamanException(new Problem.BadPlace(file.toString(), line, 0, message, hint));
   }
 
-  /// The script that a lock is for.
-  public static Optional<InlineScript> ofLock(Path lock) {
-    return scriptOf(lock).flatMap(InlineScript::of);
+  /// Reads the script that a lock belongs to, such as `tool.py` for `tool.py.lock`.
+  public static Optional<InlineScript> readForLock(Path lock) {
+    return scriptPath(lock).flatMap(InlineScript::read);
   }
 
-  /// Where the script of a lock would be.
-  public static Optional<Path> scriptOf(Path lock) {
+  /// Returns the lock's path without its `.lock` suffix. The script may not exist.
+  public static Optional<Path> scriptPath(Path lock) {
     String name = String.valueOf(lock.getFileName());
-    return name.endsWith(LOCK) && !name.equals(LOCK)
-        ? Optional.of(lock.resolveSibling(name.substring(0, name.length() - LOCK.length())))
+    return name.endsWith(LOCK_SUFFIX) && !name.equals(LOCK_SUFFIX)
+        ? Optional.of(lock.resolveSibling(name.substring(0, name.length() - LOCK_SUFFIX.length())))
         : Optional.empty();
   }
 }

@@ -4,19 +4,19 @@ import java.nio.file.Path;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// The short text that a checkout without Git LFS has in place of a large file.
+/// Detects Git LFS pointer files, which a checkout without LFS contains instead of the real files.
 public final class LfsPointer {
-  private static final String START = "version https://git-lfs.github.com/spec/";
+  private static final String POINTER_PREFIX = "version https://git-lfs.github.com/spec/";
 
   private LfsPointer() {}
 
-  public static boolean is(Path file) {
-    return ProjectFiles.start(file, START.length()).equals(START);
+  public static boolean isPointer(Path file) {
+    return ProjectFiles.readPrefix(file, POINTER_PREFIX.length()).equals(POINTER_PREFIX);
   }
 
-  /// Throws if a wheel is one.
-  public static void refuse(Path file) {
-    if (is(file)) {
+  /// Throws if the file is a Git LFS pointer instead of a wheel.
+  public static void rejectPointer(Path file) {
+    if (isPointer(file)) {
       throw new AsamanException(problem(file));
     }
   }

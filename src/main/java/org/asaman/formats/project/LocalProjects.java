@@ -17,78 +17,84 @@ import org.asaman.formats.requirements.DirectSource;
 import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Recognises the user's own projects among dependencies from folders and repositories.
+/// Distinguishes the user's own projects from third-party path and git dependencies.
 public final class LocalProjects {
-  private static final long LIMIT = 4L << 20;
+  private static final long MAX_PYPROJECT_BYTES = 4L << 20;
   private final Path workingFolder;
-  private final List<Path> roots;
+  private final List<Path> projectRoots;
 
-  /// @param input a requirements file or virtual environment; the project that holds it is the
-  ///   user's, and so is the one in the working folder
+  /// Treats the project in `workingFolder` and the project that contains `input` as the user's own.
+  ///
+  /// @param input a requirements file or virtual environment
   public LocalProjects(Path workingFolder, Path input) {
     this.workingFolder = workingFolder;
-    this.roots =
-        Stream.of(workingFolder, ProjectFiles.folderOf(input))
+    this.projectRoots =
+        Stream.of(workingFolder, ProjectFiles.projectFolderOf(input))
             .map(RealPath::of)
             .distinct()
             .toList();
   }
 
-  /// An own project, or another folder whose `pyproject.toml` names it. Empty for all else.
+  /// Classifies a reference as one of the user's own projects, or as another local folder with a
+  /// known project name. Returns empty for anything else.
   public Optional<RequirementTarget> identify(DirectReference reference) {
     Optional<Path> folder = reference.folder(workingFolder).map(RealPath::of);
     if (folder.isEmpty()) {
-      return isThisCheckout(reference)
+      return isCurrentCheckout(reference)
           ? Optional.of(
               new RequirementTarget.OwnProject(
                   reference.name(),
                   reference.marker(),
-                  Optional.of(LocalFolder.editableAt(roots.getFirst()))))
+                  Optional.of(LocalFolder.editableAt(projectRoots.getFirst()))))
           : Optional.empty();
     }
-    Optional<ProjectName> declared = name(folder.get());
-    Optional<ProjectName> name = reference.name().or(() -> declared);
-    if ((declared.isEmpty() || declared.equals(name))
-        && (isInWorkspace(folder.get()) || (reference.editable() && isInside(folder.get())))) {
+    Optional<ProjectName> declaredName = readName(folder.get());
+    Optional<ProjectName> name = reference.name().or(() -> declaredName);
+    if ((declaredName.isEmpty() || declaredName.equals(name))
+        && (isInWorkspace(folder.get()) || (reference.editable() && isInsideProject(folder.get())))) {
       return Optional.of(
           new RequirementTarget.OwnProject(
               name,
               reference.marker(),
               Optional.of(new LocalFolder(folder.get(), reference.editable()))));
     }
-    return name.map(known ->
+    return name.map(projectName ->
         new RequirementTarget.Elsewhere(
-            known, version(folder.get()), reference.marker(), new DirectSource(reference.place())));
+            projectName, readVersion(folder.get()), reference.marker(), new DirectSource(reference.place())));
   }
 
-  /// `pip freeze` prints an editable project as its remote and its current commit. The name alone
-  /// would prove nothing.
-  private boolean isThisCheckout(DirectReference reference) {
+  /// Returns true for an editable git reference to the commit that the user has checked out, which
+  /// is how `pip freeze` prints an editable project. A matching name alone would not prove that the
+  /// project is the user's.
+  private boolean isCurrentCheckout(DirectReference reference) {
     return reference.editable()
         && reference.place().matches("git\\+[^?]*")
-        && roots.stream()
-            .flatMap(root -> GitHead.of(root).stream())
+        && projectRoots.stream()
+            .flatMap(root -> GitHead.findCommit(root).stream())
             .anyMatch(commit -> reference.place().endsWith("@" + commit));
   }
 
-  /// Whether a real path is the user's project, or a member of its workspace.
+  /// Returns true if the folder is the user's project or a member of its workspace. The path must
+  /// have its symlinks resolved.
   public boolean isInWorkspace(Path folder) {
-    return roots.stream().anyMatch(root -> folder.equals(root) || isMember(root, folder));
+    return projectRoots.stream().anyMatch(root -> folder.equals(root) || isWorkspaceMember(root, folder));
   }
 
-  /// Whether a real path lies in the user's project, and in no other repository or environment.
-  public boolean isInside(Path folder) {
-    return roots.stream().anyMatch(root -> isPartOf(root, folder));
+  /// Returns true if the folder is inside the user's project, but not in a nested repository or
+  /// virtual environment. The path must have its symlinks resolved.
+  public boolean isInsideProject(Path folder) {
+    return projectRoots.stream().anyMatch(root -> isPartOf(root, folder));
   }
 
-  /// Whether `[tool.uv.sources]` of the user's project names a real path, wherever that lies.
+  /// Returns true if the project's `[tool.uv.sources]` refers to the folder, even outside the
+  /// project. The path must have its symlinks resolved.
   public boolean isUvSource(Path folder) {
-    return roots.stream()
+    return projectRoots.stream()
         .anyMatch(root ->
-            fromPyproject(
+            readPyproject(
                     root,
-                    file -> {
-                      TomlTableReader sources = file.at("tool.uv.sources");
+                    pyproject -> {
+                      TomlTableReader sources = pyproject.at("tool.uv.sources");
                       return sources.keys().stream()
                           .filter(sources::isTable)
                           .flatMap(name -> sources.table(name).textIfAny("path").stream())
@@ -98,31 +104,33 @@ public final class LocalProjects {
                 .isPresent());
   }
 
-  /// pip clones editable dependencies into `src` of the environment or of the working folder.
+  /// Returns true if the folder belongs to the project at `root`. Nested repositories and virtual
+  /// environments do not, because pip clones editable dependencies into `src` of the environment or
+  /// of the working folder.
   private static boolean isPartOf(Path root, Path folder) {
     return folder.startsWith(root)
-        && has(root, "pyproject.toml", "setup.py", ".git")
-        && Stream.iterate(folder, each -> !each.equals(root), each -> each.resolveSibling(""))
-            .noneMatch(each -> has(each, "pyvenv.cfg", ".git", ".hg"));
+        && containsAny(root, "pyproject.toml", "setup.py", ".git")
+        && Stream.iterate(folder, ancestor -> !ancestor.equals(root), ancestor -> ancestor.resolveSibling(""))
+            .noneMatch(ancestor -> containsAny(ancestor, "pyvenv.cfg", ".git", ".hg"));
   }
 
-  private static boolean has(Path folder, String... anyOf) {
-    return Stream.of(anyOf).map(folder::resolve).anyMatch(FileSnapshot::exists);
+  private static boolean containsAny(Path folder, String... names) {
+    return Stream.of(names).map(folder::resolve).anyMatch(FileSnapshot::exists);
   }
 
-  private static boolean isMember(Path root, Path folder) {
-    return fromPyproject(
+  private static boolean isWorkspaceMember(Path root, Path folder) {
+    return readPyproject(
             root,
-            file ->
-                file.at("tool.uv")
+            pyproject ->
+                pyproject.at("tool.uv")
                     .tableIfAny("workspace")
                     .filter(workspace ->
-                        matches(workspace.texts("members"), root.relativize(folder))
-                            && !matches(workspace.texts("exclude"), root.relativize(folder))))
+                        matchesAnyGlob(workspace.texts("members"), root.relativize(folder))
+                            && !matchesAnyGlob(workspace.texts("exclude"), root.relativize(folder))))
         .isPresent();
   }
 
-  private static boolean matches(List<String> globs, Path path) {
+  private static boolean matchesAnyGlob(List<String> globs, Path path) {
     return globs.stream()
         .filter(glob -> glob.startsWith("..") == path.startsWith(".."))
         .anyMatch(glob ->
@@ -131,40 +139,42 @@ public final class LocalProjects {
                 .matches(path));
   }
 
-  /// The name that the `pyproject.toml` of a folder states.
-  public static Optional<ProjectName> name(Path folder) {
-    return declared(folder, "name", ProjectName::of);
+  /// Returns the project name from the folder's `pyproject.toml`.
+  public static Optional<ProjectName> readName(Path folder) {
+    return readField(folder, "name", ProjectName::of);
   }
 
-  public static Optional<Version> version(Path folder) {
-    return declared(folder, "version", Version::parse);
+  public static Optional<Version> readVersion(Path folder) {
+    return readField(folder, "version", Version::parse);
   }
 
-  /// The requirements in `[project]`, without those of extras and groups.
-  public static List<Requirement> dependencies(Path folder) {
-    return fromPyproject(
+  /// Returns the `project.dependencies` of the folder's `pyproject.toml`, without extras and
+  /// groups.
+  public static List<Requirement> readDependencies(Path folder) {
+    return readPyproject(
             folder,
-            file ->
+            pyproject ->
                 Optional.of(
-                    file.tableOrEmpty("project").parsedAll("dependencies", Requirement::parse)))
+                    pyproject.tableOrEmpty("project").parsedAll("dependencies", Requirement::parse)))
         .orElse(List.of());
   }
 
-  private static <T> Optional<T> declared(Path folder, String key, Function<String, T> parser) {
-    return fromPyproject(
+  private static <T> Optional<T> readField(Path folder, String key, Function<String, T> parser) {
+    return readPyproject(
         folder,
-        file ->
-            file.tableOrEmpty("project")
+        pyproject ->
+            pyproject.tableOrEmpty("project")
                 .parsedIfAny(key, parser)
-                .or(() -> file.at("tool.poetry").parsedIfAny(key, parser)));
+                .or(() -> pyproject.at("tool.poetry").parsedIfAny(key, parser)));
   }
 
-  /// A file that is missing or invalid declares nothing.
-  private static <T> Optional<T> fromPyproject(Path folder, Function<TomlTableReader, Optional<T>> reader) {
+  /// Applies `reader` to the folder's `pyproject.toml`. Returns empty if the file is missing or
+  /// invalid.
+  private static <T> Optional<T> readPyproject(Path folder, Function<TomlTableReader, Optional<T>> reader) {
     Path file = folder.resolve("pyproject.toml");
     try {
       return Files.isRegularFile(FileSnapshot.track(file))
-          ? reader.apply(TomlTableReader.readSettings(file, LIMIT))
+          ? reader.apply(TomlTableReader.readSettings(file, MAX_PYPROJECT_BYTES))
           : Optional.empty();
     } catch (AsamanException | IllegalArgumentException _) {
       return Optional.empty();

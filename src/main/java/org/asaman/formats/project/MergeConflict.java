@@ -2,12 +2,12 @@ package org.asaman.formats.project;
 
 import java.util.List;
 
-/// The two versions of a text in which git marked conflicts. Both have all changes that merged
-/// cleanly.
+/// Splits text with git conflict markers into the "ours" and "theirs" versions. Both include all
+/// changes that merged cleanly.
 public final class MergeConflict {
 
-  private enum Part {
-    BOTH,
+  private enum Section {
+    COMMON,
     OURS,
     BASE,
     THEIRS
@@ -15,27 +15,27 @@ public final class MergeConflict {
 
   private MergeConflict() {}
 
-  public static boolean isIn(String text) {
+  public static boolean hasMarkers(String text) {
     return text.contains("<<<<<<<") && text.contains("\n=======") && text.contains("\n>>>>>>>");
   }
 
-  /// Ours and theirs, or the text alone if it has no conflict.
-  public static List<String> sides(String text) {
-    return isIn(text) ? List.of(side(text, Part.OURS), side(text, Part.THEIRS)) : List.of(text);
+  /// Returns the "ours" and "theirs" versions, or just the text if it has no conflict markers.
+  public static List<String> splitSides(String text) {
+    return hasMarkers(text) ? List.of(extractSide(text, Section.OURS), extractSide(text, Section.THEIRS)) : List.of(text);
   }
 
-  private static String side(String text, Part wanted) {
-    StringBuilder side = new StringBuilder();
-    Part part = Part.BOTH;
+  private static String extractSide(String text, Section side) {
+    StringBuilder result = new StringBuilder();
+    Section section = Section.COMMON;
     for (String line : text.lines().toList()) {
       switch (line.substring(0, Math.min(7, line.length()))) {
-        case "<<<<<<<" -> part = Part.OURS;
-        case "|||||||" -> part = Part.BASE;
-        case "=======" -> part = Part.THEIRS;
-        case ">>>>>>>" -> part = Part.BOTH;
-        default -> side.append(part == Part.BOTH || part == wanted ? line + "\n" : "");
+        case "<<<<<<<" -> section = Section.OURS;
+        case "|||||||" -> section = Section.BASE;
+        case "=======" -> section = Section.THEIRS;
+        case ">>>>>>>" -> section = Section.COMMON;
+        default -> result.append(section == Section.COMMON || section == side ? line + "\n" : "");
       }
     }
-    return side.toString();
+    return result.toString();
   }
 }

@@ -13,92 +13,97 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Finds the files that say what a project installs.
+/// Locates and reads a project's locks and requirements files.
 public final class ProjectFiles {
-  private static final String FOLDER = "requirements";
+  private static final String REQUIREMENTS_FOLDER = "requirements";
 
-  private static final Pattern CONDA = Pattern.compile("pixi\\.(lock|toml)|.*\\.ya?ml");
+  private static final Pattern CONDA_FILE_PATTERN = Pattern.compile("pixi\\.(lock|toml)|.*\\.ya?ml");
 
   private ProjectFiles() {}
 
-  /// The file that lists the packages of a named one: the lock of a script, or else itself.
+  /// Returns the file to read dependencies from: the lock if `input` is a script, and otherwise
+  /// `input` itself.
   ///
-  /// @throws AsamanException if a script has no lock, or the file is one of conda's or pixi's
-  public static Path toRead(Path named) {
-    String name = String.valueOf(named.getFileName());
-    if (CONDA.matcher(name).matches()
-        || start(named, 4096)
+  /// @throws AsamanException if a script has no lock, or the file is in a conda or pixi format
+  public static Path resolveDependencyFile(Path input) {
+    String name = String.valueOf(input.getFileName());
+    if (CONDA_FILE_PATTERN.matcher(name).matches()
+        || readPrefix(input, 4096)
             .lines()
             .anyMatch(line -> line.equals("@EXPLICIT") || line.startsWith("# $ conda create "))) {
       throw AsamanException.badFile(
-          named,
+          input,
           "is in a format of conda or pixi, which asaman does not read",
           "for its packages from an index, run in that environment: pip freeze | grep == | asaman verify -");
     }
-    Path lock = named.resolveSibling(name + InlineScript.LOCK);
-    if (!name.endsWith(".py") && InlineScript.of(named).isEmpty()) {
-      return named;
+    Path lock = input.resolveSibling(name + InlineScript.LOCK_SUFFIX);
+    if (!name.endsWith(".py") && InlineScript.read(input).isEmpty()) {
+      return input;
     }
     if (!FileSnapshot.isRegularFile(lock)) {
       throw AsamanException.badFile(
-          named,
+          input,
           "is a script, and " + lock + " is missing",
-          InlineScript.of(named).isPresent()
-              ? "run uv lock --script " + named
+          InlineScript.read(input).isPresent()
+              ? "run uv lock --script " + input
               : "name a lock or requirements file");
     }
     return lock;
   }
 
-  /// Without constraints, and without what `asaman-generate` wrote.
-  public static List<Path> inRequirementsFolder(Path project) {
-    return matching(project.endsWith(FOLDER) ? project : project.resolve(FOLDER), "*.txt").stream()
+  /// Returns the `.txt` files in the project's `requirements` folder, except constraints files,
+  /// READMEs and the output of `asaman-generate`.
+  public static List<Path> listRequirementsFolder(Path project) {
+    return glob(project.endsWith(REQUIREMENTS_FOLDER) ? project : project.resolve(REQUIREMENTS_FOLDER), "*.txt").stream()
         .filter(file ->
             !String.valueOf(file.getFileName()).matches("(?i)(.*constraints|verified-|readme).*"))
         .toList();
   }
 
-  /// The folder of the project that a file belongs to.
-  public static Path folderOf(Path file) {
+  /// Returns the folder that contains the file, or its parent if that folder is named
+  /// `requirements`.
+  public static Path projectFolderOf(Path file) {
     Path folder = file.resolveSibling("");
-    return folder.toAbsolutePath().normalize().endsWith(FOLDER)
+    return folder.toAbsolutePath().normalize().endsWith(REQUIREMENTS_FOLDER)
         ? folder.resolve("..").normalize()
         : folder;
   }
 
-  /// A path beside the settings that decide the file's verification. A `requirements` folder
-  /// without settings uses those of its project.
-  public static Path besideSettings(Path file) {
+  /// Returns the path next to which to look for a file's verification settings. This is normally
+  /// the file itself. In a `requirements` folder without settings it is that folder, so that the
+  /// project's settings apply.
+  public static Path settingsLookupPath(Path file) {
     Path folder = file.resolveSibling("");
-    return folder.endsWith(FOLDER) && first(folder, "asaman.toml", "pyproject.toml").isEmpty()
+    return folder.endsWith(REQUIREMENTS_FOLDER) && findFirstFile(folder, "asaman.toml", "pyproject.toml").isEmpty()
         ? folder
         : file;
   }
 
-  /// The first bytes of a file as text; empty if it is no regular file.
-  public static String start(Path file, int most) {
+  /// Reads up to `maxBytes` of a file as UTF-8, dropping any BOM. Returns `""` if it is not a
+  /// regular file.
+  public static String readPrefix(Path file, int maxBytes) {
     if (!Files.isRegularFile(FileSnapshot.track(file))) {
       return "";
     }
     return ExceptionTranslator.read(
-        file, () -> new String(FileSnapshot.read(file, most), UTF_8).replaceFirst("^\uFEFF", ""));
+        file, () -> new String(FileSnapshot.read(file, maxBytes), UTF_8).replaceFirst("^\uFEFF", ""));
   }
 
-  /// The [#start] of a file, up to the size of the largest lock.
-  public static String text(Path file) {
-    return start(file, (int) TomlTableReader.LOCK_LIMIT);
+  /// Like [#readPrefix], with the maximum size of a lock file as the limit.
+  public static String readText(Path file) {
+    return readPrefix(file, (int) TomlTableReader.LOCK_LIMIT);
   }
 
-  private static Optional<Path> first(Path folder, String... names) {
+  private static Optional<Path> findFirstFile(Path folder, String... names) {
     return Stream.of(names).map(folder::resolve).filter(FileSnapshot::isRegularFile).findFirst();
   }
 
-  /// The files of a folder with such names, sorted.
-  public static List<Path> matching(Path folder, String glob) {
+  /// Returns the regular files in a folder that match a glob, sorted by name.
+  public static List<Path> glob(Path folder, String glob) {
     if (!FileSnapshot.isDirectory(folder)) {
       return List.of();
     }
-    return ExceptionTranslator.read(folder.toAbsolutePath(), () -> FolderListing.matching(folder, glob))
+    return ExceptionTranslator.read(folder.toAbsolutePath(), () -> FolderListing.glob(folder, glob))
         .stream()
         .filter(FileSnapshot::isRegularFile)
         .sorted()

@@ -7,25 +7,27 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.asaman.formats.snapshot.FileSnapshot;
 
-/// Finds the folder that holds a project's settings, wheels and environment.
+/// Finds a project's root folder, which holds its settings, wheels and virtual environment.
 public final class ProjectRoot {
   private ProjectRoot() {}
 
-  /// The root of a lock or requirements file. A file with a usual name marks a project by itself,
-  /// and `deploy/prod.txt` belongs to the nearest one around it.
-  public static Path of(Path input) {
-    Path folder = ProjectFiles.folderOf(input);
-    boolean usual =
+  /// Returns the project root for a lock or requirements file. A conventional path such as
+  /// `uv.lock` or `requirements/dev.txt` determines the root directly. A path such as
+  /// `deploy/prod.txt` belongs to the nearest enclosing folder with a settings file.
+  public static Path find(Path input) {
+    Path folder = ProjectFiles.projectFolderOf(input);
+    boolean isConventionalPath =
         !folder.equals(input.resolveSibling(""))
             || String.valueOf(input.getFileName()).matches(".*\\.(lock|toml)|requirements.*");
-    return usual
+    return isConventionalPath
         ? folder
-        : upwards(folder).stream().filter(ProjectRoot::hasSettings).findFirst().orElse(folder);
+        : ancestorsInRepository(folder).stream().filter(ProjectRoot::hasSettings).findFirst().orElse(folder);
   }
 
-  /// The root, unless the file has settings beside it.
+  /// Returns the input file's folder if it contains a settings file, and otherwise the project
+  /// root.
   public static Path settingsFolder(Path input) {
-    return hasSettings(input.resolveSibling("")) ? input.resolveSibling("") : of(input);
+    return hasSettings(input.resolveSibling("")) ? input.resolveSibling("") : find(input);
   }
 
   public static boolean hasSettings(Path folder) {
@@ -35,8 +37,8 @@ public final class ProjectRoot {
         .anyMatch(Files::exists);
   }
 
-  /// A folder and those above it, up to the top of its repository.
-  public static List<Path> upwards(Path start) {
+  /// Returns the folder and its ancestors, nearest first, stopping at the root of a git repository.
+  public static List<Path> ancestorsInRepository(Path start) {
     List<Path> folders = new ArrayList<>();
     for (Path folder = start.toAbsolutePath().normalize();
         folder != null;

@@ -5,11 +5,12 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// The one spelling of a path, by which two paths can be compared.
+/// Canonicalizes paths so that they can be compared.
 public final class RealPath {
   private RealPath() {}
 
-  /// Absolute and without links. A path that does not exist keeps its links.
+  /// Returns the absolute path with symlinks resolved. A path that does not exist is only made
+  /// absolute and normalized.
   public static Path of(Path path) {
     try {
       return path.toRealPath();
@@ -18,15 +19,16 @@ public final class RealPath {
     }
   }
 
-  /// The same, where the last name stays even if it is a link.
-  public static Path ofEntry(Path path) {
-    Path absolute = path.toAbsolutePath().normalize();
-    return of(absolute.resolveSibling("")).resolve(String.valueOf(absolute.getFileName()));
+  /// Like [#of], but does not follow a symlink in the last path component.
+  public static Path resolveParent(Path path) {
+    Path absolutePath = path.toAbsolutePath().normalize();
+    return of(absolutePath.resolveSibling("")).resolve(String.valueOf(absolutePath.getFileName()));
   }
 
-  /// Whether a path passes through a folder whose links lead elsewhere for each process.
-  public static boolean dependsOnProcess(Path path) {
+  /// Returns true if the path or an ancestor resolves into `/proc`, where symlinks have different
+  /// targets for each process.
+  public static boolean passesThroughProc(Path path) {
     return Stream.iterate(path, Objects::nonNull, Path::getParent)
-        .anyMatch(each -> of(each).startsWith("/proc"));
+        .anyMatch(ancestor -> of(ancestor).startsWith("/proc"));
   }
 }

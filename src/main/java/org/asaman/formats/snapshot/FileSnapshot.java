@@ -15,49 +15,50 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// The project's files as one command has read them. Each is opened and parsed once, however many
-/// readers need it. The list of these files tells the next run whether anything has changed.
+/// Tracks and caches the project files that one command reads. Each file is opened and parsed once,
+/// and the next run uses the list of tracked files to detect whether anything has changed.
 ///
-/// Only the thread inside [#during] gets cached values. Other threads read from the disk each time,
-/// and their files are listed if they were started inside [#acrossThreads].
+/// Only the thread inside [#run] uses the cache. Other threads always read from disk, and their
+/// reads are tracked if they were started inside [#runWithChildThreads].
 public final class FileSnapshot {
   private static final ScopedValue<FileSnapshot> CURRENT = ScopedValue.newInstance();
   private static final InheritableThreadLocal<FileSnapshot> INHERITED =
       new InheritableThreadLocal<>();
 
-  /// The state of each file when it was first asked for.
-  private final Map<Path, Optional<Stamp>> stamps = new ConcurrentHashMap<>();
+  /// The metadata of each tracked file at its first access, or empty if the file was missing.
+  private final Map<Path, Optional<FileStat>> initialStats = new ConcurrentHashMap<>();
 
-  /// The first answer to each lookup, by the text of the lookup.
-  private final Map<String, SortedMap<Path, String>> lookups = new ConcurrentHashMap<>();
+  /// The first result of each file system query, keyed by the serialized query.
+  private final Map<String, SortedMap<Path, String>> queryResults = new ConcurrentHashMap<>();
 
-  private final Map<Key, Object> values = new HashMap<>();
+  private final Map<CacheKey, Object> parseCache = new HashMap<>();
 
-  private record Stamp(@Nullable Object inode, long size, FileTime modified) {}
+  private record FileStat(@Nullable Object inode, long size, FileTime modifiedTime) {}
 
-  /// A file that this command has rewritten has a new stamp, and is read again.
-  private record Key(Path file, Optional<Stamp> stamp, Object format) {}
+  /// The key includes the file's metadata, so that a file rewritten during the command is read
+  /// again.
+  private record CacheKey(Path file, Optional<FileStat> stat, Object format) {}
 
   private FileSnapshot() {}
 
-  /// Runs a command with a snapshot. A nested call shares that of its caller.
-  public static <T, X extends Throwable> T during(ScopedValue.CallableOp<T, X> command) throws X {
+  /// Runs a command with file tracking and caching. A nested call shares the caller's snapshot.
+  public static <T, X extends Throwable> T run(ScopedValue.CallableOp<T, X> command) throws X {
     return CURRENT.isBound()
         ? command.call()
         : ScopedValue.where(CURRENT, new FileSnapshot()).call(command);
   }
 
-  /// Like [#during], but also lists what the threads read that the command starts. A server must
-  /// not run in here, as the list would grow without end.
-  public static <T, X extends Throwable> T acrossThreads(ScopedValue.CallableOp<T, X> command)
+  /// Like [#run], but also tracks the reads of threads that the command starts. Do not use it for a
+  /// server, whose list of tracked files would grow without bound.
+  public static <T, X extends Throwable> T runWithChildThreads(ScopedValue.CallableOp<T, X> command)
       throws X {
-    return during(() -> {
-      FileSnapshot outer = INHERITED.get();
+    return run(() -> {
+      FileSnapshot previousSnapshot = INHERITED.get();
       INHERITED.set(CURRENT.get());
       try {
         return command.call();
       } finally {
-        INHERITED.set(outer);
+        INHERITED.set(previousSnapshot);
       }
     });
   }
@@ -66,99 +67,101 @@ public final class FileSnapshot {
     return CURRENT.isBound() ? CURRENT.get() : INHERITED.get();
   }
 
-  /// Returns what `parser` gave for this file and `format` before, or else calls it.
+  /// Returns the cached result for this file and `format`, and calls `parser` on a cache miss.
   @SuppressWarnings("unchecked")
-  public static <T, X extends Throwable> T parse(
+  public static <T, X extends Throwable> T parseCached(
       Path file, Object format, ScopedValue.CallableOp<T, X> parser) throws X {
     track(file);
     if (!CURRENT.isBound()) {
       return parser.call();
     }
-    Key key = new Key(file.toAbsolutePath(), stamp(file), format);
-    Map<Key, Object> values = CURRENT.get().values;
-    T value = (T) values.get(key);
+    CacheKey key = new CacheKey(file.toAbsolutePath(), stat(file), format);
+    Map<CacheKey, Object> parseCache = CURRENT.get().parseCache;
+    T value = (T) parseCache.get(key);
     if (value == null) {
       value = parser.call();
-      values.put(key, value);
+      parseCache.put(key, value);
     }
     return value;
   }
 
-  /// Reads at most `limit` bytes. The caller must not change them.
-  public static byte[] read(Path file, int limit) throws IOException {
-    return parse(
+  /// Reads at most `maxBytes` of a file. The array is cached, so the caller must not modify it.
+  public static byte[] read(Path file, int maxBytes) throws IOException {
+    return parseCached(
         file,
-        Math.min(limit, Files.size(file)),
+        Math.min(maxBytes, Files.size(file)),
         () -> {
           try (InputStream in = Files.newInputStream(file)) {
-            return in.readNBytes(limit);
+            return in.readNBytes(maxBytes);
           }
         });
   }
 
-  /// Adds a path to the [#files], and returns it. Call it where a missing file matters too.
+  /// Records that the command depends on a file, and returns the path. Also call it for a missing
+  /// file whose creation would change the result.
   public static Path track(Path file) {
     FileSnapshot snapshot = current();
     if (snapshot != null) {
-      snapshot.stamps.computeIfAbsent(file.toAbsolutePath(), FileSnapshot::stamp);
+      snapshot.initialStats.computeIfAbsent(file.toAbsolutePath(), FileSnapshot::stat);
     }
     return file;
   }
 
-  /// Records whether a path exists and what type it has, and returns it. Its content may change.
+  /// Records that the command depends on a path's existence and file type, but not on its content.
+  /// Returns the path.
   public static Path trackType(Path path) {
-    add(new FileSystemQuery.FileType(path.toAbsolutePath()));
+    recordQuery(new FileSystemQuery.FileType(path.toAbsolutePath()));
     return path;
   }
 
-  /// Like [Files#exists], and records the answer.
+  /// Like [Files#exists], but records the result for change detection.
   public static boolean exists(Path path) {
     return Files.exists(trackType(path));
   }
 
-  /// Like [Files#isRegularFile], and records the answer.
+  /// Like [Files#isRegularFile], but records the result for change detection.
   public static boolean isRegularFile(Path path) {
     return Files.isRegularFile(trackType(path));
   }
 
-  /// Like [Files#isDirectory], and records the answer.
+  /// Like [Files#isDirectory], but records the result for change detection.
   public static boolean isDirectory(Path path) {
     return Files.isDirectory(trackType(path));
   }
 
   /// Records which entries of a folder match a glob, and returns the folder.
   public static Path trackListing(Path folder, String glob) {
-    add(new FileSystemQuery.Listing(folder.toAbsolutePath(), glob));
+    recordQuery(new FileSystemQuery.Listing(folder.toAbsolutePath(), glob));
     return folder;
   }
 
-  private static void add(FileSystemQuery lookup) {
+  private static void recordQuery(FileSystemQuery query) {
     FileSnapshot snapshot = current();
     if (snapshot != null) {
-      snapshot.lookups.computeIfAbsent(lookup.text(), _ -> lookup.answer());
+      snapshot.queryResults.computeIfAbsent(query.serialize(), _ -> query.execute());
     }
   }
 
-  /// Visits every lookup of this command, with its first answer.
-  public static void forEachLookup(BiConsumer<FileSystemQuery, SortedMap<Path, String>> visitor) {
-    CURRENT.get().lookups.forEach((text, answer) -> visitor.accept(FileSystemQuery.parse(text), answer));
+  /// Visits every file system query that this command made, with its first result.
+  public static void forEachQuery(BiConsumer<FileSystemQuery, SortedMap<Path, String>> visitor) {
+    CURRENT.get().queryResults.forEach((serializedQuery, result) -> visitor.accept(FileSystemQuery.parse(serializedQuery), result));
   }
 
-  /// Every file that this command has read or looked for.
-  public static List<Path> files() {
-    return List.copyOf(CURRENT.get().stamps.keySet());
+  /// Returns every file that this command has read or looked for.
+  public static List<Path> trackedFiles() {
+    return List.copyOf(CURRENT.get().initialStats.keySet());
   }
 
-  /// Whether one of the [#files] has changed since this command first asked for it.
+  /// Returns true if a tracked file has changed since this command first accessed it.
   public static boolean hasChanged(Path file) {
-    return !stamp(file).equals(CURRENT.get().stamps.get(file));
+    return !stat(file).equals(CURRENT.get().initialStats.get(file));
   }
 
-  private static Optional<Stamp> stamp(Path file) {
+  private static Optional<FileStat> stat(Path file) {
     try {
       BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
       return Optional.of(
-          new Stamp(attributes.fileKey(), attributes.size(), attributes.lastModifiedTime()));
+          new FileStat(attributes.fileKey(), attributes.size(), attributes.lastModifiedTime()));
     } catch (IOException _) {
       return Optional.empty();
     }

@@ -10,15 +10,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// A query of the file system that opens no file. The next run can repeat it.
+/// A file type check or directory listing that the next run can repeat to detect changes. It reads
+/// no file content.
 public sealed interface FileSystemQuery {
   Path path();
 
-  /// Returns the current answer, as a fact for each path.
-  SortedMap<Path, String> answer();
+  /// Runs the query, and returns the current state of each path, such as `missing`.
+  SortedMap<Path, String> execute();
 
-  /// Returns the text that [#parse] reads.
-  String text();
+  /// Encodes the query in the format that [#parse] reads.
+  String serialize();
 
   static FileSystemQuery parse(String text) {
     String[] fields = text.split("\n", 3);
@@ -27,14 +28,14 @@ public sealed interface FileSystemQuery {
         : new Listing(Path.of(fields[2]), fields[1]);
   }
 
-  /// Whether a path is missing, a folder, a program or another file, and where its links lead.
+  /// Queries a path's type (missing, folder, executable or other file) and its symlink target.
   record FileType(Path path) implements FileSystemQuery {
     @Override
-    public SortedMap<Path, String> answer() {
-      return new TreeMap<>(Map.of(path, type()));
+    public SortedMap<Path, String> execute() {
+      return new TreeMap<>(Map.of(path, describeType()));
     }
 
-    private String type() {
+    private String describeType() {
       if (!Files.exists(path)) {
         return Files.isSymbolicLink(path) ? "broken link" : "missing";
       }
@@ -44,26 +45,26 @@ public sealed interface FileSystemQuery {
     }
 
     @Override
-    public String text() {
+    public String serialize() {
       return "type\n\n" + path;
     }
   }
 
-  /// Which entries of a folder match a glob.
+  /// Queries the entries of a folder that match a glob.
   record Listing(Path path, String glob) implements FileSystemQuery {
     @Override
-    public SortedMap<Path, String> answer() {
-      SortedMap<Path, String> answer = new TreeMap<>();
+    public SortedMap<Path, String> execute() {
+      SortedMap<Path, String> result = new TreeMap<>();
       try (DirectoryStream<Path> entries = Files.newDirectoryStream(path, glob)) {
-        entries.forEach(entry -> answer.put(entry, "listed"));
+        entries.forEach(entry -> result.put(entry, "listed"));
       } catch (IOException | DirectoryIteratorException _) {
-        answer.put(path, "unreadable");
+        result.put(path, "unreadable");
       }
-      return answer;
+      return result;
     }
 
     @Override
-    public String text() {
+    public String serialize() {
       return "listing\n" + glob + "\n" + path;
     }
   }

@@ -13,41 +13,41 @@ import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
 import org.jspecify.annotations.Nullable;
 
-/// The user's environment variables. It records which of them a command reads, on any thread, so
-/// that the "nothing changed" shortcut depends on exactly those.
+/// A map of environment variables that records which ones a command reads, on any thread. The next
+/// run can be skipped only if those variables are unchanged.
 ///
-/// Iterating records nothing, and is only for passing all variables on to a child process. To
-/// search the variables, use [#matching].
+/// Iteration is not recorded, and is only for passing all variables to a child process. To search
+/// the variables, use [#matching].
 public final class TrackedEnvironment extends AbstractMap<String, String> {
   private final Map<String, String> variables;
-  private final Set<String> names;
-  private final Set<String> patterns;
+  private final Set<String> accessedNames;
+  private final Set<String> accessedPatterns;
 
   private TrackedEnvironment(
-      Map<String, String> variables, Set<String> names, Set<String> patterns) {
+      Map<String, String> variables, Set<String> accessedNames, Set<String> accessedPatterns) {
     this.variables = Map.copyOf(variables);
-    this.names = names;
-    this.patterns = patterns;
+    this.accessedNames = accessedNames;
+    this.accessedPatterns = accessedPatterns;
   }
 
-  /// Returns the argument itself if it is already tracked.
+  /// Wraps the variables for tracking, unless they are already a [TrackedEnvironment].
   public static TrackedEnvironment of(Map<String, String> variables) {
-    return variables instanceof TrackedEnvironment tracked
-        ? tracked
+    return variables instanceof TrackedEnvironment environment
+        ? environment
         : new TrackedEnvironment(
             variables, ConcurrentHashMap.newKeySet(), ConcurrentHashMap.newKeySet());
   }
 
-  /// Returns a copy with one changed variable. What is read from the copy is recorded here too.
+  /// Returns a copy with one variable set. Reads from the copy are also recorded in this instance.
   public TrackedEnvironment with(String name, String value) {
     Map<String, String> copy = new HashMap<>(variables);
     copy.put(name, value);
-    return new TrackedEnvironment(copy, names, patterns);
+    return new TrackedEnvironment(copy, accessedNames, accessedPatterns);
   }
 
   @Override
   public @Nullable String get(Object name) {
-    names.add(name.toString());
+    accessedNames.add(name.toString());
     return variables.get(name);
   }
 
@@ -58,30 +58,31 @@ public final class TrackedEnvironment extends AbstractMap<String, String> {
 
   /// Returns the variables whose names match a regular expression.
   public SortedMap<String, String> matching(String pattern) {
-    patterns.add(pattern);
-    return select(pattern);
+    accessedPatterns.add(pattern);
+    return filterByName(pattern);
   }
 
   /// Returns a regular expression for the names of all variables that were read or looked for.
-  public String namesRead() {
+  public String accessedNamesPattern() {
     return Stream.concat(
-            names.stream().map(Pattern::quote),
-            patterns.stream().map(pattern -> "(?:" + pattern + ")"))
+            accessedNames.stream().map(Pattern::quote),
+            accessedPatterns.stream().map(pattern -> "(?:" + pattern + ")"))
         .collect(Collectors.joining("|"));
   }
 
-  /// Hashes the variables whose names match, as their values may be secrets. It records no read.
+  /// Returns a digest of the variables whose names match, so that secret values need not be stored.
+  /// This does not count as a read.
   public Digest digest(String pattern) {
     StringBuilder text = new StringBuilder();
-    select(pattern)
+    filterByName(pattern)
         .forEach((name, value) -> text.append(name).append('=').append(value).append('\0'));
     return Digest.ofUtf8(text.toString());
   }
 
-  private SortedMap<String, String> select(String pattern) {
-    SortedMap<String, String> selection = new TreeMap<>(variables);
-    selection.keySet().removeIf(Pattern.compile(pattern).asMatchPredicate().negate());
-    return selection;
+  private SortedMap<String, String> filterByName(String pattern) {
+    SortedMap<String, String> matches = new TreeMap<>(variables);
+    matches.keySet().removeIf(Pattern.compile(pattern).asMatchPredicate().negate());
+    return matches;
   }
 
   @Override

@@ -81,7 +81,7 @@ public final class TomlTableReader {
   /// @param hint what to do if it cannot be read
   public static TomlTableReader read(Path file, long limit, String hint) {
     String text = text(file, limit, hint);
-    TomlTableReader root = FileSnapshot.parse(file, TomlTableReader.class, () -> parse(file.toString(), text, hint));
+    TomlTableReader root = FileSnapshot.parseCached(file, TomlTableReader.class, () -> parse(file.toString(), text, hint));
     return new TomlTableReader(file.toString(), root.source, root.table, root.position);
   }
 

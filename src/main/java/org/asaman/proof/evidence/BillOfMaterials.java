@@ -69,9 +69,9 @@ public final class BillOfMaterials {
     /// `fallback`.
     public static Application in(Path folder, String fallback) {
       return new Application(
-          LocalProjects.name(folder).map(ProjectName::value).orElse(fallback),
-          LocalProjects.version(folder).map(Version::toString).orElse(""),
-          LocalProjects.dependencies(folder));
+          LocalProjects.readName(folder).map(ProjectName::value).orElse(fallback),
+          LocalProjects.readVersion(folder).map(Version::toString).orElse(""),
+          LocalProjects.readDependencies(folder));
     }
   }
 

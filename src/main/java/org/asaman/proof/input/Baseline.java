@@ -72,7 +72,7 @@ public record Baseline(String reference, Map<String, String> environment) {
 
     /// The settings of the revision, with the patches that they name.
     Config settings() {
-      return settings(ProjectFiles.besideSettings(file));
+      return settings(ProjectFiles.settingsLookupPath(file));
     }
 
     /// The same for those beside a path of the copy.
@@ -147,7 +147,7 @@ public record Baseline(String reference, Map<String, String> environment) {
         folder = folder.getParent()) {
       SETTINGS.stream().map(folder::resolve).forEach(files::add);
     }
-    InlineScript.ofLock(input).flatMap(_ -> InlineScript.scriptOf(file)).ifPresent(files::add);
+    InlineScript.readForLock(input).flatMap(_ -> InlineScript.scriptPath(file)).ifPresent(files::add);
     revision.copy(files, root);
     return new Earlier(file, root, Optional.of(revision));
   }

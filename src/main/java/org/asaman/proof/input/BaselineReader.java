@@ -115,7 +115,7 @@ public final class BaselineReader {
   }
 
   private static Path project(RequirementsInput input) {
-    return AcceptedFindingsFile.beside(ProjectFiles.besideSettings(input.path()))
+    return AcceptedFindingsFile.beside(ProjectFiles.settingsLookupPath(input.path()))
         .toAbsolutePath()
         .normalize();
   }
@@ -133,7 +133,7 @@ public final class BaselineReader {
     listener.note(
         "settings are not compared, as " + baseline + " is a file and not a git revision");
     RequirementsInput old =
-        read(older, FileOwnership.settings(ProjectFiles.besideSettings(input.path())).verify());
+        read(older, FileOwnership.settings(ProjectFiles.settingsLookupPath(input.path())).verify());
     for (Path file : old.file().files()) {
       for (Path current : input.file().files()) {
         if (Files.exists(current) && Files.isSameFile(file, current)) {
@@ -149,7 +149,7 @@ public final class BaselineReader {
 
   private List<Dependency> ofRevision(RequirementsInput input, Path today, Baseline.Earlier earlier)
       throws IOException {
-    Config now = FileOwnership.settingsToVerify(ProjectFiles.besideSettings(today));
+    Config now = FileOwnership.settingsToVerify(ProjectFiles.settingsLookupPath(today));
     Config before;
     try {
       before = earlier.settings();

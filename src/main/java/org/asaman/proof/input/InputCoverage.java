@@ -70,8 +70,8 @@ public record InputCoverage(
       leftOut.addAll(entries(Coverage.Reason.MARKER, omitted.byMarker()));
       leftOut.addAll(entries(Coverage.Reason.GROUP, omitted.byGroup()));
       leftOut.addAll(entries(Coverage.Reason.EXTRA, omitted.byExtra()));
-      groups.addAll(omitted.groups());
-      if (!omitted.groups().isEmpty()) {
+      groups.addAll(omitted.unselectedGroups());
+      if (!omitted.unselectedGroups().isEmpty()) {
         warnOfGroups(input.path(), omitted);
       }
     }
@@ -122,12 +122,12 @@ public record InputCoverage(
 
   private void warnOfGroups(Path file, OmittedPackages omitted) {
     String synced =
-        omitted.syncedGroups().isEmpty()
+        omitted.uvDefaultGroups().isEmpty()
             ? ""
-            : " (uv sync installs " + String.join(", ", omitted.syncedGroups()) + ")";
+            : " (uv sync installs " + String.join(", ", omitted.uvDefaultGroups()) + ")";
     listener.warn(
         "%s: dependency groups not verified: %s%s; add --all-groups"
-            .formatted(file, String.join(", ", omitted.groups()), synced));
+            .formatted(file, String.join(", ", omitted.unselectedGroups()), synced));
   }
 
   private List<String> unlisted(List<Artifact> artifacts) {

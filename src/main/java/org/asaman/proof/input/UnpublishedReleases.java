@@ -22,7 +22,7 @@ record UnpublishedReleases(IndexClient index, CacheStore store) {
     Predicate<DistributionFile> own =
         file -> file.version(release.name()).filter(release.version()::equals).isPresent();
     Path folder = wheel.path().toAbsolutePath().resolveSibling("");
-    return ProjectFiles.matching(folder, "*.tar.gz").stream()
+    return ProjectFiles.glob(folder, "*.tar.gz").stream()
         .filter(file -> own.test(DistributionFile.of(file.toUri())))
         .findFirst()
         .filter(_ -> index.everywhere(release.name()).stream().noneMatch(own))

@@ -29,7 +29,7 @@ import org.asaman.engine.host.files.FileArguments;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.PythonName;
-import org.asaman.formats.applock.InputDiscovery;
+import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.problem.AsamanException;
@@ -148,13 +148,13 @@ public final class VerifyTargets {
     Path folder = settings.resolveSibling("");
     String unread =
         Stream.of(
-                ProjectFiles.matching(folder, "*.{txt,in,lock}"),
-                ProjectFiles.matching(folder, "pylock*.toml"),
-                ProjectFiles.inRequirementsFolder(folder))
+                ProjectFiles.glob(folder, "*.{txt,in,lock}"),
+                ProjectFiles.glob(folder, "pylock*.toml"),
+                ProjectFiles.listRequirementsFolder(folder))
             .flatMap(List::stream)
             .filter(file -> !read.contains(file.toAbsolutePath().normalize()))
             .map(file ->
-                ProjectFiles.start(file, 64 << 20)
+                ProjectFiles.readPrefix(file, 64 << 20)
                     .toLowerCase(Locale.ROOT)
                     .replaceAll("[-_.]+", "-"))
             .collect(Collectors.joining("\n"));
@@ -201,7 +201,7 @@ public final class VerifyTargets {
       pipes.add(PipedInput.capture(path, input));
       files.add(pipes.getLast());
     } else if (Files.isRegularFile(path)) {
-      files.add(ProjectFiles.toRead(path));
+      files.add(ProjectFiles.resolveDependencyFile(path));
     } else {
       release(word);
     }
@@ -229,7 +229,7 @@ public final class VerifyTargets {
     if (VirtualEnvironment.isEnvironment(folder) || (!here && UserLockFinder.isOutput(folder))) {
       return List.of();
     }
-    List<Path> found = InputDiscovery.of(folder);
+    List<Path> found = DependencyFileFinder.find(folder);
     if (!hasWheels(folder)) {
       return found;
     }
@@ -241,14 +241,14 @@ public final class VerifyTargets {
   }
 
   private static boolean hasWheels(Path folder) {
-    return !ProjectFiles.matching(folder, "*.whl").isEmpty();
+    return !ProjectFiles.glob(folder, "*.whl").isEmpty();
   }
 
   /// Adds the lock or requirements files of a project.
   public void addProject(Path folder) {
-    List<Path> found = InputDiscovery.of(folder);
+    List<Path> found = DependencyFileFinder.find(folder);
     if (found.isEmpty()) {
-      ProjectFiles.matching(folder, "{pixi.lock,environment.yml}").forEach(ProjectFiles::toRead);
+      ProjectFiles.glob(folder, "{pixi.lock,environment.yml}").forEach(ProjectFiles::resolveDependencyFile);
     }
     refuseIf(
         found.isEmpty(),
@@ -415,9 +415,9 @@ public final class VerifyTargets {
         folders.stream()
             .flatMap(folder ->
                 Stream.of(
-                    InputDiscovery.of(folder),
-                    InputDiscovery.otherLock(folder).stream().toList(),
-                    ProjectFiles.inRequirementsFolder(folder)))
+                    DependencyFileFinder.find(folder),
+                    DependencyFileFinder.findFallbackLock(folder).stream().toList(),
+                    ProjectFiles.listRequirementsFolder(folder)))
             .flatMap(List::stream)
             .map(Path::normalize)
             .filter(file -> !read.contains(file.toAbsolutePath().normalize()))

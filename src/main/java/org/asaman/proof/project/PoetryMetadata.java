@@ -123,7 +123,7 @@ final class PoetryMetadata {
   }
 
   private static String python(TomlTableReader dependency, String variable) {
-    return PoetryConstraint.ofPython(dependency.textIfAny("python").orElse("*"))
+    return PoetryConstraint.parsePython(dependency.textIfAny("python").orElse("*"))
         .alternatives()
         .stream()
         .map(set ->

@@ -50,7 +50,7 @@ record SeedWheels(InstalledCheck check) {
             python.basePrefix().resolve(python.sitePackages()).resolveSibling("ensurepip/_bundled"),
             Path.of("/usr/share/python-wheels"))
         .flatMap(place ->
-            ProjectFiles.matching(place, release.name() + "-" + release.version() + "-*.whl")
+            ProjectFiles.glob(place, release.name() + "-" + release.version() + "-*.whl")
                 .stream())
         .map(this::repacked)
         .filter(wheel -> check.isInstalled(release, wheel))

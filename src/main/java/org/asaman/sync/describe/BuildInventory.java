@@ -104,7 +104,7 @@ public record BuildInventory(
     Set<Path> listed =
         plans.stream()
             .flatMap(plan -> plan.project().allWheels().stream())
-            .map(wheel -> RealPath.ofEntry(wheel.file()))
+            .map(wheel -> RealPath.resolveParent(wheel.file()))
             .collect(Collectors.toSet());
     List<String> names =
         files.stream()

@@ -31,7 +31,7 @@ import org.asaman.sync.verified.VerifiedNotes;
 /// The hashes of the wheels that `asaman build` wrote into a folder, in a project that does not use
 /// `asaman sync`.
 final class FolderHashes implements HashSource {
-  private final DependencyFileReader.Parsed input;
+  private final DependencyFileReader.ParsedFile input;
   private final InputFileCache.Lock lock;
   private final Map<String, String> variables;
   private final Supplier<Interpreter> host;
@@ -48,7 +48,7 @@ final class FolderHashes implements HashSource {
       Supplier<Interpreter> host,
       ProgressListener listener)
       throws InterruptedException {
-    InputFileCache files = new InputFileCache(variables, DependencySelection.TO_BUILD);
+    InputFileCache files = new InputFileCache(variables, DependencySelection.BUILD_DEFAULTS);
     this.input = files.parsed(layout.input());
     this.lock = files.lockOf(layout.input());
     this.variables = variables;
@@ -86,7 +86,7 @@ final class FolderHashes implements HashSource {
   }
 
   @Override
-  public DependencyFileReader.Parsed input() {
+  public DependencyFileReader.ParsedFile input() {
     return input;
   }
 

@@ -13,7 +13,7 @@ import org.asaman.sync.verified.VerifiedFile;
 /// Where `asaman-generate` gets the requirements and the hashes that it lists.
 sealed interface HashSource permits FolderHashes, SyncedHashes {
   /// The application's lock or requirements file.
-  DependencyFileReader.Parsed input();
+  DependencyFileReader.ParsedFile input();
 
   /// The groups and extras that the project builds, if its settings say so.
   Optional<DependencySelection> savedSelection();

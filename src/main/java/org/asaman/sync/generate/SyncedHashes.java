@@ -31,7 +31,7 @@ import org.asaman.sync.verified.VerifiedFileCheck;
 /// @param needsFiles whether each wheel must also be in the folder
 record SyncedHashes(SyncPlan plan, boolean needsFiles, ProgressListener listener) implements HashSource {
   @Override
-  public DependencyFileReader.Parsed input() {
+  public DependencyFileReader.ParsedFile input() {
     return plan.project().input();
   }
 
@@ -54,7 +54,7 @@ record SyncedHashes(SyncPlan plan, boolean needsFiles, ProgressListener listener
           new VerifiedFileCheck(
               plan.request().verifiedFile(), OutputFormat.REQUIREMENTS, "asaman sync"));
     }
-    plan.project().allWheels().forEach(wheel -> LfsPointer.refuse(wheel.file()));
+    plan.project().allWheels().forEach(wheel -> LfsPointer.rejectPointer(wheel.file()));
     Set<Release> absent =
         plan.wheels().stream()
             .filter(planned -> planned.isMissing() || !planned.chosenWheel().exists())

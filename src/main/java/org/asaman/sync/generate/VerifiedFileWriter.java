@@ -68,14 +68,14 @@ public record VerifiedFileWriter(
   public Generated write(Path input, UnaryOperator<DependencySelection> options) throws InterruptedException {
     HashSource source =
         source(input, format == OutputFormat.PYLOCK || wheels.isPresent() || quorum.isPresent());
-    DependencySelection selection = options.apply(source.savedSelection().orElse(DependencySelection.TO_BUILD));
+    DependencySelection selection = options.apply(source.savedSelection().orElse(DependencySelection.BUILD_DEFAULTS));
     List<Selected> targets = select(source, selection);
     Path path = path(targets.getFirst().file());
     VerifiedFile content = generate(source, targets, selection, source::wheels);
     String text = format.text(content, path);
     if (source instanceof SyncedHashes
-        && RealPath.ofEntry(path)
-            .equals(RealPath.ofEntry(OutputFormat.REQUIREMENTS.beside(input)))) {
+        && RealPath.resolveParent(path)
+            .equals(RealPath.resolveParent(OutputFormat.REQUIREMENTS.beside(input)))) {
       if (format.means(new VerifiedFileCheck(path, format, "asaman sync").text(), text)) {
         return new Generated(path, content); // Writing it again would lose the notes of the sync.
       }
@@ -144,11 +144,11 @@ public record VerifiedFileWriter(
     for (MarkerEnvironment environment :
         python.isPresent() ? List.of(MarkerEnvironment.of(host())) : source.environments()) {
       List<Problem> problems = new ArrayList<>();
-      DependencyFileReader.Input requirements =
+      DependencyFileReader.SelectionResult requirements =
           new DependencyFileReader(variables, environment.markers(), selection)
-              .select(source.input(), problems);
+              .selectWithOmissions(source.input(), problems);
       AsamanException.throwIfAny(problems);
-      requirements.omissions().notes(source.input().file()).forEach(listener::note);
+      requirements.omissions().notesForBuild(source.input().file()).forEach(listener::note);
       targets.add(new Selected(environment, requirements.file(), requirements.omissions()));
     }
     return targets;
@@ -175,7 +175,7 @@ public record VerifiedFileWriter(
           folders
               .apply(target.environment())
               .without(release ->
-                  !release.equals(release.withoutLocal()) && target.omissions().has(release));
+                  !release.equals(release.withoutLocal()) && target.omissions().isOmittedByGroupOrExtra(release));
       files.add(
           new VerifiedFileGenerator(folder, skipped, target.environment().markers(), listener)
               .generate(target.file(), path(target.file())));

@@ -59,7 +59,7 @@ final class ExtraneousPackages {
   ExtraneousPackages(
       SyncRequest request,
       InstallFilter part,
-      DependencyFileReader.Parsed input,
+      DependencyFileReader.ParsedFile input,
       Set<ProjectName> built,
       Map<String, String> markers) {
     this.tool = request.installer();
@@ -73,19 +73,19 @@ final class ExtraneousPackages {
         new Lazy<>(() ->
             new LockedPackages(
                 List.of(request.input()),
-                Stream.concat(input.all().stream(), otherFiles.get().stream()).toList(),
+                Stream.concat(input.allEntries().stream(), otherFiles.get().stream()).toList(),
                 Optional.empty()));
     this.allowed =
         new Lazy<>(() -> {
           List<RequirementLine> lines =
-              part.isNarrow()
-                  ? part.lines(
+              part.canExcludeDependencies()
+                  ? part.selectRequirements(
                       input, request.build().packages().selection().withAllGroups(), markers)
-                  : input.all();
+                  : input.allEntries();
           return Stream.concat(
                   lines.stream().filter(line -> line.project().filter(built::contains).isEmpty()),
                   otherFiles.get().stream())
-              .filter(line -> !part.skips(line, request.root()))
+              .filter(line -> !part.isExcludedProject(line, request.root()))
               .flatMap(line -> line.project().stream())
               .collect(Collectors.toSet());
         });
@@ -210,6 +210,6 @@ final class ExtraneousPackages {
   }
 
   private static String readMetadata(VirtualEnvironment environment, Release release, String file) {
-    return ProjectFiles.start(environment.info(release).resolve(file), MAX_BYTES);
+    return ProjectFiles.readPrefix(environment.info(release).resolve(file), MAX_BYTES);
   }
 }

@@ -44,8 +44,8 @@ final class InstallManifest {
   /// Reads the manifest. A missing or corrupt file counts as empty.
   InstallManifest(Path environment, Path input) {
     this.file = environment.resolve(VirtualEnvironment.MANIFEST);
-    this.input = PortablePath.between(RealPath.of(environment), RealPath.ofEntry(input));
-    this.saved = ProjectFiles.text(file);
+    this.input = PortablePath.between(RealPath.of(environment), RealPath.resolveParent(input));
+    this.saved = ProjectFiles.readText(file);
     try {
       JsonNode root = JsonMapper.shared().readTree(saved);
       root.path("packages").forEachEntry((name, entries) -> packages.put(name, strings(entries)));
@@ -66,7 +66,7 @@ final class InstallManifest {
   /// Returns the release with the hash of its `RECORD`, which changes if another tool reinstalls
   /// it.
   private static String identity(VirtualEnvironment environment, Release release) {
-    String record = ProjectFiles.text(environment.info(release).resolve("RECORD"));
+    String record = ProjectFiles.readText(environment.info(release).resolve("RECORD"));
     return release + " " + Digest.ofUtf8(record).hash();
   }
 

@@ -111,7 +111,7 @@ public final class InstallStep {
             .collect(Collectors.toSet());
     target.local().watchedPaths().forEach(log.memory()::watch);
 
-    DependencyFileReader.Parsed parsed = project.input();
+    DependencyFileReader.ParsedFile parsed = project.input();
     List<Release> before = environment.releases();
     try {
       EnvironmentReport report =

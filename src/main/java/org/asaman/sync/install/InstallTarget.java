@@ -47,13 +47,13 @@ public record InstallTarget(
   private static InstallTarget of(SyncPlan plan, BuildPlanner planner) {
     SyncRequest request = plan.request();
     ProjectEnvironment environment = ProjectEnvironment.find(request, planner.host());
-    DependencyFileReader.Parsed input = plan.project().input();
+    DependencyFileReader.ParsedFile input = plan.project().input();
     Path cwd = RealPath.of(Path.of(""));
     InstallFilter part =
         request
             .install()
             .orElseThrow()
-            .in(input, cwd.startsWith(RealPath.of(request.root())) ? cwd : request.root());
+            .resolveMembers(input, cwd.startsWith(RealPath.of(request.root())) ? cwd : request.root());
     PythonFinder finder = new PythonFinder(request, planner);
     Interpreter python =
         python(
@@ -82,11 +82,11 @@ public record InstallTarget(
             + " --platform "
             + platforms.getFirst());
     List<RequirementLine> lines =
-        part.lines(input, request.build().packages().selection(), python.markers());
+        part.selectRequirements(input, request.build().packages().selection(), python.markers());
     UvSettings uv = UvSettings.of(request.input(), planner.host().environment());
     uv.warnings(input, part, request.build().packages().selection(), !environment.exists())
         .forEach(planner.listener()::warn);
-    if (!input.supports(python.markers())) {
+    if (!input.supportsEnvironment(python.markers())) {
       planner
           .listener()
           .warn(
@@ -161,7 +161,7 @@ public record InstallTarget(
 
   /// Drops the requirements that options such as `--no-dev` exclude from the install.
   List<RequirementLine> select(List<RequirementLine> built) {
-    return built.stream().filter(part.keeps(lines)).toList();
+    return built.stream().filter(part.toPredicate(lines)).toList();
   }
 
   /// Returns the environment, after creating it if it does not exist.
@@ -176,7 +176,7 @@ public record InstallTarget(
       EnvironmentInstaller.requireSuccess(
           tool.get().create(python.binary()),
           request.input(),
-          request.installer().program() + " cannot make its environment",
+          request.installer().executableName() + " cannot make its environment",
           "correct that, and run asaman sync again");
       venv = ProjectEnvironment.find(request, planner.host());
     }
@@ -190,7 +190,7 @@ public record InstallTarget(
     if (!venv.exists()) {
       throw AsamanException.badFile(
           request.input(),
-          request.installer().program()
+          request.installer().executableName()
               + " uses no virtual environment here, and asaman installs nowhere else",
           "activate one");
     }

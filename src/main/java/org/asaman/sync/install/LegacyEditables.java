@@ -34,7 +34,7 @@ record LegacyEditables(Path site, List<EggLink> links) {
 
   static LegacyEditables find(Path site) {
     List<EggLink> links = new ArrayList<>();
-    for (Path file : ProjectFiles.matching(site, "*.egg-link")) {
+    for (Path file : ProjectFiles.glob(site, "*.egg-link")) {
       List<String> lines = lines(file);
       // Require an absolute path, because Python executes `.pth` lines that start with `import`.
       Optional<Path> source = lines.stream().findFirst().flatMap(PortablePath::parse);
@@ -95,7 +95,7 @@ record LegacyEditables(Path site, List<EggLink> links) {
   }
 
   private static List<String> lines(Path file) {
-    return ProjectFiles.start(file, MAX_BYTES)
+    return ProjectFiles.readPrefix(file, MAX_BYTES)
         .lines()
         .map(String::strip)
         .filter(line -> !line.isEmpty())

@@ -32,16 +32,16 @@ record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
       SyncRequest request, InstallFilter part, List<RequirementLine> lines, boolean editable) {
     List<LocalFolder> folders = new ArrayList<>();
     for (RequirementLine line : lines) {
-      if (line.target() instanceof RequirementTarget.OwnProject project && !part.skips(line, request.root())) {
+      if (line.target() instanceof RequirementTarget.OwnProject project && !part.isExcludedProject(line, request.root())) {
         project.folder().ifPresent(folders::add);
       }
     }
-    if (!part.noProject()
+    if (!part.noInstallProject()
         && EnvironmentAdapter.of(request.installer()).installsUnlistedRoot(request.root())) {
       folders.add(LocalFolder.editableAt(request.root()));
     }
     return new LocalPackages(
-        (part.noProject() || PackageManager.UV.isProjectLock(request.input()))
+        (part.noInstallProject() || PackageManager.UV.isProjectLock(request.input()))
             ? Optional.empty()
             : Optional.of(RealPath.of(request.root())),
         folders.stream()
@@ -55,7 +55,7 @@ record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
   ///
   /// @param key the tool's boolean setting that says whether the project is a package
   static boolean isPackage(Path project, String tool, String key) {
-    if (LocalProjects.name(project).isEmpty()) {
+    if (LocalProjects.readName(project).isEmpty()) {
       return false;
     }
     TomlTableReader settings = ManagerSettingsReader.tool(project, tool);
@@ -95,7 +95,7 @@ record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
 
   boolean hasName(ProjectName name) {
     return folders.stream()
-        .anyMatch(folder -> LocalProjects.name(folder.path()).equals(Optional.of(name)));
+        .anyMatch(folder -> LocalProjects.readName(folder.path()).equals(Optional.of(name)));
   }
 
   /// Returns the paths to watch: a change to any of them requires a reinstall.
@@ -113,7 +113,7 @@ record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
         .origin(release)
         .map(LocalFolder::path)
         .filter(paths()::contains)
-        .filter(path -> LocalProjects.name(path).map(release.name()::equals).orElse(true))
+        .filter(path -> LocalProjects.readName(path).map(release.name()::equals).orElse(true))
         .isPresent();
   }
 

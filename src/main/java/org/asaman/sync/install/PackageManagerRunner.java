@@ -38,7 +38,7 @@ public record PackageManagerRunner(
   /// without running it.
   static Optional<PackageManagerRunner> of(SyncRequest request, BuildContext host) {
     PackageManager kind = request.installer();
-    Optional<Path> executable = ExecutableSearchPath.of(host.environment()).find(kind.program());
+    Optional<Path> executable = ExecutableSearchPath.of(host.environment()).find(kind.executableName());
     return EnvironmentAdapter.of(kind)
         .executable(executable, request, host)
         .map(program -> new PackageManagerRunner(kind, program, request.root(), host));
@@ -51,7 +51,7 @@ public record PackageManagerRunner(
         TrackedEnvironment.of(environment).matching(VARIABLES),
         ExecutableSearchPath.of(environment).find("python").map(RealPath::of),
         RealPath.of(dotVenv),
-        ProjectFiles.start(dotVenv, 4096));
+        ProjectFiles.readPrefix(dotVenv, 4096));
   }
 
   /// Lists the files that affect which environment the package manager selects.
@@ -83,7 +83,7 @@ public record PackageManagerRunner(
             List.of(
                 program,
                 RealPath.of(project),
-                LocalProjects.name(project),
+                LocalProjects.readName(project),
                 state(project, host.environment()),
                 adapter().locationKey(project)),
             _ -> {});

@@ -43,7 +43,7 @@ final class PdmEnvironmentAdapter implements EnvironmentAdapter {
 
   @Override
   public Optional<Path> alternativeLocation(Path project) {
-    return environmentOf(ProjectFiles.start(project.resolve(".pdm-python"), 4096));
+    return environmentOf(ProjectFiles.readPrefix(project.resolve(".pdm-python"), 4096));
   }
 
   @Override

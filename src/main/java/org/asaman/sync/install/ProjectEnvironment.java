@@ -89,7 +89,7 @@ public record ProjectEnvironment(
           folder(),
           "is no virtual environment of CPython, and asaman installs nowhere else",
           tool.isPresent()
-              ? "move it away, or let " + request.installer().program() + " use another"
+              ? "move it away, or let " + request.installer().executableName() + " use another"
               : "move it away, or name another in VIRTUAL_ENV (for uv: UV_PROJECT_ENVIRONMENT)");
     }
   }

@@ -59,7 +59,7 @@ final class UvEnvironmentAdapter implements EnvironmentAdapter {
 
   @Override
   public String locationKey(Path project) {
-    return ProjectFiles.start(project.resolve("pyproject.toml"), 1 << 20);
+    return ProjectFiles.readPrefix(project.resolve("pyproject.toml"), 1 << 20);
   }
 
   private static Optional<Path> parseUvReport(String json) {

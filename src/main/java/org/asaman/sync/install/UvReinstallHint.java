@@ -22,12 +22,12 @@ record UvReinstallHint(UvSettings settings, List<WheelFile> planned, WheelsToIns
   /// Returns the warning, unless it was already shown for these packages. `uv sync` removes the
   /// packages that it does not select, and `uv run` installs any that are missing or outdated.
   Optional<ProgressEvent> showOnce(
-      DependencyFileReader.Parsed input, Map<String, String> markers, InstallManifest manifest) {
+      DependencyFileReader.ParsedFile input, Map<String, String> markers, InstallManifest manifest) {
     if (!settings.runSyncs()) {
       return Optional.empty();
     }
     Set<ProjectName> uvDefaults =
-        InstallFilter.ofUvSync(input, markers).stream()
+        InstallFilter.uvSyncRequirements(input, markers).stream()
             .flatMap(line -> line.project().stream())
             .collect(Collectors.toSet());
     List<String> names =

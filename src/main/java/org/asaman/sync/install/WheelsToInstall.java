@@ -147,9 +147,9 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
             !List.of(entry.release()).equals(installed.get(entry.release().name()))
                 || drift.changed().containsKey(entry.release())
                 || Files.notExists(environment.info(entry.release()).resolve("RECORD"))
-                || !ProjectFiles.start(
-                        environment.info(entry.release()).resolve(DirectUrlJson.FILE), 1 << 16)
-                    .equals(DirectUrlJson.of(entry.line()).orElse("")))
+                || !ProjectFiles.readPrefix(
+                        environment.info(entry.release()).resolve(DirectUrlJson.FILE_NAME), 1 << 16)
+                    .equals(DirectUrlJson.render(entry.line()).orElse("")))
         .map(Entry::wheel)
         .toList();
   }
@@ -159,16 +159,16 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
   void writeDirectUrls(List<WheelFile> installed, Supplier<VirtualEnvironment> environment) {
     for (WheelFile wheel : installed) {
       Entry entry = Objects.requireNonNull(byName.get(wheel.name().name()));
-      Optional<String> json = DirectUrlJson.of(entry.line());
+      Optional<String> json = DirectUrlJson.render(entry.line());
       if (json.isPresent()) {
         Path info = environment.get().info(entry.release());
-        String line = info.getFileName() + "/" + DirectUrlJson.FILE + ",,\n";
+        String line = info.getFileName() + "/" + DirectUrlJson.FILE_NAME + ",,\n";
         ExceptionTranslator.write(
             info,
             "correct that, and run asaman sync again",
             () -> {
               Files.writeString(info.resolve("RECORD"), line, StandardOpenOption.APPEND);
-              Files.writeString(info.resolve(DirectUrlJson.FILE), json.get());
+              Files.writeString(info.resolve(DirectUrlJson.FILE_NAME), json.get());
             });
       }
     }

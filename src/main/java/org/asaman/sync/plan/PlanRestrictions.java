@@ -23,7 +23,7 @@ public final class PlanRestrictions {
         .filter(PlannedWheel::isMissing)
         .flatMap(planned -> planned.wheel().stream())
         .map(WheelFile::file)
-        .forEach(LfsPointer::refuse);
+        .forEach(LfsPointer::rejectPointer);
     if (request.locked()) {
       requireCurrentFiles(plan);
     }

@@ -50,12 +50,12 @@ public record CommandLineOptions(
           pythons().selector().select(resolved, files().lockOf(request.input()).readable()));
     } catch (AsamanException e) {
       DependencySelection stored = request.layout().storedChoice().selection();
-      if (stored.hasNames()) {
+      if (stored.hasNamedGroupsOrExtras()) {
         planner
             .listener()
             .note(
                 "you chose "
-                    + String.join(" ", stored.options())
+                    + String.join(" ", stored.toOptions())
                     + " earlier; to change that, name others, or use --group :none: or --extra :none:");
       }
       throw e;
@@ -132,7 +132,7 @@ public record CommandLineOptions(
     Set<OnlyBinary> inTable =
         settings.tableOf(request.input()).map(SyncTable::onlyBinary).orElse(Set.of());
     Set<ProjectName> known =
-        planner.files().parsed(request.input()).all().stream()
+        planner.files().parsed(request.input()).allEntries().stream()
             .flatMap(line -> line.project().stream())
             .collect(Collectors.toSet());
     Set<OnlyBinary> names = new TreeSet<>(request.build().packages().onlyBinary());

@@ -31,7 +31,7 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
     String verified = project.listed().text();
     if (!request.layout().isSynced()
         && !verified.isBlank()
-        && !verified.contains(DependencyFileReader.GENERATED)) {
+        && !verified.contains(DependencyFileReader.GENERATED_HEADER)) {
       throw AsamanException.badFile(
           request.verifiedFile(), "was not written by asaman", "move or delete it");
     }
@@ -50,25 +50,25 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
   private void checkInput(SyncRequest request) {
     OutdatedLockCheck drift =
         new OutdatedLockCheck(project.input(), project.targets().getFirst().markers(), this::workspace);
-    String manifest = drift.manifest();
+    String manifest = drift.manifestName();
     String problem;
-    if (!drift.unmet().isEmpty()) {
-      problem = "lacks what " + manifest + " requires of " + ProblemFormatter.some(drift.unmet(), 3);
-    } else if (!drift.unneeded().isEmpty()) {
+    if (!drift.unmetDependencies().isEmpty()) {
+      problem = "lacks what " + manifest + " requires of " + ProblemFormatter.some(drift.unmetDependencies(), 3);
+    } else if (!drift.unneededPackages().isEmpty()) {
       problem =
           "has "
-              + ProblemFormatter.some(drift.unneeded(), 3)
+              + ProblemFormatter.some(drift.unneededPackages(), 3)
               + ", which "
               + manifest
               + " no longer requires";
-    } else if (!drift.changed().isEmpty()) {
-      problem = "was made before " + manifest + " changed " + ProblemFormatter.some(drift.changed(), 3);
+    } else if (!drift.changedSettings().isEmpty()) {
+      problem = "was made before " + manifest + " changed " + ProblemFormatter.some(drift.changedSettings(), 3);
     } else {
-      if (request.locked() && drift.finds() != OutdatedLockCheck.Finds.ALL) {
+      if (request.locked() && drift.detectableChanges() != OutdatedLockCheck.DetectableChanges.ALL) {
         listener.note(
             "asaman cannot tell whether "
                 + request.input()
-                + (drift.finds() == OutdatedLockCheck.Finds.NOTHING
+                + (drift.detectableChanges() == OutdatedLockCheck.DetectableChanges.NOTHING
                     ? " is up to date"
                     : " has packages that " + manifest + " no longer requires")
                 + "; check that with the tool that wrote it");
@@ -80,9 +80,9 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
         tool == PackageManager.PIP
             ? "write it again with the tool that made it"
             : "run "
-                + tool.program()
+                + tool.executableName()
                 + " lock"
-                + InlineScript.ofLock(request.input())
+                + InlineScript.readForLock(request.input())
                     .map(script -> " --script " + script.file())
                     .orElse("");
     if (request.locked() || uv.requiresCurrentLock()) {
@@ -112,7 +112,7 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
           "lacks a group or an extra that you named",
           List.of(),
           "run asaman sync --no-install "
-              + String.join(" ", stored.plus(named).options())
+              + String.join(" ", stored.union(named).toOptions())
               + ", and commit what it changes");
     }
     if (request.locked()
@@ -139,13 +139,13 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
             .flatMap(lock -> lock.all().stream())
             .flatMap(lock -> lock.releases().stream())
             .distinct()
-            .filter(omissions::has)
+            .filter(omissions::isOmittedByGroupOrExtra)
             .map(Release::subject)
             .toList();
     if (!request.layout().hasTable()
         && !recorded.synced()
         && sameSelection
-        && recorded.selection().options().isEmpty()
+        && recorded.selection().toOptions().isEmpty()
         && !dropped.isEmpty()) {
       throw AsamanException.badFile(
           request.lockFile(),
@@ -154,7 +154,7 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
               + request.input());
     }
     if (!recorded.synced() || !sameSelection) {
-      omissions.groupsAndExtras(request.input()).forEach(listener::note);
+      omissions.groupAndExtraNotes(request.input()).forEach(listener::note);
     }
   }
 }

@@ -9,7 +9,7 @@ import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.SyncTable;
-import org.asaman.formats.applock.InputDiscovery;
+import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.AsamanException;
@@ -26,7 +26,7 @@ public final class ProjectFinder {
 
   /// Returns the lock or requirements file to sync, from this folder or its enclosing project.
   public static ProjectLayout find(Path start) {
-    List<Path> folders = ProjectRoot.upwards(start);
+    List<Path> folders = ProjectRoot.ancestorsInRepository(start);
     // As in uv, the search ends at the first project, unless that is a member of a workspace.
     Path nearest =
         folders.stream().filter(ProjectRoot::hasSettings).findFirst().orElse(folders.getLast());
@@ -36,7 +36,7 @@ public final class ProjectFinder {
           && folders.indexOf(folder) < folders.indexOf(nearest)
           && !FileOwnership.settingsIn(nearest).sync().isEmpty()
           && BuildLockFile.lockedIn(folder).isEmpty()
-          && InputDiscovery.of(folder).stream().noneMatch(DependencyFileReader::isLock)) {
+          && DependencyFileFinder.find(folder).stream().noneMatch(DependencyFileReader::isLock)) {
         continue;
       }
       if (folders.indexOf(folder) > folders.indexOf(nearest)
@@ -69,12 +69,12 @@ public final class ProjectFinder {
 
   /// A lock such as `Pipfile.lock` wins over a `requirements.txt` that has no hashes.
   private static List<Path> usualFiles(Path folder) {
-    List<Path> files = InputDiscovery.of(folder);
+    List<Path> files = DependencyFileFinder.find(folder);
     boolean unpinned =
         files.stream()
             .noneMatch(file ->
-                DependencyFileReader.isLock(file) || ProjectFiles.start(file, 1 << 20).contains("--hash"));
-    return unpinned ? InputDiscovery.otherLock(folder).map(List::of).orElse(files) : files;
+                DependencyFileReader.isLock(file) || ProjectFiles.readPrefix(file, 1 << 20).contains("--hash"));
+    return unpinned ? DependencyFileFinder.findFallbackLock(folder).map(List::of).orElse(files) : files;
   }
 
   /// Returns the folder's lock and requirements files that `asaman sync` manages.

@@ -60,7 +60,7 @@ public record ProjectGit(Path root, Map<String, String> environment) {
                     "--format=%H",
                     "-G" + pattern,
                     "--",
-                    RealPath.ofEntry(file).toString()))
+                    RealPath.resolveParent(file).toString()))
         .filter(commit -> !commit.isBlank())
         .isPresent();
   }

@@ -53,7 +53,7 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
         root.tableOf(input).isPresent() ? ChoiceSource.TABLE : sourceWithoutTable(input);
     boolean besideInput =
         (source == ChoiceSource.LOCK && root.sync().isEmpty())
-            || InlineScript.ofLock(input).isPresent();
+            || InlineScript.readForLock(input).isPresent();
     Config settings = besideInput ? FileOwnership.settings(input) : root.orNewFile();
     return new ProjectLayout(input, settings.forInput(input), root, source);
   }
@@ -71,7 +71,7 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
       case LOCK ->
           FileSnapshot.exists(BuildLockFile.of(input))
                   && !VerifiedNotes.inputs(
-                          ProjectFiles.start(OutputFormat.REQUIREMENTS.beside(input), MOST_BYTES))
+                          ProjectFiles.readPrefix(OutputFormat.REQUIREMENTS.beside(input), MOST_BYTES))
                       .isEmpty()
               ? ChoiceSource.LOCK
               : ChoiceSource.NONE;
@@ -122,15 +122,15 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
 
   /// The folder that holds the project's `.venv`.
   public Path root() {
-    Path beside = ProjectFiles.folderOf(input);
+    Path beside = ProjectFiles.projectFolderOf(input);
     return source == ChoiceSource.LOCK || FileSnapshot.isDirectory(beside.resolve(".venv"))
         ? beside
-        : ProjectRoot.of(input);
+        : ProjectRoot.find(input);
   }
 
   /// The default folder of the wheels. Older asaman versions kept them in the current folder.
   public Path output() {
-    Path atRoot = (source == ChoiceSource.LOCK ? root() : ProjectRoot.of(input)).resolve("wheels");
+    Path atRoot = (source == ChoiceSource.LOCK ? root() : ProjectRoot.find(input)).resolve("wheels");
     Path here = Path.of("wheels");
     boolean olderLayout =
         source == ChoiceSource.LOCK
@@ -162,7 +162,7 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
             .lockOf(input)
             .readable()
             .filter(lock -> lock.all().stream().anyMatch(target -> !target.published().isEmpty()))
-            .map(lock -> recorded.withPublishedOf(lock.all(), files.parsed(input).all()))
+            .map(lock -> recorded.withPublishedOf(lock.all(), files.parsed(input).allEntries()))
             .orElse(recorded);
   }
 
@@ -189,6 +189,6 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
   }
 
   private static boolean isSame(Path file, Path other) {
-    return RealPath.ofEntry(file).equals(RealPath.ofEntry(other));
+    return RealPath.resolveParent(file).equals(RealPath.resolveParent(other));
   }
 }

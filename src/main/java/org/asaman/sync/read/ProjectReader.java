@@ -73,7 +73,7 @@ public final class ProjectReader {
       wheels.replaceAll((_, candidates) ->
           candidates.stream()
               // A pointer of Git LFS stays, so that an error can name it as the cause.
-              .filter(wheel -> listed.has(wheel) || LfsPointer.is(wheel.file()))
+              .filter(wheel -> listed.has(wheel) || LfsPointer.isPointer(wheel.file()))
               // In an older project, only its record shows that a wheel is outdated.
               .map(wheel ->
                   request.layout().hasTable()

@@ -96,7 +96,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
     LockOptions kind = request.kind();
     Optional<LockOptions> stated = stored.map(entry -> LockOptions.of(entry, settings));
     DependencySelection now = request.build().packages().selection();
-    DependencySelection before = stored.map(SyncTable::selection).orElse(DependencySelection.TO_BUILD);
+    DependencySelection before = stored.map(SyncTable::selection).orElse(DependencySelection.BUILD_DEFAULTS);
     set(
         "python",
         kind.pythons(),
@@ -133,7 +133,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
           config
               .option("--output")
               .map(Path::of)
-              .orElse(ProjectRoot.of(request.input()).resolve("wheels"));
+              .orElse(ProjectRoot.find(request.input()).resolve("wheels"));
       set("output", relative(file, request.output()), relative(file, usual));
       set("no-hash", request.build().noHash(), config.option("--no-hash").isPresent());
     }
@@ -161,7 +161,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
   }
 
   private static String relative(Path file, Path path) {
-    return PortablePath.between(RealPath.ofEntry(file).resolveSibling(""), RealPath.ofEntry(path));
+    return PortablePath.between(RealPath.resolveParent(file).resolveSibling(""), RealPath.resolveParent(path));
   }
 
   /// Warns if the settings lack `[tool.asaman.sync]`, because an older version synced the project.

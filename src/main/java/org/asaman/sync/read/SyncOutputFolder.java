@@ -71,7 +71,7 @@ public record SyncOutputFolder(
   /// Returns the wheel folders that the settings of the enclosing project name. They need not
   /// exist.
   public static List<Path> ofCurrentProject() {
-    return ProjectRoot.upwards(Path.of("")).stream()
+    return ProjectRoot.ancestorsInRepository(Path.of("")).stream()
         .filter(root -> Files.isReadable(root) && ProjectRoot.hasSettings(root))
         .findFirst()
         .map(SyncOutputFolder::outputs)
@@ -85,7 +85,7 @@ public record SyncOutputFolder(
     boolean mayBeShared =
         isLikelyOutput
             || (Files.isDirectory(folder)
-                && Files.exists(ProjectRoot.upwards(parent).getLast().resolve(".git")));
+                && Files.exists(ProjectRoot.ancestorsInRepository(parent).getLast().resolve(".git")));
     return currentRoot
         .flatMap(root -> withTables(folder, root))
         .or(() ->
@@ -175,7 +175,7 @@ public record SyncOutputFolder(
 
   /// Returns `start` and its readable ancestors, except for the wheel folder and its subfolders.
   private static List<Path> ancestors(Path start, Path wheels) {
-    return ProjectRoot.upwards(start).stream()
+    return ProjectRoot.ancestorsInRepository(start).stream()
         .filter(root ->
             !root.toAbsolutePath().normalize().startsWith(wheels.toAbsolutePath().normalize())
                 && Files.isReadable(root))
@@ -243,13 +243,13 @@ public record SyncOutputFolder(
                 tables(root).stream().map(SyncTable::input).filter(Files::isRegularFile),
                 projects.stream().map(ProjectLayout::input))
             .flatMap(input -> Stream.of(OutputFormat.values()).map(format -> format.beside(input)))
-            .map(RealPath::ofEntry)
+            .map(RealPath::resolveParent)
             .collect(Collectors.toSet());
     return Stream.concat(
             Stream.of(root), tables(root).stream().map(table -> table.input().resolveSibling("")))
         .flatMap(parent -> verifiedFiles(parent).stream())
         .distinct()
-        .filter(file -> !known.contains(RealPath.ofEntry(file)))
+        .filter(file -> !known.contains(RealPath.resolveParent(file)))
         .toList();
   }
 
@@ -265,7 +265,7 @@ public record SyncOutputFolder(
     try {
       Set<Hash> listed = VerifiedFileIndex.read(verified, folder).allHashes();
       return !listed.isEmpty()
-          && ProjectFiles.matching(folder, "*.whl").stream()
+          && ProjectFiles.glob(folder, "*.whl").stream()
               .map(wheel -> Hash.sha256(WheelWithBuildRecord.digest(wheel).hash()))
               .collect(Collectors.toSet())
               .containsAll(listed);
@@ -283,7 +283,7 @@ public record SyncOutputFolder(
   private static List<Path> verifiedFiles(Path root) {
     return Stream.of(root, root.resolve("requirements"))
         .flatMap(parent ->
-            ProjectFiles.matching(parent, "{verified-*.txt,pylock.verified*.toml}").stream())
+            ProjectFiles.glob(parent, "{verified-*.txt,pylock.verified*.toml}").stream())
         .toList();
   }
 

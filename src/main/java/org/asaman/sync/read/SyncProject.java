@@ -34,13 +34,13 @@ public record SyncProject(
     Map<Release, List<WheelFile>> wheels) {
 
   /// The application's lock or requirements file, with all its groups and extras.
-  public DependencyFileReader.Parsed input() {
+  public DependencyFileReader.ParsedFile input() {
     return files.parsed(request.input());
   }
 
   /// The requirements of all groups and extras that asaman could build wheels for.
   public List<RequirementLine> buildableLines() {
-    return input().buildable();
+    return input().entriesForBuild();
   }
 
   /// The groups, extras and `only-binary` packages that asaman's lock was made with.

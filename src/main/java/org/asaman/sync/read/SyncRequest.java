@@ -106,7 +106,7 @@ public record SyncRequest(
             upgrade,
             kind,
             mode,
-            install.map(part -> part.with(packages.selection())),
+            install.map(part -> part.withSelection(packages.selection())),
             sources);
   }
 
@@ -122,7 +122,7 @@ public record SyncRequest(
         && !locked()
         && layout.isNewProject()
         && !layout.rootSettings().hasAutoBuildTag()
-        && InlineScript.ofLock(input()).isEmpty();
+        && InlineScript.readForLock(input()).isEmpty();
   }
 
   /// Whether the settings have a `[tool.asaman.sync]` table, or will get one in this sync.

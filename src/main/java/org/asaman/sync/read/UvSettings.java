@@ -51,7 +51,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
   ///
   /// @param named the groups on the command line, which count even if they are default groups
   public InstallFilter narrow(InstallFilter part, DependencySelection named) {
-    Set<String> noGroups = new HashSet<>(part.noGroups());
+    Set<String> noGroups = new HashSet<>(part.excludedGroups());
     text("UV_NO_GROUP").stream()
         .flatMap(names -> Stream.of(names.split("\\s+")))
         .map(ProjectName::normalise)
@@ -60,13 +60,13 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
       noGroups.add("dev");
     }
     if (isOn("UV_NO_DEFAULT_GROUPS")) {
-      InstallFilter.defaultGroups(new InputFileCache(variables, DependencySelection.TO_BUILD).parsed(input))
+      InstallFilter.defaultGroups(new InputFileCache(variables, DependencySelection.BUILD_DEFAULTS).parsed(input))
           .stream()
           .filter(group -> !named.hasGroup(group))
           .forEach(noGroups::add);
     }
     return new InstallFilter(
-        part.chosen(), noGroups, part.noProject() || isOn("UV_NO_INSTALL_PROJECT"), part.members());
+        part.selectionOverride(), noGroups, part.noInstallProject() || isOn("UV_NO_INSTALL_PROJECT"), part.members());
   }
 
   /// The value of `UV_PYTHON`.
@@ -88,7 +88,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
   ///
   /// @param createsEnvironment whether this run chooses the Python of a new environment
   public List<String> warnings(
-      DependencyFileReader.Parsed lock, InstallFilter part, DependencySelection built, boolean createsEnvironment) {
+      DependencyFileReader.ParsedFile lock, InstallFilter part, DependencySelection built, boolean createsEnvironment) {
     UnappliedSettings unapplied = new UnappliedSettings();
     BiConsumer<String, String> variable =
         (name, instead) -> unapplied.add("the environment", name, instead);
@@ -131,7 +131,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
         naming.isEmpty()
             ? List.of()
             : InstallFilter.defaultGroups(lock).stream()
-                .filter(group -> !built.hasGroup(group) && !part.noGroups().contains(group))
+                .filter(group -> !built.hasGroup(group) && !part.excludedGroups().contains(group))
                 .toList();
     if (!missing.isEmpty()) {
       String instead =

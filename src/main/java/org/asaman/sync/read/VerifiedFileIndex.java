@@ -49,7 +49,7 @@ public record VerifiedFileIndex(
     try {
       return new VerifiedFileIndex(
           text,
-          MergeConflict.sides(text).stream()
+          MergeConflict.splitSides(text).stream()
               .flatMap(side -> format.listed(file, side).stream())
               .collect(
                   Collectors.groupingBy(

@@ -64,7 +64,7 @@ public record WheelFile(
   /// Hashes the wheels of a folder, and groups them by release, without local version labels.
   public static Map<Release, List<WheelFile>> readAll(Path folder) throws InterruptedException {
     List<Path> files =
-        ProjectFiles.matching(folder, "*.whl").stream()
+        ProjectFiles.glob(folder, "*.whl").stream()
             .filter(file -> WheelName.tryParse(String.valueOf(file.getFileName())).isPresent())
             .toList();
     return ParallelTasks.build(Runtime.getRuntime().availableProcessors(), files, WheelFile::read)

@@ -35,7 +35,7 @@ public record VerifiedFile(
     SortedSet<Line> lines,
     DependencySelection selection,
     Optional<Map<String, WheelNote>> notes) {
-  private static final String BY_SYNC = DependencyFileReader.GENERATED + " sync";
+  private static final String BY_SYNC = DependencyFileReader.GENERATED_HEADER + " sync";
 
   static final Comparator<Line> ORDER =
       Comparator.comparing(Line::release).thenComparing(Line::toText);
@@ -164,7 +164,7 @@ public record VerifiedFile(
   }
 
   private String header() {
-    return (notes.isPresent() ? BY_SYNC : DependencyFileReader.GENERATED + "-generate")
+    return (notes.isPresent() ? BY_SYNC : DependencyFileReader.GENERATED_HEADER + "-generate")
         + ": the hashes are those of wheels that were built from source.\n"
         + VerifiedNotes.of(selection)
         + published().stream().map(VerifiedFile::publishedComment).collect(Collectors.joining());

@@ -71,7 +71,7 @@ public record VerifiedFileGenerator(
       }
     }
     AsamanException.throwIfAny(problems.stream().distinct().toList());
-    return new VerifiedFile(options, lines, DependencySelection.TO_BUILD, Optional.empty());
+    return new VerifiedFile(options, lines, DependencySelection.BUILD_DEFAULTS, Optional.empty());
   }
 
   /// Returns an option line for the verified file. `--no-binary` is dropped, since pip would ignore

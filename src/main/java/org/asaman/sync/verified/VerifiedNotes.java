@@ -53,9 +53,9 @@ public final class VerifiedNotes {
   }
 
   static String of(DependencySelection selection) {
-    return selection.options().isEmpty()
+    return selection.toOptions().isEmpty()
         ? ""
-        : OPTIONS + PrintableText.of(String.join(" ", selection.options())) + "\n";
+        : OPTIONS + PrintableText.of(String.join(" ", selection.toOptions())) + "\n";
   }
 
   /// Renders a package's `# inputs:` line, then its `# wheel:` lines in the same order.
@@ -119,7 +119,7 @@ public final class VerifiedNotes {
 
   /// Returns a test for whether one of these verified files names a wheel as built by asaman.
   public static Predicate<Path> noted(List<Path> files) {
-    String text = files.stream().map(ProjectFiles::text).collect(Collectors.joining("\n"));
+    String text = files.stream().map(ProjectFiles::readText).collect(Collectors.joining("\n"));
     Set<String> names = wheels(text).stream().map(WheelNote::fileName).collect(Collectors.toSet());
     return wheel ->
         names.contains(String.valueOf(wheel.getFileName()))
@@ -129,7 +129,7 @@ public final class VerifiedNotes {
   /// Reads the groups and extras that a verified file was generated with.
   public static DependencySelection selection(Path file) {
     return ExceptionTranslator.parse(
-        () -> DependencySelection.parse(valuesAfter(ProjectFiles.start(file, 1 << 16), OPTIONS)),
+        () -> DependencySelection.parse(valuesAfter(ProjectFiles.readPrefix(file, 1 << 16), OPTIONS)),
         reason -> AsamanException.badFile(file, reason, "run asaman-generate"));
   }
 

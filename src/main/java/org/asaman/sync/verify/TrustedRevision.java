@@ -57,7 +57,7 @@ record TrustedRevision(
     Path input = project.request().input();
     try (ScratchFolder scratch = store.scratchFolder("since")) {
       Baseline.Earlier copy =
-          since.get().atTip(RealPath.ofEntry(input), scratch.path().toAbsolutePath(), listener);
+          since.get().atTip(RealPath.resolveParent(input), scratch.path().toAbsolutePath(), listener);
       refuseIf(
           copy.revision().isEmpty(),
           "--since " + since.get() + " is a file, and says nothing of your wheels",
@@ -87,7 +87,7 @@ record TrustedRevision(
           || !before.judgesLike(now)) {
         return Optional.empty();
       }
-      DependencyFileReader reader = new DependencyFileReader(Map.of(), Map::of, DependencySelection.TO_BUILD);
+      DependencyFileReader reader = new DependencyFileReader(Map.of(), Map::of, DependencySelection.BUILD_DEFAULTS);
       copy.completeIncludes(reader);
       MultiTargetLock lock =
           BuildLockReader.read(
@@ -100,7 +100,7 @@ record TrustedRevision(
                   project,
                   Optional.of(lock),
                   VerifiedFileIndex.read(verified, input),
-                  reader.parse(input, request.root()).buildable()))
+                  reader.parse(input, request.root()).entriesForBuild()))
           : Optional.empty();
     } catch (AsamanException _) {
       return Optional.empty();

@@ -138,7 +138,7 @@ final class WheelRebuilds implements BuildPurpose {
         new WheelWithBuildRecord(
             store.withName(built.digest(), built.fileName()), built.digest(), engine.record(built));
     Optional<WheelFile> file =
-        Optional.ofNullable(inFolder.get(key)).filter(wheel -> !LfsPointer.is(wheel.file()));
+        Optional.ofNullable(inFolder.get(key)).filter(wheel -> !LfsPointer.isPointer(wheel.file()));
     WheelWithBuildRecord tested = file.map(wheel -> withRecord(wheel, rebuilt)).orElse(rebuilt);
     Optional<Verdict> verdict = Optional.empty();
     if (file.isPresent() || isListed(rebuilt)) {

@@ -144,7 +144,7 @@ final class WheelVerifier {
         if (isShared) {
           continue;
         }
-        rebuilds.fileInFolder(planned).map(WheelFile::file).ifPresent(LfsPointer::refuse);
+        rebuilds.fileInFolder(planned).map(WheelFile::file).ifPresent(LfsPointer::rejectPointer);
         if (rebuilds.of(planned).isEmpty() && isUnchanged(planned)) {
           unchanged.accept(
               new Coverage.LeftOut(

@@ -64,9 +64,9 @@ public final class WheelOwnership {
     this.key =
         Digest.ofUtf8(
             "wheels of a lock 2\n"
-                + RealPath.ofEntry(request.lockFile())
+                + RealPath.resolveParent(request.lockFile())
                 + "\n"
-                + RealPath.ofEntry(request.output()));
+                + RealPath.resolveParent(request.output()));
     this.remembered = store.cachedText(key).orElse("").lines().collect(Collectors.toSet());
   }
 
@@ -238,10 +238,10 @@ public final class WheelOwnership {
                 .map(table -> table.input().resolveSibling("")),
             below.filter(Files::isReadable))
         .flatMap(folders -> folders)
-        .flatMap(parent -> ProjectFiles.matching(parent, "verified-*.txt").stream())
+        .flatMap(parent -> ProjectFiles.glob(parent, "verified-*.txt").stream())
         .filter(file ->
             !RealPath.of(file).equals(RealPath.of(request.verifiedFile()))
-                && ProjectFiles.text(file).contains(wheel.digest().hash()))
+                && ProjectFiles.readText(file).contains(wheel.digest().hash()))
         .findFirst();
   }
 }

@@ -41,7 +41,7 @@ public record WriteStep(BuildService engine, SyncLog log) {
       return;
     }
     GeneratedFile lock = GeneratedFiles.lock(project);
-    String actual = ProjectFiles.text(lock.path());
+    String actual = ProjectFiles.readText(lock.path());
     if (project.newLock().isPresent()
         ? !lock.isCurrent(actual)
         : lock.unknownComment(actual).isPresent()) {

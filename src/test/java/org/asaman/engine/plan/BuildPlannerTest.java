@@ -53,7 +53,7 @@ final class BuildPlannerTest {
         new BuildPlanner(
             new BuildContext(
                 "asaman", Needed.uv(), CacheStore.open(folder.resolve("store")), System.getenv()),
-            DependencySelection.TO_BUILD,
+            DependencySelection.BUILD_DEFAULTS,
             _ -> {});
   }
 

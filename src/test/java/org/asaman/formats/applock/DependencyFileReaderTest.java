@@ -27,52 +27,51 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Lock files as uv and Poetry wrote them (their addresses replaced), and what is wrong with
-/// others.
+/// Tests reading malformed locks, and real ones from uv and Poetry whose URLs were replaced.
 final class DependencyFileReaderTest {
   @TempDir Path folder;
 
-  private static Map<String, String> old() {
+  private static Map<String, String> python39Markers() {
     Map<String, String> markers = new HashMap<>(Requirements.LINUX);
     markers.put("python_version", "3.9");
     markers.put("python_full_version", "3.9.1");
     return markers;
   }
 
-  private Path real(String name) throws IOException {
-    try (InputStream in = DependencyFileReaderTest.class.getResourceAsStream(name)) {
-      return Files.write(folder.resolve(name), java.util.Objects.requireNonNull(in).readAllBytes());
+  private Path copyFixture(String fileName) throws IOException {
+    try (InputStream in = DependencyFileReaderTest.class.getResourceAsStream(fileName)) {
+      return Files.write(folder.resolve(fileName), java.util.Objects.requireNonNull(in).readAllBytes());
     }
   }
 
-  private static List<String> applying(Path file, Map<String, String> markers) {
-    return applying(file, markers, DependencySelection.TO_BUILD);
+  private static List<String> selectedNames(Path file, Map<String, String> markers) {
+    return selectedNames(file, markers, DependencySelection.BUILD_DEFAULTS);
   }
 
-  private static List<String> applying(
+  private static List<String> selectedNames(
       Path file, Map<String, String> markers, DependencySelection selection) {
-    return lines(file, markers, selection).stream()
+    return readRequirements(file, markers, selection).stream()
         .map(line -> line.target().name().orElseThrow().value())
         .sorted()
         .toList();
   }
 
-  private static List<RequirementLine> lines(
+  private static List<RequirementLine> readRequirements(
       Path file, Map<String, String> markers, DependencySelection selection) {
     List<Problem> problems = new ArrayList<>();
-    RequirementsFile read =
+    RequirementsFile requirementsFile =
         new DependencyFileReader(Map.of(), () -> markers, selection).read(file, problems);
     AsamanException.throwIfAny(problems);
-    List<RequirementLine> lines = read.applying(markers);
+    List<RequirementLine> lines = requirementsFile.applying(markers);
     assertThat(lines).allSatisfy(line -> assertThat(line.hashes()).hasSize(1));
     return lines;
   }
 
   @Test
-  void uvLockIsWalkedFromItsProjectForThisEnvironment() throws IOException {
-    Path lock = real("uv.lock");
+  void selectsUvDependenciesMatchingMarkers() throws IOException {
+    Path lock = copyFixture("uv.lock");
 
-    assertThat(applying(lock, Requirements.LINUX))
+    assertThat(selectedNames(lock, Requirements.LINUX))
         .containsExactly(
             "anyio",
             "certifi",
@@ -88,41 +87,41 @@ final class DependencyFileReaderTest {
             "markupsafe",
             "sniffio",
             "typing-extensions");
-    assertThat(applying(lock, old()))
+    assertThat(selectedNames(lock, python39Markers()))
         .contains("tomli", "exceptiongroup")
         .doesNotContain("colorama");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"uv.lock", "poetry.lock"})
-  void groupsAndExtrasAreTakenIfTheyAreSelected(String name) throws IOException {
-    Path lock = real(name);
-    List<String> usual = applying(lock, Requirements.LINUX);
-    DependencySelection dev = DependencySelection.toBuild(Set.of("dev"), Set.of());
-    DependencySelection extra = DependencySelection.toBuild(Set.of(), Set.of("extra"));
+  void includesGroupsAndExtrasOnlyWhenSelected(String fileName) throws IOException {
+    Path lock = copyFixture(fileName);
+    List<String> defaultPackages = selectedNames(lock, Requirements.LINUX);
+    DependencySelection withDevGroup = DependencySelection.toBuild(Set.of("dev"), Set.of());
+    DependencySelection withExtra = DependencySelection.toBuild(Set.of(), Set.of("extra"));
 
-    assertThat(usual).doesNotContain("iniconfig", "six");
-    assertThat(applying(lock, Requirements.LINUX, DependencySelection.TO_BUILD.withAllGroups()))
-        .isEqualTo(applying(lock, Requirements.LINUX, dev));
-    assertThat(applying(lock, Requirements.LINUX, DependencySelection.TO_BUILD.withAllExtras()))
-        .isEqualTo(applying(lock, Requirements.LINUX, extra));
-    assertThat(applying(lock, Requirements.LINUX, dev)).containsAll(usual).contains("iniconfig");
-    assertThat(applying(lock, Requirements.LINUX, dev)).hasSize(usual.size() + 1);
-    assertThat(applying(lock, Requirements.LINUX, extra)).containsAll(usual).contains("six");
-    assertThat(applying(lock, Requirements.LINUX, extra)).hasSize(usual.size() + 1);
-    AsamanException unknown =
+    assertThat(defaultPackages).doesNotContain("iniconfig", "six");
+    assertThat(selectedNames(lock, Requirements.LINUX, DependencySelection.BUILD_DEFAULTS.withAllGroups()))
+        .isEqualTo(selectedNames(lock, Requirements.LINUX, withDevGroup));
+    assertThat(selectedNames(lock, Requirements.LINUX, DependencySelection.BUILD_DEFAULTS.withAllExtras()))
+        .isEqualTo(selectedNames(lock, Requirements.LINUX, withExtra));
+    assertThat(selectedNames(lock, Requirements.LINUX, withDevGroup)).containsAll(defaultPackages).contains("iniconfig");
+    assertThat(selectedNames(lock, Requirements.LINUX, withDevGroup)).hasSize(defaultPackages.size() + 1);
+    assertThat(selectedNames(lock, Requirements.LINUX, withExtra)).containsAll(defaultPackages).contains("six");
+    assertThat(selectedNames(lock, Requirements.LINUX, withExtra)).hasSize(defaultPackages.size() + 1);
+    AsamanException error =
         catchThrowableOfType(
             AsamanException.class,
-            () -> applying(lock, Requirements.LINUX, DependencySelection.toBuild(Set.of("docs"), Set.of())));
-    assertThat(ProblemFormatter.oneLine(unknown.problem())).contains("has no group 'docs'; it has dev");
+            () -> selectedNames(lock, Requirements.LINUX, DependencySelection.toBuild(Set.of("docs"), Set.of())));
+    assertThat(ProblemFormatter.oneLine(error.problem())).contains("has no group 'docs'; it has dev");
   }
 
-  /// uv names what was selected in the markers of other packages.
+  /// uv encodes conflicting extras and groups in the markers of transitive dependencies.
   @ParameterizedTest
   @CsvSource({"'', '', 3.10", "old, '', 3.7", "new, '', 3.10", "'', dev, 3.6"})
-  void extrasAndGroupsThatExcludeEachOtherDecideForAllPackages(
+  void appliesConflictMarkersToTransitiveDependencies(
       String extra, String group, String version) throws IOException {
-    String idna =
+    String idnaTemplate =
         """
         [[package]]
         name = "idna"
@@ -157,29 +156,30 @@ final class DependencyFileReaderTest {
             """
                     .formatted("0".repeat(64))
                 + Stream.of("3.6", "3.7", "3.10")
-                    .map(one -> idna.formatted(one, "0".repeat(64)))
+                    .map(idnaVersion -> idnaTemplate.formatted(idnaVersion, "0".repeat(64)))
                     .collect(Collectors.joining()));
     DependencySelection selection =
         DependencySelection.toInstall(
             group.isEmpty() ? Set.of() : Set.of(group), extra.isEmpty() ? Set.of() : Set.of(extra));
-    assertThat(lines(lock, Requirements.LINUX, selection))
+    assertThat(readRequirements(lock, Requirements.LINUX, selection))
         .extracting(line -> line.target().toString())
         .filteredOn(target -> target.startsWith("idna"))
         .containsExactly("idna==" + version);
-    assertThat(lines(lock, Requirements.LINUX, selection.withAllGroups().withAllExtras()))
+    assertThat(readRequirements(lock, Requirements.LINUX, selection.withAllGroups().withAllExtras()))
         .extracting(line -> line.target().toString())
         .containsExactlyInAnyOrder("idna==3.6", "idna==3.7", "idna==3.10", "requests==2");
   }
 
-  /// An installer takes what comes from an index, whatever else the lock says of it.
+  /// Installers download any package with a registry source, even if the lock also marks it as a
+  /// workspace member or as virtual.
   @ParameterizedTest
   @ValueSource(
       strings = {
         "[manifest]\nmembers = ['p', 'q']\n|registry = 'https://index.example/'",
         "|registry = 'https://index.example/', virtual = 'q'"
       })
-  void noPackageOfAnIndexIsTheUsersOwn(String text) throws IOException {
-    String[] parts = text.split("\\|");
+  void neverTreatsRegistryPackageAsWorkspaceMember(String manifestAndSource) throws IOException {
+    String[] parts = manifestAndSource.split("\\|");
     Path lock =
         Files.writeString(
             folder.resolve("uv.lock"),
@@ -197,30 +197,30 @@ final class DependencyFileReaderTest {
             wheels = [{ url = "https://files.example/q-1-py3-none-any.whl", hash = "sha256:%s" }]
             """
                 .formatted(parts[0], parts[1], "0".repeat(64)));
-    assertThat(applying(lock, Requirements.LINUX, DependencySelection.toInstall(Set.of(), Set.of())))
+    assertThat(selectedNames(lock, Requirements.LINUX, DependencySelection.toInstall(Set.of(), Set.of())))
         .containsExactly("q");
   }
 
   @Test
-  void pylockGivesItsDefaultGroupsUnderTheirMarkers() throws IOException {
-    Path lock = real("pylock.toml");
+  void selectsPylockDefaultGroupsMatchingMarkers() throws IOException {
+    Path lock = copyFixture("pylock.toml");
 
-    assertThat(applying(lock, Requirements.LINUX))
+    assertThat(selectedNames(lock, Requirements.LINUX))
         .contains("iniconfig", "h2")
         .doesNotContain("tomli", "six");
-    assertThat(applying(lock, old())).contains("tomli");
+    assertThat(selectedNames(lock, python39Markers())).contains("tomli");
   }
 
   @Test
-  void poetryLockGivesItsMainGroupWithoutWhatIsOptional() throws IOException {
-    Path lock = real("poetry.lock");
+  void selectsPoetryMainGroupWithoutOptionalPackages() throws IOException {
+    Path lock = copyFixture("poetry.lock");
 
-    assertThat(applying(lock, Requirements.LINUX)).containsExactly("click", "jinja2", "markupsafe");
-    assertThat(applying(lock, old())).containsExactly("click", "jinja2", "markupsafe", "tomli");
+    assertThat(selectedNames(lock, Requirements.LINUX)).containsExactly("click", "jinja2", "markupsafe");
+    assertThat(selectedNames(lock, python39Markers())).containsExactly("click", "jinja2", "markupsafe", "tomli");
   }
 
   @Test
-  void onlyGroupsThatAreDefaultAndNoExtrasAreTakenOfAPylock() throws IOException {
+  void omitsUnselectedPylockGroupsAndExtras() throws IOException {
     Path lock =
         Files.writeString(
             folder.resolve("pylock.dev.toml"),
@@ -231,17 +231,17 @@ final class DependencyFileReaderTest {
             dependency-groups = ["a", "b"]
             default-groups = ["a"]
             """
-                + entry("one", "'a' in dependency_groups")
-                + entry("two", "'b' in dependency_groups")
-                + entry("three", "'x' in extras")
-                + entry("four", "sys_platform == 'linux'"));
+                + pylockEntry("one", "'a' in dependency_groups")
+                + pylockEntry("two", "'b' in dependency_groups")
+                + pylockEntry("three", "'x' in extras")
+                + pylockEntry("four", "sys_platform == 'linux'"));
 
-    assertThat(applying(lock, Requirements.LINUX)).containsExactly("four", "one");
-    assertThat(applying(lock, Requirements.LINUX, DependencySelection.toBuild(Set.of("b"), Set.of("x"))))
+    assertThat(selectedNames(lock, Requirements.LINUX)).containsExactly("four", "one");
+    assertThat(selectedNames(lock, Requirements.LINUX, DependencySelection.toBuild(Set.of("b"), Set.of("x"))))
         .containsExactly("four", "one", "three", "two");
   }
 
-  private static String entry(String name, String marker) {
+  private static String pylockEntry(String name, String marker) {
     return """
     [[packages]]
     name = "%s"
@@ -270,45 +270,45 @@ final class DependencyFileReaderTest {
           poetry.lock | x = 1                                                                                | :1:1: has no 'metadata'
           poetry.lock | [metadata]\\nlock-version = "3.0"                                                    | :2:1: poetry.lock of format 3.0 is not known
           """)
-  void whatCannotBeBuiltIsRefusedWithItsPlace(String name, String text, String says)
+  void rejectsInvalidLockWithLineAndColumn(String fileName, String text, String expectedError)
       throws IOException {
     Path file =
         Files.writeString(
-            folder.resolve(name), text.replace("\\n", "\n").formatted("ab".repeat(32)) + "\n");
+            folder.resolve(fileName), text.replace("\\n", "\n").formatted("ab".repeat(32)) + "\n");
 
     AsamanException e =
-        catchThrowableOfType(AsamanException.class, () -> applying(file, Requirements.LINUX));
+        catchThrowableOfType(AsamanException.class, () -> selectedNames(file, Requirements.LINUX));
 
-    assertThat(ProblemFormatter.lines(e.problem())).singleElement().asString().startsWith(file + says);
+    assertThat(ProblemFormatter.lines(e.problem())).singleElement().asString().startsWith(file + expectedError);
   }
 
   @ParameterizedTest
   @CsvSource({"uv.lock", "pylock.toml", "poetry.lock"})
-  void aFileThatIsCutShortIsNeverABug(String name) throws IOException {
-    String whole = Files.readString(real(name));
-    for (int end = 0; end < whole.length(); end += 211) {
-      Path cut = Files.writeString(folder.resolve(name), whole.substring(0, end));
+  void doesNotCrashOnTruncatedLock(String fileName) throws IOException {
+    String content = Files.readString(copyFixture(fileName));
+    for (int end = 0; end < content.length(); end += 211) {
+      Path truncatedLock = Files.writeString(folder.resolve(fileName), content.substring(0, end));
       try {
         List<Problem> problems = new ArrayList<>();
         var _ =
-            new DependencyFileReader(Map.of(), () -> Requirements.LINUX, DependencySelection.TO_BUILD)
-                .readWithOmissions(cut, problems);
+            new DependencyFileReader(Map.of(), () -> Requirements.LINUX, DependencySelection.BUILD_DEFAULTS)
+                .readWithOmissions(truncatedLock, problems);
         AsamanException.throwIfAny(problems);
       } catch (AsamanException e) {
-        assertThat(e.getMessage()).startsWith(cut + ":");
+        assertThat(e.getMessage()).startsWith(truncatedLock + ":");
       }
     }
   }
 
   @Test
-  void anyOtherNameIsARequirementsFile() throws IOException {
+  void treatsUnknownFileNameAsRequirementsFile() throws IOException {
     Path file =
         Files.writeString(
             folder.resolve("my-uv.lock"),
             "six==1.0 --hash=sha256:" + "ab".repeat(32),
             StandardCharsets.UTF_8);
 
-    assertThat(applying(file, Requirements.LINUX)).containsExactly("six");
+    assertThat(selectedNames(file, Requirements.LINUX)).containsExactly("six");
     assertThat(DependencyFileReader.requiresPython(file)).isEmpty();
   }
 }

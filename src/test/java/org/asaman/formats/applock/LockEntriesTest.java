@@ -26,10 +26,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Entries that are no plain release. `./check lockfiles` compares selections with the real tools.
+/// Tests local, git, invalid and platform-specific entries in every lock format. `./check
+/// lockfiles` separately compares the selected packages with the real package managers.
 final class LockEntriesTest {
-  private static final DependencySelection INSTALLED = DependencySelection.toInstall(Set.of(), Set.of());
-  private static final Map<String, String> LOCKS =
+  private static final DependencySelection INSTALL_SELECTION = DependencySelection.toInstall(Set.of(), Set.of());
+  private static final Map<String, String> LOCKS_BY_FILE_NAME =
       Map.of(
           "uv.lock",
               """
@@ -89,12 +90,12 @@ final class LockEntriesTest {
   @TempDir Path folder;
   private final List<Problem> problems = new ArrayList<>();
 
-  static Set<String> formats() {
-    return new TreeSet<>(LOCKS.keySet());
+  static Set<String> lockFileNames() {
+    return new TreeSet<>(LOCKS_BY_FILE_NAME.keySet());
   }
 
-  private Path write(String name, String text) throws IOException {
-    return Files.writeString(folder.resolve(name), text.replace("HASH", "ab".repeat(32)));
+  private Path write(String fileName, String text) throws IOException {
+    return Files.writeString(folder.resolve(fileName), text.replace("HASH", "ab".repeat(32)));
   }
 
   private List<RequirementLine> read(Path lock, DependencySelection selection) {
@@ -105,27 +106,27 @@ final class LockEntriesTest {
   }
 
   @ParameterizedTest
-  @MethodSource("formats")
-  void eachEntryGetsItsOwnLineAndTheProjectNone(String name) throws IOException {
-    Path lock = write(name, LOCKS.get(name));
-    List<RequirementLine> lines = read(lock, INSTALLED);
+  @MethodSource("lockFileNames")
+  void returnsOneRequirementPerEntryExceptRootProject(String fileName) throws IOException {
+    Path lock = write(fileName, LOCKS_BY_FILE_NAME.get(fileName));
+    List<RequirementLine> lines = read(lock, INSTALL_SELECTION);
     assertThat(problems).isEmpty();
-    assertThat(lines).map(OmittedPackages::subject).containsExactly("good 1", "odd", "repo 2");
+    assertThat(lines).map(OmittedPackages::displayName).containsExactly("good 1", "odd", "repo 2");
     assertThat(lines).map(line -> line.origin().line()).containsExactly(4, 5, 6);
     assertThat(lines.get(1).target()).isInstanceOf(RequirementTarget.Odd.class);
     assertThat(lines.get(2).target()).isInstanceOf(RequirementTarget.Elsewhere.class);
-    assertThat(ParsedLock.packages(DependencyFileReader.allEntries(lock)))
-        .map(OmittedPackages::subject)
+    assertThat(LockSelector.distinctDependencies(DependencyFileReader.readAllEntries(lock)))
+        .map(OmittedPackages::displayName)
         .containsExactly("good 1", "odd", "repo 2", "win 3");
   }
 
   @ParameterizedTest
-  @MethodSource("formats")
-  void aBuildRefusesOnlyWhatThisSystemNeeds(String name) throws IOException {
-    assertThat(read(write(name, LOCKS.get(name)), DependencySelection.TO_BUILD))
-        .map(OmittedPackages::subject)
-        // In Poetry's lock, repo is a folder.
-        .isEqualTo(name.equals("poetry.lock") ? List.of("good 1") : List.of("good 1", "repo 2"));
+  @MethodSource("lockFileNames")
+  void reportsInvalidEntryAndSkipsOtherPlatformsForBuild(String fileName) throws IOException {
+    assertThat(read(write(fileName, LOCKS_BY_FILE_NAME.get(fileName)), DependencySelection.BUILD_DEFAULTS))
+        .map(OmittedPackages::displayName)
+        // In the Poetry lock, the package `repo` is a local folder, which builds skip.
+        .isEqualTo(fileName.equals("poetry.lock") ? List.of("good 1") : List.of("good 1", "repo 2"));
     assertThat(problems).singleElement().isInstanceOf(Problem.BadPlace.class);
   }
 
@@ -136,27 +137,27 @@ final class LockEntriesTest {
     "poetry.lock,",
     "Pipfile.lock,"
   })
-  void linesKeepTheIndexAndUploadTime(String name, Instant time) throws IOException {
-    for (DependencySelection selection : List.of(INSTALLED, DependencySelection.TO_BUILD)) {
-      RequirementLine line = read(write(name, LOCKS.get(name)), selection).getFirst();
+  void preservesIndexAndUploadTime(String fileName, Instant uploadTime) throws IOException {
+    for (DependencySelection selection : List.of(INSTALL_SELECTION, DependencySelection.BUILD_DEFAULTS)) {
+      RequirementLine line = read(write(fileName, LOCKS_BY_FILE_NAME.get(fileName)), selection).getFirst();
       assertThat(line.index().orElseThrow()).hasToString("https://i.example");
       assertThat(line.files().stream().findFirst().flatMap(LockedFile::uploaded))
-          .isEqualTo(Optional.ofNullable(time));
+          .isEqualTo(Optional.ofNullable(uploadTime));
     }
   }
 
   @Test
-  void aPipfileLockNamesItsPythonAndMustBeWhole() throws IOException {
-    String whole = LOCKS.get("Pipfile.lock").strip();
-    assertThat(DependencyFileReader.preferredPython(write("Pipfile.lock", whole))).contains("3.9");
-    for (int end = 0; end < whole.length(); end += 7) {
-      Path cut = write("Pipfile.lock", whole.substring(0, end));
-      assertThatThrownBy(() -> read(cut, INSTALLED)).isInstanceOf(AsamanException.class);
+  void readsPipfileLockPythonAndRejectsTruncation() throws IOException {
+    String content = LOCKS_BY_FILE_NAME.get("Pipfile.lock").strip();
+    assertThat(DependencyFileReader.preferredPython(write("Pipfile.lock", content))).contains("3.9");
+    for (int end = 0; end < content.length(); end += 7) {
+      Path truncatedLock = write("Pipfile.lock", content.substring(0, end));
+      assertThatThrownBy(() -> read(truncatedLock, INSTALL_SELECTION)).isInstanceOf(AsamanException.class);
     }
   }
 
   @Test
-  void managerFormatOneGivesEachVersionItsOwnFiles() throws IOException {
+  void splitsPoetry1FileListByVersion() throws IOException {
     Path lock =
         write(
             "poetry.lock",
@@ -166,11 +167,11 @@ final class LockEntriesTest {
             lock-version = '1.1'
             files.a = [{file='A-1.tar.gz', hash='sha256:HASH'}, {file='A-2.tar.gz', hash='sha256:HASH'}]
             """);
-    assertThat(read(lock, INSTALLED)).map(OmittedPackages::subject).containsExactly("a 1", "a 2");
+    assertThat(read(lock, INSTALL_SELECTION)).map(OmittedPackages::displayName).containsExactly("a 1", "a 2");
     write(
         "pyproject.toml",
         "[tool.poetry.dependencies]\na = [{version='^1', platform='!=win32'}, {version='^2', platform='win32'}]");
-    assertThat(read(lock, INSTALLED))
+    assertThat(read(lock, INSTALL_SELECTION))
         .flatMap(RequirementLine::files)
         .map(LockedFile::name)
         .containsExactly("A-1.tar.gz");
@@ -187,8 +188,8 @@ final class LockEntriesTest {
     ">= 1 < 2 || 3,3,2",
     "~=1.2,1.9,2"
   })
-  void readsPoetryConstraints(String text, String inside, String outside) {
-    assertThat(PoetryConstraint.parse(text).allows(Version.parse(inside))).isTrue();
-    assertThat(PoetryConstraint.parse(text).allows(Version.parse(outside))).isFalse();
+  void parsesPoetryConstraints(String constraint, String allowedVersion, String rejectedVersion) {
+    assertThat(PoetryConstraint.parse(constraint).allows(Version.parse(allowedVersion))).isTrue();
+    assertThat(PoetryConstraint.parse(constraint).allows(Version.parse(rejectedVersion))).isFalse();
   }
 }

@@ -17,9 +17,12 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementTarget;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Prints what asaman selects from locks, for `./check lockfiles` and `bench/locks.py`. Each line
-/// of input is a query in JSON.
+/// Prints the packages that asaman selects from locks, for `./check lockfiles` and
+/// `bench/locks.py`. Reads one JSON query per line from standard input.
 public final class LockSelection {
+  /// A request to select packages from a lock. The component names are JSON keys.
+  ///
+  /// @param all true to select all groups and extras
   public record Query(
       String lock,
       Map<String, String> markers,
@@ -34,24 +37,24 @@ public final class LockSelection {
     new BufferedReader(new InputStreamReader(System.in, UTF_8))
         .lines()
         .forEach(line ->
-            System.out.println(json.writeValueAsString(answer(json.readValue(line, Query.class)))));
+            System.out.println(json.writeValueAsString(runQuery(json.readValue(line, Query.class)))));
   }
 
-  private static Map<String, Object> answer(Query query) {
-    var thread = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    long time = thread.getCurrentThreadCpuTime();
-    long bytes = thread.getCurrentThreadAllocatedBytes();
-    List<String> packages = select(query);
+  private static Map<String, Object> runQuery(Query query) {
+    var threadBean = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long startCpuNanos = threadBean.getCurrentThreadCpuTime();
+    long startAllocatedBytes = threadBean.getCurrentThreadAllocatedBytes();
+    List<String> packages = selectPackages(query);
     return Map.of(
         "packages",
         packages,
         "seconds",
-        (thread.getCurrentThreadCpuTime() - time) / 1e9,
+        (threadBean.getCurrentThreadCpuTime() - startCpuNanos) / 1e9,
         "bytes",
-        thread.getCurrentThreadAllocatedBytes() - bytes);
+        threadBean.getCurrentThreadAllocatedBytes() - startAllocatedBytes);
   }
 
-  private static List<String> select(Query query) {
+  private static List<String> selectPackages(Query query) {
     DependencySelection selection =
         DependencySelection.toInstall(query.groups(), query.extras()).withAll(query.all(), query.all());
     try {
@@ -63,9 +66,9 @@ public final class LockSelection {
               .filter(line -> !(line.target() instanceof RequirementTarget.OwnProject))
               .map(line ->
                   switch (line.target()) {
-                    case RequirementTarget.Named(Requirement named) ->
-                        named.name().value() + named.specifier();
-                    case RequirementTarget.Odd odd -> ProblemFormatter.oneLine(odd.problem());
+                    case RequirementTarget.Named(Requirement requirement) ->
+                        requirement.name().value() + requirement.specifier();
+                    case RequirementTarget.Odd invalidEntry -> ProblemFormatter.oneLine(invalidEntry.problem());
                     default -> line.target().toString().replace(" ", "==");
                   })
               .toList();

@@ -12,11 +12,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class PackageManagerTest {
   @ParameterizedTest
   @CsvSource({"pdm, PDM", "pipenv, PIPENV", "uv, PIP", "pip, PIP"})
-  void aPylockFileBelongsToTheToolThatWroteIt(
-      String author, PackageManager owner, @TempDir Path folder) throws IOException {
+  void detectsPylockManagerFromCreatedBy(
+      String createdBy, PackageManager expectedManager, @TempDir Path folder) throws IOException {
     Path lock =
-        Files.writeString(folder.resolve("pylock.toml"), "created-by = \"" + author + "\"\n");
+        Files.writeString(folder.resolve("pylock.toml"), "created-by = \"" + createdBy + "\"\n");
 
-    assertThat(PackageManager.ownerOf(lock)).isEqualTo(owner);
+    assertThat(PackageManager.ownerOf(lock)).isEqualTo(expectedManager);
   }
 }

@@ -20,16 +20,16 @@ class PipedLockTest {
         "{\"_meta\": {\"pipfile-spec\": 6}, \"default\": {\"six\": {\"version\": \"==1\"}}}",
         "lock-version = '1.0'\n[[packages]]\nname = 'six'\nversion = '1'"
       })
-  void aLockIsKnownByItsContent(String text) {
-    assertThat(ParsedLock.packages(DependencyFileReader.allEntries(pipe(text))))
+  void detectsLockFormatFromContent(String text) {
+    assertThat(LockSelector.distinctDependencies(DependencyFileReader.readAllEntries(pipe(text))))
         .extracting(line -> line.target().name().orElseThrow().value())
         .containsExactly("six");
     assertThat(DependencyFileReader.isLock(pipe(text))).isTrue();
-    assertThat(DependencyFileReader.withUsualName(pipe(text)).toString()).contains("lock");
+    assertThat(DependencyFileReader.withStandardLockName(pipe(text)).toString()).contains("lock");
   }
 
   @Test
-  void requirementsWithSimilarNamesAreNoLock() {
+  void doesNotMistakeRequirementNamesForLockKeys() {
     assertThat(DependencyFileReader.isLock(pipe("version==1\ncontent-hash==2\nlock-version==1\n")))
         .isFalse();
   }

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class InlineScriptTest {
   @TempDir Path folder;
 
-  private Path script(String name, String toml) throws IOException {
+  private Path writeScript(String name, String toml) throws IOException {
     return Files.writeString(
         folder.resolve(name),
         "#!/usr/bin/env python\n# /// script\n" + toml + "# ///\nimport idna\n");
@@ -27,29 +27,29 @@ class InlineScriptTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"tool.py", "tool"})
-  void standsForItsLockAndHasItsOwnSettings(String name) throws IOException {
-    Path script = script(name, "# dependencies = []\n#\n# [tool.asaman.verify]\n# strict = true\n");
-    assertThatThrownBy(() -> ProjectFiles.toRead(script))
+  void resolvesScriptToLockAndUsesInlineSettings(String name) throws IOException {
+    Path script = writeScript(name, "# dependencies = []\n#\n# [tool.asaman.verify]\n# strict = true\n");
+    assertThatThrownBy(() -> ProjectFiles.resolveDependencyFile(script))
         .hasMessageContaining(name + ".lock is missing");
     Path lock = Files.createFile(folder.resolve(name + ".lock"));
     Files.writeString(folder.resolve("asaman.toml"), "[verify]\nall-groups = true\n");
-    assertThat(ProjectFiles.toRead(script)).isEqualTo(lock);
+    assertThat(ProjectFiles.resolveDependencyFile(script)).isEqualTo(lock);
     assertThat(DependencyFileReader.isLock(lock)).isTrue();
     assertThat(ConfigReader.beside(lock, _ -> {}).verify())
         .isEqualTo(VerifyConfig.NONE.with(VerifyFlag.STRICT, true));
   }
 
   @Test
-  void namesTheLineOfAMistake() throws IOException {
-    Path script = script("tool.py", "# a = 1\n# b = \n");
-    assertThatThrownBy(() -> InlineScript.of(script)).hasMessageContaining("tool.py:4");
+  void reportsScriptLineOfTomlError() throws IOException {
+    Path script = writeScript("tool.py", "# a = 1\n# b = \n");
+    assertThatThrownBy(() -> InlineScript.read(script)).hasMessageContaining("tool.py:4");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"environment.yml", "conda-lock.yml", "pixi.lock", "pixi.toml"})
-  void saysWhatToDoWithAFileOfConda(String name) throws IOException {
+  void rejectsCondaAndPixiFiles(String name) throws IOException {
     Path file = Files.createFile(folder.resolve(name));
-    assertThatThrownBy(() -> ProjectFiles.toRead(file)).hasMessageContaining("conda or pixi");
+    assertThatThrownBy(() -> ProjectFiles.resolveDependencyFile(file)).hasMessageContaining("conda or pixi");
   }
 
   @ParameterizedTest
@@ -66,16 +66,16 @@ class InlineScriptTest {
         "# /// script\n# ///\n\n# /// script\n%s# ///\n",
         "# /// scrip\n%s# ///\n"
       })
-  void neverLosesSettings(String form) throws IOException {
+  void rejectsSettingsOutsideValidMetadataBlock(String template) throws IOException {
     Path script =
         Files.writeString(
-            folder.resolve("tool.py"), form.formatted("# [tool.asaman.verify]\n# strict = true\n"));
-    assertThatThrownBy(() -> InlineScript.of(script)).hasMessageContaining("block of metadata");
+            folder.resolve("tool.py"), template.formatted("# [tool.asaman.verify]\n# strict = true\n"));
+    assertThatThrownBy(() -> InlineScript.read(script)).hasMessageContaining("block of metadata");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"tool.py", "pyproject.toml", "asaman.toml"})
-  void refusesSettingsInUtf16(String name) throws IOException {
+  void rejectsUtf16Settings(String name) throws IOException {
     Files.writeString(
         folder.resolve(name), "# /// script\n# [tool.asaman]\n# ///\n", StandardCharsets.UTF_16);
     assertThatThrownBy(() -> ConfigReader.beside(folder.resolve("tool.py.lock"), _ -> {}))
@@ -84,7 +84,7 @@ class InlineScriptTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"tool.py", "pyproject.toml", "asaman.toml"})
-  void refusesALinkToMissingSettings(String name) throws IOException {
+  void rejectsDanglingSettingsSymlink(String name) throws IOException {
     Files.createSymbolicLink(folder.resolve(name), Path.of("gone"));
     assertThatThrownBy(() -> ConfigReader.beside(folder.resolve("tool.py.lock"), _ -> {}))
         .hasMessageContaining(name);

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class LocalProjectsTest {
-  private static final String HEAD = "a".repeat(40);
+  private static final String HEAD_COMMIT = "a".repeat(40);
   @TempDir Path folder;
 
   @ParameterizedTest
@@ -37,7 +37,7 @@ final class LocalProjectsTest {
           https://me:secret@h.invalid | Odd unnamed entry
           six==1.0 -e . | Odd six
           """)
-  void tellsOwnProjectsFromDependencies(String line, String expected) throws IOException {
+  void distinguishesOwnProjectsFromDependencies(String requirement, String expected) throws IOException {
     write(
         "pyproject.toml",
         "[project]\nname = 'app'\n[tool.uv.workspace]\nmembers = ['packages/*']\n");
@@ -45,11 +45,11 @@ final class LocalProjectsTest {
     write("vendor/x/pyproject.toml", "[tool.poetry]\nname = 'lib'\nversion = '2'\n");
     write("src/clone/.git/HEAD", "");
     write(".git/HEAD", "ref: refs/heads/main\n");
-    write(".git/packed-refs", HEAD + " refs/heads/main\n");
+    write(".git/packed-refs", HEAD_COMMIT + " refs/heads/main\n");
     Path file = folder.resolve("r.txt");
     RequirementTarget target =
         RequirementsReader.forInstalled(folder, new LocalProjects(folder, file)::identify)
-            .lines(file, line.replace("HEAD", HEAD).replace("ROOT", folder.toUri().toString()))
+            .lines(file, requirement.replace("HEAD", HEAD_COMMIT).replace("ROOT", folder.toUri().toString()))
             .getFirst()
             .target();
     assertThat(target.getClass().getSimpleName() + " " + target).isEqualTo(expected);

@@ -15,41 +15,41 @@ final class FileSnapshotTest {
   @TempDir Path folder;
 
   @Test
-  void aFileIsParsedOnceUntilItChanges() throws IOException {
+  void cachesParseResultUntilFileChanges() throws IOException {
     Path file = Files.writeString(folder.resolve("settings"), "one");
-    List<String> parsed = new ArrayList<>();
-    ScopedValue.CallableOp<Boolean, IOException> parser = () -> parsed.add(Files.readString(file));
-    boolean changed =
-        FileSnapshot.during(() -> {
-          FileSnapshot.parse(file, "text", parser);
-          FileSnapshot.parse(folder.resolve("settings"), "text", parser);
+    List<String> parsedContents = new ArrayList<>();
+    ScopedValue.CallableOp<Boolean, IOException> parser = () -> parsedContents.add(Files.readString(file));
+    boolean hasChanged =
+        FileSnapshot.run(() -> {
+          FileSnapshot.parseCached(file, "text", parser);
+          FileSnapshot.parseCached(folder.resolve("settings"), "text", parser);
           assertThat(FileSnapshot.hasChanged(file)).isFalse();
           Files.writeString(file, "longer");
-          FileSnapshot.parse(file, "text", parser);
+          FileSnapshot.parseCached(file, "text", parser);
           return FileSnapshot.hasChanged(file);
         });
-    assertThat(parsed).containsExactly("one", "longer");
-    assertThat(changed).isTrue();
+    assertThat(parsedContents).containsExactly("one", "longer");
+    assertThat(hasChanged).isTrue();
   }
 
   @Test
-  void aShortReadDoesNotStandInForALongerOne() throws IOException {
+  void doesNotReuseCachedPrefixForLongerRead() throws IOException {
     Path file = Files.writeString(folder.resolve("lock"), "whole");
     assertThat(
-            FileSnapshot.during(() ->
+            FileSnapshot.run(() ->
                 new String(FileSnapshot.read(file, 2), UTF_8)
                     + new String(FileSnapshot.read(file, 99), UTF_8)))
         .isEqualTo("whwhole");
   }
 
   @Test
-  void aMissingFileIsListedToo() {
-    Path missing = folder.resolve("uv.toml");
+  void tracksMissingFiles() {
+    Path missingFile = folder.resolve("uv.toml");
     assertThat(
-            FileSnapshot.<List<Path>, RuntimeException>during(() -> {
-              FileSnapshot.track(missing);
-              return FileSnapshot.files();
+            FileSnapshot.<List<Path>, RuntimeException>run(() -> {
+              FileSnapshot.track(missingFile);
+              return FileSnapshot.trackedFiles();
             }))
-        .containsExactly(missing);
+        .containsExactly(missingFile);
   }
 }

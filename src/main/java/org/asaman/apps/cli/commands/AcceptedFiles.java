@@ -46,13 +46,13 @@ public final class AcceptedFiles {
                             .anyMatch(input ->
                                 Files.isSymbolicLink(of(input))
                                     || targets
-                                        .mayBeElsewhere(ProjectFiles.besideSettings(input))
+                                        .mayBeElsewhere(ProjectFiles.settingsLookupPath(input))
                                         .test(name))))
             .toList());
   }
 
   private static Path of(Path input) {
-    return AcceptedFindingsFile.beside(ProjectFiles.besideSettings(input));
+    return AcceptedFindingsFile.beside(ProjectFiles.settingsLookupPath(input));
   }
 
   /// A link stays a link. Its target was read as such a file, so no other file is overwritten.

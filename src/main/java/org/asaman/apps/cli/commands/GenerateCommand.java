@@ -171,7 +171,7 @@ public final class GenerateCommand extends ProgramCommand {
   private DependencySelection selection(Path input, DependencySelection stored) {
     DependencySelection named = selection.over(stored, requirements);
     return noDev
-        ? InstallFilter.WITHOUT_DEV.selection(
+        ? InstallFilter.WITHOUT_DEV.effectiveSelection(
             new InputFileCache(console.environment(), named).parsed(input), named)
         : named;
   }

@@ -121,7 +121,7 @@ public final class LockCommand extends ProgramCommand {
             .withWheels(
                 project
                     ? List.of()
-                    : ProjectFiles.matching(
+                    : ProjectFiles.glob(
                         FileOwnership.settings(requirement).forInput(requirement).output(), "*.whl"));
     List<String> dropped =
         BuildLockFile.choice(file).options().stream()

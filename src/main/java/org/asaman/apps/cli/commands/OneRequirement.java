@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.formats.applock.InputDiscovery;
+import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.sync.read.ProjectFinder;
 import org.asaman.sync.read.ProjectLayout;
@@ -61,7 +61,7 @@ final class OneRequirement {
 
   /// The file of the current folder.
   private static Optional<Path> usual() {
-    return SourceOptions.preferredInput().or(() -> InputDiscovery.otherLock(Path.of("")));
+    return SourceOptions.preferredInput().or(() -> DependencyFileFinder.findFallbackLock(Path.of("")));
   }
 
   /// The project of this file or folder, or else of the current folder.

@@ -31,7 +31,7 @@ final class SelectionOptions {
   DependencySelection of(List<Path> files, boolean installed) {
     DependencySelection selection = scope.selection(installed, names(groups), names(extras));
     refuseIf(
-        files.isEmpty() && selection.hasNames(),
+        files.isEmpty() && selection.hasNamedGroupsOrExtras(),
         "--group and --extra are for lock files, and none is named",
         "name one");
     return selection;

@@ -102,7 +102,7 @@ final class ServeRun implements Jobs {
     this.policy =
         Policy.of(
             Optional.empty(),
-            FileOwnership.settingsToVerify(ProjectFiles.besideSettings(options.settings()))
+            FileOwnership.settingsToVerify(ProjectFiles.settingsLookupPath(options.settings()))
                 .verify()
                 .with(VerifyFlag.REPOSITORY, options.repository)
                 .with(VerifyFlag.STRICT, options.policy == ServePolicy.STRICT));

@@ -14,7 +14,7 @@ import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.engine.host.files.FileArguments;
 import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.formats.config.Config;
-import org.asaman.formats.applock.InputDiscovery;
+import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.PipedInput;
@@ -134,7 +134,7 @@ public final class SourceOptions {
   }
 
   static Optional<Path> preferredInput() {
-    return ProjectFinder.onlyInput().or(() -> InputDiscovery.preferred(Path.of("")));
+    return ProjectFinder.onlyInput().or(() -> DependencyFileFinder.findPreferred(Path.of("")));
   }
 
   private static boolean isProject(Path folder) {
@@ -156,7 +156,7 @@ public final class SourceOptions {
       Optional<Path> file = preferredInput();
       add(
           (project ? here.or(() -> file) : file.or(() -> here))
-              .or(() -> InputDiscovery.otherLock(folder))
+              .or(() -> DependencyFileFinder.findFallbackLock(folder))
               .orElseThrow(() -> nothingToBuild(folder)));
     }
     if (lockOption().isEmpty()) {
@@ -229,7 +229,7 @@ public final class SourceOptions {
 
   private static AsamanException nothingToBuild(Path folder) {
     List<String> files =
-        ProjectFiles.inRequirementsFolder(folder).stream().map(Path::toString).toList();
+        ProjectFiles.listRequirementsFolder(folder).stream().map(Path::toString).toList();
     return AsamanException.usage(
         "this folder has neither a requirements or lock file nor a project",
         files.isEmpty()

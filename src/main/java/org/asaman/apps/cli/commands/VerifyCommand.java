@@ -256,8 +256,8 @@ public class VerifyCommand extends ProgramCommand {
             Files.isDirectory(path) ? VerifyTargets.filesOf(path).stream() : Stream.of(path))
         .filter(path -> Files.isRegularFile(path) && !PipedInput.isPipe(path))
         .findFirst()
-        .map(ProjectFiles::toRead)
-        .map(ProjectFiles::besideSettings)
+        .map(ProjectFiles::resolveDependencyFile)
+        .map(ProjectFiles::settingsLookupPath)
         .or(() -> Optional.of(usualSettings()));
   }
 
@@ -318,7 +318,7 @@ public class VerifyCommand extends ProgramCommand {
       baseline.ifPresent(named::since);
     }
     Path project = named.files.isEmpty() ? usualSettings() : named.files.getFirst();
-    Config config = FileOwnership.settingsToVerify(ProjectFiles.besideSettings(project));
+    Config config = FileOwnership.settingsToVerify(ProjectFiles.settingsLookupPath(project));
     refuseIf(rebuild && noRebuild, "--rebuild and --no-rebuild cannot be combined", "use one");
     refuseIf(
         noRebuild && config.trust().isEmpty(),
@@ -328,7 +328,7 @@ public class VerifyCommand extends ProgramCommand {
 
     refuseIf(
         Stream.concat(named.files.stream(), synced().map(SyncOutputFolder::settings))
-            .map(ProjectFiles::besideSettings)
+            .map(ProjectFiles::settingsLookupPath)
             .map(FileOwnership::settingsToVerify)
             .anyMatch(other -> !other.judgesLike(config)),
         "the files have different settings of what is good enough",
@@ -442,7 +442,7 @@ public class VerifyCommand extends ProgramCommand {
         Path.of(wheels),
         named.environments.getFirst().root(),
         VerifiedNotes.noted(
-            ProjectFiles.matching(Path.of(wheels).resolve("..").normalize(), "verified-*.txt")));
+            ProjectFiles.glob(Path.of(wheels).resolve("..").normalize(), "verified-*.txt")));
   }
 
   /// What is done with the results while the engine is at hand.

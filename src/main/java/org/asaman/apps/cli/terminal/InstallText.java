@@ -83,7 +83,7 @@ public record InstallText(
     if (!request.pythons().isEmpty() && python().site().isHost()) {
       words.addAll(List.of("--python", request.pythons().getFirst()));
     }
-    words.addAll(request.packages().selection().options());
+    words.addAll(request.packages().selection().toOptions());
     words.add(file);
     return words.stream().map(ShellTokenizer::quote).collect(Collectors.joining(" "));
   }
@@ -116,7 +116,7 @@ public record InstallText(
             .collect(Collectors.toSet());
     Set<Release> releases =
         ours.stream().map(name -> WheelName.parse(name).release()).collect(Collectors.toSet());
-    return ProjectFiles.matching(folder(), "*.whl").stream()
+    return ProjectFiles.glob(folder(), "*.whl").stream()
         .filter(file ->
             WheelName.tryParse(String.valueOf(file.getFileName()))
                 .filter(name ->

@@ -23,7 +23,7 @@ public final class ReleaseText {
     files.forEach((name, sha256) -> lines.add(sha256 + "  " + folder.resolve(name)));
     lines.add("");
     List<String> others =
-        ProjectFiles.matching(folder, "[!.]*").stream()
+        ProjectFiles.glob(folder, "[!.]*").stream()
             .map(file -> String.valueOf(file.getFileName()))
             .filter(name -> !files.containsKey(name))
             .toList();

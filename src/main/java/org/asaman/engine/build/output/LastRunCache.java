@@ -102,23 +102,23 @@ public final class LastRunCache implements ProgressListener {
     List<Path> watched =
         Stream.concat(states.keySet().stream(), Stream.of(store.root().toAbsolutePath())).toList();
     Predicate<Path> isWatched = path -> watched.stream().anyMatch(path.normalize()::startsWith);
-    for (Path file : FileSnapshot.files()) {
+    for (Path file : FileSnapshot.trackedFiles()) {
       if (!isWatched.test(file)) {
         states.put(file, HostFileCache.stateOfTree(file).filter(_ -> !FileSnapshot.hasChanged(file)));
       }
     }
-    FileSnapshot.forEachLookup((lookup, firstAnswer) -> {
+    FileSnapshot.forEachQuery((lookup, firstAnswer) -> {
       if (!isWatched.test(lookup.path())) {
         // The run's own files count as they are now, and all others as the run saw them.
-        SortedMap<Path, String> ownFiles = lookup.answer();
+        SortedMap<Path, String> ownFiles = lookup.execute();
         ownFiles.keySet().removeIf(isWatched.negate());
         SortedMap<Path, String> answer = new TreeMap<>(firstAnswer);
         answer.keySet().removeIf(isWatched);
         answer.putAll(ownFiles);
-        lookups.put(lookup.text(), answer);
+        lookups.put(lookup.serialize(), answer);
       }
     });
-    variableNames = environment.namesRead();
+    variableNames = environment.accessedNamesPattern();
   }
 
   /// Call it after this run has changed one.
@@ -159,7 +159,7 @@ public final class LastRunCache implements ProgressListener {
         .equals(
             state(
                 entry.files().stream().map(Path::of).map(HostFileCache::stateOfTree).toList(),
-                entry.lookups().stream().map(FileSystemQuery::parse).map(FileSystemQuery::answer).toList(),
+                entry.lookups().stream().map(FileSystemQuery::parse).map(FileSystemQuery::execute).toList(),
                 entry.variableNames()));
   }
 

@@ -40,7 +40,7 @@ public record BuildEnvironment(Digest digest, List<Entry> entries) {
   /// which is made where an environment is laid out.
   static BuildEnvironment take(Path folder, CacheStore store) throws IOException {
     List<Entry> entries = new ArrayList<>();
-    for (Path file : FolderListing.tree(folder)) {
+    for (Path file : FolderListing.walk(folder)) {
       String path = PortablePath.between(folder, file);
       if (LEFT_OUT.contains(path) || ("/" + path + "/").contains("/__pycache__/")) {
         continue;

@@ -78,7 +78,7 @@ record EmulatedRootSandbox(LandlockSandbox landlock) implements Sandbox {
       return;
     }
     folders(Objects.requireNonNull(target.getParent()));
-    for (Path file : FolderListing.tree(source)) {
+    for (Path file : FolderListing.walk(source)) {
       Path copy = target.resolve(source.relativize(file));
       if (Files.isSymbolicLink(file)) {
         String to = RootfsDirectory.target(file);

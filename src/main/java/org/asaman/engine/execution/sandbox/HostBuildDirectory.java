@@ -229,7 +229,7 @@ record HostBuildDirectory(String place, Path folder, Semaphore turn, FileChannel
       return Optional.of(List.of());
     }
     List<Path> files =
-        FolderListing.temporaryEntries(folder.resolve(output)).stream()
+        FolderListing.listUntracked(folder.resolve(output)).stream()
             .filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
             .toList();
     if (files.stream().mapToLong(file -> file.toFile().length()).sum() > mostBytes) {

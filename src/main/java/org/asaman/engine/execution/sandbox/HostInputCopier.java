@@ -134,7 +134,7 @@ final class HostInputCopier {
 
   /// Returns the number of files and folders.
   private int copy(Path source, Path target) throws IOException {
-    List<Path> all = FolderListing.tree(source);
+    List<Path> all = FolderListing.walk(source);
     for (Path file : all) {
       Path copy = target.resolve(source.relativize(file));
       if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {

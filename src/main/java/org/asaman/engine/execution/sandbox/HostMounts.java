@@ -147,7 +147,7 @@ record HostMounts(
   /// What a folder has by these names, if it is there.
   static Stream<Path> entries(Path folder, String names) {
     try {
-      return FolderListing.matching(folder, names).stream();
+      return FolderListing.glob(folder, names).stream();
     } catch (NoSuchFileException | NotDirectoryException _) {
       return Stream.empty();
     } catch (IOException e) {

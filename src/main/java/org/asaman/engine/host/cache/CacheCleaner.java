@@ -251,7 +251,7 @@ public final class CacheCleaner {
   }
 
   private static void collect(Path folder, int depth, List<Thing> things) throws IOException {
-    for (Path entry : FolderListing.untrackedMatching(folder, "*")) {
+    for (Path entry : FolderListing.globUntracked(folder, "*")) {
       try {
         if (depth > 1) {
           collect(entry, depth - 1, things);
@@ -269,7 +269,7 @@ public final class CacheCleaner {
 
   private static long size(Path folder) throws IOException {
     long size = 0;
-    for (Path entry : FolderListing.untrackedMatching(folder, "*")) {
+    for (Path entry : FolderListing.globUntracked(folder, "*")) {
       if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
         size += size(entry);
       } else {

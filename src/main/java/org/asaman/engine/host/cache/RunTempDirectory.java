@@ -76,7 +76,7 @@ final class RunTempDirectory implements AutoCloseable {
   /// What resists stays: that is no reason not to work.
   private static void sweep(Path parent) throws IOException {
     Instant yesterday = Instant.now().minus(Duration.ofDays(1));
-    for (Path file : FolderListing.untrackedMatching(parent, "*" + LOCK)) {
+    for (Path file : FolderListing.globUntracked(parent, "*" + LOCK)) {
       String name = String.valueOf(file.getFileName());
       boolean elsewhere = name.contains("@") && !name.endsWith(MACHINE + LOCK);
       if (!OWN.contains(name)
@@ -113,7 +113,7 @@ final class RunTempDirectory implements AutoCloseable {
   Optional<Instant> oldest(boolean others) throws IOException {
     List<Instant> began = new ArrayList<>();
     for (Path file :
-        FolderListing.untrackedMatching(lockFile(folder).resolveSibling("."), "*" + LOCK)) {
+        FolderListing.globUntracked(lockFile(folder).resolveSibling("."), "*" + LOCK)) {
       try {
         if (!others || !file.getFileName().equals(lockFile(folder).getFileName())) {
           began.add(Files.getLastModifiedTime(file).toInstant());

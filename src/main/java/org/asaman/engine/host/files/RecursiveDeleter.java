@@ -64,7 +64,7 @@ public final class RecursiveDeleter {
       boolean _ = path.toFile().setWritable(true);
     }
     if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-      for (Path entry : FolderListing.untrackedMatching(path, "*")) {
+      for (Path entry : FolderListing.globUntracked(path, "*")) {
         deleteByPath(entry);
       }
     }

@@ -147,7 +147,7 @@ final class PemCertificates {
     if (!Files.isDirectory(fileOrFolder)) {
       return List.of(fileOrFolder);
     }
-    return FolderListing.entries(fileOrFolder).stream().filter(Files::isRegularFile).toList();
+    return FolderListing.list(fileOrFolder).stream().filter(Files::isRegularFile).toList();
   }
 
   private static String text(Path file) throws IOException {

@@ -43,7 +43,7 @@ public final class BuildLockFile {
   /// The files of a project that have a lock beside them.
   public static List<Path> lockedIn(Path folder) {
     return Stream.of(folder, folder.resolve("requirements"))
-        .flatMap(one -> ProjectFiles.matching(one, "*" + SUFFIX).stream())
+        .flatMap(one -> ProjectFiles.glob(one, "*" + SUFFIX).stream())
         .map(lock -> lock.toString().replaceFirst(Pattern.quote(SUFFIX) + "$", ""))
         .flatMap(stem ->
             Stream.of(
@@ -71,7 +71,7 @@ public final class BuildLockFile {
       return Optional.empty();
     }
     FileOwnership.require(file, input);
-    return FileSnapshot.parse(
+    return FileSnapshot.parseCached(
         file, List.of(MultiTargetLock.class, toRenew), () -> parse(file, input, toRenew));
   }
 
@@ -85,7 +85,7 @@ public final class BuildLockFile {
     BuildLockReader reader =
         new BuildLockReader(file.toAbsolutePath().resolveSibling(""), Files.isDirectory(input), toRenew);
     List<MultiTargetLock> sides =
-        (toRenew ? MergeConflict.sides(text) : List.of(text))
+        (toRenew ? MergeConflict.splitSides(text) : List.of(text))
             .stream().map(side -> reader.read(file.toString(), side)).toList();
     return Optional.of(
         toRenew ? LockConflictResolver.of(sides.getFirst(), sides.getLast()) : sides.getFirst());
@@ -94,10 +94,10 @@ public final class BuildLockFile {
   /// The options that a lock was made with.
   public static PackageSelection choice(Path file) {
     return Files.exists(file)
-        ? FileSnapshot.parse(
+        ? FileSnapshot.parseCached(
             file,
             PackageSelection.class,
-            () -> LockHeader.recorded(file.toString(), ProjectFiles.text(file)))
+            () -> LockHeader.recorded(file.toString(), ProjectFiles.readText(file)))
         : PackageSelection.DEFAULT;
   }
 
@@ -108,7 +108,7 @@ public final class BuildLockFile {
     try {
       return content.get().map(lock -> LockHeader.of(choice(file), lock)).orElse(LockHeader.NONE);
     } catch (AsamanException _) {
-      return LockHeader.ofDamaged(choice(file), ProjectFiles.text(file));
+      return LockHeader.ofDamaged(choice(file), ProjectFiles.readText(file));
     }
   }
 

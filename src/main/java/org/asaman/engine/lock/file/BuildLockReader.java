@@ -58,7 +58,7 @@ public record BuildLockReader(Path folder, boolean ofProject, boolean partial) {
   }
 
   MultiTargetLock read(String file, String text) {
-    if (MergeConflict.isIn(text)) {
+    if (MergeConflict.hasMarkers(text)) {
       throw AsamanException.badFile(
           file,
           "has a merge conflict",

@@ -27,7 +27,7 @@ public record LockHeader(
   /// Whether the text of a lock names a toolchain with a Python. All else may be wrong or of a
   /// later format, so that damage cannot turn a hermetic lock into one that is ignored.
   public static boolean isHermetic(String text) {
-    return MergeConflict.sides(text).stream()
+    return MergeConflict.splitSides(text).stream()
         .map(side -> TomlTableReader.parseWhatItCan("", side).leaves())
         .anyMatch(LockHeader::namesPython);
   }
@@ -47,7 +47,7 @@ public record LockHeader(
   }
 
   static LockHeader ofDamaged(PackageSelection recorded, String text) {
-    TomlTableReader root = TomlTableReader.parseWhatItCan("", MergeConflict.sides(text).getFirst());
+    TomlTableReader root = TomlTableReader.parseWhatItCan("", MergeConflict.splitSides(text).getFirst());
     try {
       List<TomlTableReader> targets = root.has("targets") ? root.tables("targets") : List.of(root);
       String number = Long.toString(root.numberIfAny("build-rules").orElse(1));
@@ -104,7 +104,7 @@ public record LockHeader(
   /// Parses only the keys before the first table. Format 1.0 has its options as a comment.
   static PackageSelection recorded(String file, String text) {
     List<TomlTableReader> sides =
-        MergeConflict.sides(text).stream()
+        MergeConflict.splitSides(text).stream()
             .map(side ->
                 side.lines()
                     .takeWhile(line -> !line.startsWith("["))

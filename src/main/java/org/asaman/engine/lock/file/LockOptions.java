@@ -106,7 +106,7 @@ public record LockOptions(
   /// answer makes the parsed lock count as outdated.
   private static List<String> lockedMinors(Path lock) {
     return TOOLCHAIN_SPEC
-        .matcher(ProjectFiles.text(lock))
+        .matcher(ProjectFiles.readText(lock))
         .results()
         .flatMap(match -> ExceptionTranslator.parse(() -> ToolchainSpec.parse(match.group(1))).stream())
         .filter(ToolchainSpec::isHermetic)

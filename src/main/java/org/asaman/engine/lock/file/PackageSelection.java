@@ -22,7 +22,7 @@ import org.asaman.formats.requirements.RequirementLine;
 public record PackageSelection(
     DependencySelection selection, Set<OnlyBinary> onlyBinary, LockAuthor author, Optional<Stated> stated) {
   public static final PackageSelection DEFAULT =
-      new PackageSelection(DependencySelection.TO_BUILD, Set.of(), LockAuthor.LOCK, Optional.empty());
+      new PackageSelection(DependencySelection.BUILD_DEFAULTS, Set.of(), LockAuthor.LOCK, Optional.empty());
 
   private static final String ONLY_BINARY = "--only-binary=";
 
@@ -76,7 +76,7 @@ public record PackageSelection(
   /// The options that choose it.
   public List<String> options() {
     return Stream.concat(
-            selection.options().stream(),
+            selection.toOptions().stream(),
             onlyBinary.stream().sorted().map(name -> ONLY_BINARY + name))
         .toList();
   }

@@ -87,7 +87,7 @@ public record ExpectedBuildInputs(
         wheel,
         folder.resolve("pyproject.toml"),
         Optional.empty(),
-        LocalProjects.name(folder)
+        LocalProjects.readName(folder)
             .filter(wheel.name()::equals)
             .flatMap(_ -> BuildLockFile.readProject(folder))
             .map(lock -> lock.nearest(wheel, record))

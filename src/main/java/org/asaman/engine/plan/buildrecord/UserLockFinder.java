@@ -21,7 +21,7 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.Config;
-import org.asaman.formats.applock.InputDiscovery;
+import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -96,11 +96,11 @@ public final class UserLockFinder {
   }
 
   public static boolean hasRecords(Path folder) {
-    return !ProjectFiles.matching(folder, "*.whl" + BuildRecord.SUFFIX).isEmpty();
+    return !ProjectFiles.glob(folder, "*.whl" + BuildRecord.SUFFIX).isEmpty();
   }
 
   private static List<Path> filesIn(Path folder) {
-    return Stream.of(InputDiscovery.of(folder), BuildLockFile.lockedIn(folder))
+    return Stream.of(DependencyFileFinder.find(folder), BuildLockFile.lockedIn(folder))
         .flatMap(List::stream)
         .distinct()
         .filter(file -> !DependencyFileReader.isGenerated(file))
@@ -111,7 +111,7 @@ public final class UserLockFinder {
   private RequirementsInput read(
       Path file, Map<String, String> markers, Map<String, String> environment) {
     InputFileCache all =
-        new InputFileCache(environment, DependencySelection.TO_BUILD.withAllGroups().withAllExtras());
+        new InputFileCache(environment, DependencySelection.BUILD_DEFAULTS.withAllGroups().withAllExtras());
     InputFileCache selected = new InputFileCache(environment, request.packages().selection());
     return ExceptionTranslator.get(() -> all.selectAllowingUnhashed(file, markers))
         .orElseGet(() -> selected.selectAllowingUnhashed(file, markers));

@@ -75,7 +75,7 @@ public record WheelWithBuildRecord(Path wheel, Digest digest, BuildRecord record
 
   /// The same for a wheel that may have changed since its record was written.
   public static WheelWithBuildRecord claimed(Path wheel) {
-    LfsPointer.refuse(wheel);
+    LfsPointer.rejectPointer(wheel);
     Path file = Path.of(wheel + BuildRecord.SUFFIX);
     if (!Files.isRegularFile(file)) {
       throw AsamanException.badFile(

@@ -91,7 +91,7 @@ public final class InstallerConfigReader {
     }
     adapter.findUnapplied(tools, unapplied);
     readSources();
-    Optional<ProjectName> own = LocalProjects.name(uv.nearest());
+    Optional<ProjectName> own = LocalProjects.readName(uv.nearest());
     direct.forEach(name ->
         elsewhere.putIfAbsent(
             name, new Place(input.toString(), own.filter(name::equals).map(_ -> uv.nearest()))));
@@ -225,7 +225,7 @@ public final class InstallerConfigReader {
   }
 
   private Optional<TomlTableReader> script() {
-    return InlineScript.ofLock(input).map(found -> found.metadata().at("tool.uv"));
+    return InlineScript.readForLock(input).map(found -> found.metadata().at("tool.uv"));
   }
 
   /// A project may need an earlier release of itself to be built, so its own name counts only if
@@ -238,7 +238,7 @@ public final class InstallerConfigReader {
         .map(this::trusted)
         .forEach(this::readSources);
     for (Path member : projects) {
-      LocalProjects.name(member)
+      LocalProjects.readName(member)
           .filter(name -> !member.equals(uv.nearest()) || elsewhere.containsKey(name))
           .ifPresent(name -> elsewhere.put(name, new Place("the workspace", Optional.of(member))));
     }
@@ -342,7 +342,7 @@ public final class InstallerConfigReader {
     Path lock = PackageManager.UV.lockIn(uv.projects().getFirst());
     List<RequirementLine> runtime =
         folder && FileSnapshot.isRegularFile(lock)
-            ? new DependencyFileReader(tools.environment(), tools::markers, DependencySelection.TO_BUILD)
+            ? new DependencyFileReader(tools.environment(), tools::markers, DependencySelection.BUILD_DEFAULTS)
                 .read(lock, new ArrayList<>())
                 .lines()
             : lines;

@@ -39,7 +39,7 @@ public final class PackageManagerSettings {
     Path file = input.toAbsolutePath().normalize();
     ManagerSettingsReader settings = ManagerSettingsReader.beside(file, environment, markers);
     Optional<TomlTableReader> script =
-        InlineScript.ofLock(file).map(inline -> inline.metadata().at("tool.uv"));
+        InlineScript.readForLock(file).map(inline -> inline.metadata().at("tool.uv"));
     if (script.isPresent()) {
       return UvIndexes.forSync(settings, script).read();
     }

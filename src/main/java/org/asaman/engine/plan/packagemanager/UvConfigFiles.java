@@ -127,7 +127,7 @@ public record UvConfigFiles(ManagerSettingsReader settings) {
                   .flatMap(child -> children(child, pattern).stream()))
           .toList();
     }
-    return ExceptionTranslator.read(folder, () -> FolderListing.entries(folder)).stream()
+    return ExceptionTranslator.read(folder, () -> FolderListing.list(folder)).stream()
         .filter(FileSnapshot::isDirectory)
         .filter(entry -> ConfiguredIndex.glob(pattern).matches(entry.getFileName()))
         .toList();

@@ -87,7 +87,7 @@ record CheckoutFileSelector(
       new GitDirectoryCopier(into, events).add(folder);
       return;
     }
-    List<Path> paths = FolderListing.entries(folder);
+    List<Path> paths = FolderListing.list(folder);
     boolean hasResults =
         (!folder.equals(project)
                 && (folder.equals(output) || folder.equals(project.resolve("dist"))))

@@ -58,7 +58,7 @@ record GitDirectoryCopier(CheckoutSnapshot into, Consumer<ProgressEvent> events)
   }
 
   private static List<Path> readable(Path folder) throws IOException {
-    return FolderListing.entries(folder).stream().filter(Files::isReadable).toList();
+    return FolderListing.list(folder).stream().filter(Files::isReadable).toList();
   }
 
   private static boolean isRepository(Path folder) {

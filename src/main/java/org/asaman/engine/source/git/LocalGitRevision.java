@@ -62,7 +62,7 @@ public record LocalGitRevision(GitRunner git, String commit) {
           .text("ls-files", "--", ":(literal,icase)" + path.getName(0))
           .isEmpty();
     } catch (AsamanException _) {
-      return Files.exists(ProjectRoot.upwards(folder).getLast().resolve(".git"));
+      return Files.exists(ProjectRoot.ancestorsInRepository(folder).getLast().resolve(".git"));
     }
   }
 

@@ -86,7 +86,7 @@ public record PythonRequest(
   }
 
   private static Stream<String> lines(Path file) {
-    return ProjectFiles.start(file, LIMIT)
+    return ProjectFiles.readPrefix(file, LIMIT)
         .lines()
         .map(String::strip)
         .filter(line -> !line.isEmpty() && !line.startsWith("#"));

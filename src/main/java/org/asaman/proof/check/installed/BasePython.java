@@ -62,7 +62,7 @@ public final class BasePython {
         Stream.iterate(home, folder -> folder != null && folder.getNameCount() > 0, Path::getParent)
             .toList();
     String version = python.name().minor();
-    return !RealPath.dependsOnProcess(home)
+    return !RealPath.passesThroughProc(home)
         && upwards.stream()
             .map(RealPath::of)
             .noneMatch(folder -> folder.startsWith(environment.realRoot()))

@@ -47,7 +47,7 @@ record InstalledPackage(Release release, FolderTree files, String site, String i
   Optional<DirectReference> origin() {
     return files
         .content(info + "direct_url.json")
-        .flatMap(note -> DirectUrlJson.folder(note, release.name()));
+        .flatMap(note -> DirectUrlJson.parseSourceFolder(note, release.name()));
   }
 
   /// Whether an installer writes this file itself, whatever the wheel has there.

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.formats.config.SyncTable;
-import org.asaman.formats.applock.InputDiscovery;
+import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.project.LocalProjects;
@@ -32,14 +32,14 @@ public record LockedPackages(
     List<Path> files, List<RequirementLine> lines, Optional<ProjectName> project) {
   /// The lock of the folder that holds the environment, or else that of the current folder.
   public static Optional<LockedPackages> of(VirtualEnvironment environment) {
-    return in(ProjectFiles.folderOf(environment.root().normalize())).or(() -> in(Path.of("")));
+    return in(ProjectFiles.projectFolderOf(environment.root().normalize())).or(() -> in(Path.of("")));
   }
 
   /// Requirements files that pin nothing are no lock.
   public static Optional<LockedPackages> in(Path project) {
     List<Path> files =
         Stream.concat(
-                InputDiscovery.ofAllGroups(project).stream(),
+                DependencyFileFinder.findForAllGroups(project).stream(),
                 FileOwnership.settingsIn(project).sync().stream()
                     .map(SyncTable::input)
                     .filter(Files::isRegularFile))
@@ -47,14 +47,14 @@ public record LockedPackages(
             .filter(file -> !DependencyFileReader.isGenerated(file))
             .toList();
     List<RequirementLine> lines =
-        files.stream().flatMap(file -> DependencyFileReader.allEntries(file).stream()).toList();
+        files.stream().flatMap(file -> DependencyFileReader.readAllEntries(file).stream()).toList();
     boolean locks =
         files.stream()
                 .anyMatch(file -> DependencyFileReader.isLock(file) || RequirementsReader.isExport(file))
             || lines.stream()
                 .anyMatch(line -> Dependency.of(line).isPresent() || !line.hashes().isEmpty());
     return locks
-        ? Optional.of(new LockedPackages(files, lines, LocalProjects.name(project)))
+        ? Optional.of(new LockedPackages(files, lines, LocalProjects.readName(project)))
         : Optional.empty();
   }
 
@@ -111,11 +111,11 @@ public record LockedPackages(
 
   /// Whether a lock takes this package from this real path, wherever that lies.
   boolean hasFolder(ProjectName name, Path folder) {
-    DependencyFileReader reader = new DependencyFileReader(Map.of(), Map::of, DependencySelection.TO_BUILD);
+    DependencyFileReader reader = new DependencyFileReader(Map.of(), Map::of, DependencySelection.BUILD_DEFAULTS);
     return names(name)
         && files.stream()
             .filter(DependencyFileReader::isLock)
-            .flatMap(file -> reader.parse(file).buildable().stream())
+            .flatMap(file -> reader.parse(file).entriesForBuild().stream())
             .anyMatch(line ->
                 line.target() instanceof RequirementTarget.OwnProject own
                     && own.name().equals(Optional.of(name))

@@ -45,7 +45,7 @@ public record OwnProject(InstalledPackage installed, Path folder, Project settin
             local.isInWorkspace(folder)
                 || local.isUvSource(folder)
                 || lock.get().filter(one -> one.hasFolder(name, folder)).isPresent()
-                || (local.isInside(folder)
+                || (local.isInsideProject(folder)
                     && lock.get().map(one -> one.hasOwn(name)).orElse(editable)))
         .filter(folder -> Project.SETTINGS.stream().map(folder::resolve).anyMatch(Files::exists))
         .map(folder -> read(installed, folder))
@@ -89,7 +89,7 @@ public record OwnProject(InstalledPackage installed, Path folder, Project settin
   boolean contains(Path path, Optional<Path> wheels) {
     if (!path.isAbsolute()
         || !path.equals(path.normalize())
-        || RealPath.dependsOnProcess(path)
+        || RealPath.passesThroughProc(path)
         || Stream.iterate(path, Objects::nonNull, Path::getParent)
             .map(RealPath::of)
             .anyMatch(each -> !folder.startsWith(each) && VirtualEnvironment.isEnvironment(each))) {

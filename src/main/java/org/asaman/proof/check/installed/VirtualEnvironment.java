@@ -75,7 +75,7 @@ public final class VirtualEnvironment {
           root, python.minor(), List.of("Lib/site-packages/", "lib/site-packages/"));
     }
     List<String> versions = new ArrayList<>();
-    ExceptionTranslator.read(root, () -> FolderListing.matching(root.resolve("lib"), "python*"))
+    ExceptionTranslator.read(root, () -> FolderListing.glob(root.resolve("lib"), "python*"))
         .forEach(folder -> versions.add(String.valueOf(folder.getFileName())));
     if (versions.size() > 1) {
       throw AsamanException.badFile(

@@ -40,14 +40,14 @@ final class LastRunCacheTest {
     variables.putAll(Map.of("TOKEN", SECRET, "HOME", project.toString(), "PATH", project + "/bin"));
     BuildContext host = host();
     LastRunCache memory = new LastRunCache(host, List.of(), _ -> {});
-    FileSnapshot.acrossThreads(() -> {
+    FileSnapshot.runWithChildThreads(() -> {
       ParallelTasks.together(() -> {
         assertThat(host.environment().get("TOKEN")).isEqualTo(SECRET);
         assertThat(host.environment().getOrDefault("UNSET", "")).isEmpty();
         assertThat(ExecutableSearchPath.of(host.environment()).find("python3")).isEmpty();
-        assertThat(ProjectFiles.matching(project, "*.lock")).isEmpty();
-        assertThat(ProjectFiles.text(project.resolve("settings"))).isEmpty();
-        assertThat(ProjectRoot.upwards(project)).contains(project);
+        assertThat(ProjectFiles.glob(project, "*.lock")).isEmpty();
+        assertThat(ProjectFiles.readText(project.resolve("settings"))).isEmpty();
+        assertThat(ProjectRoot.ancestorsInRepository(project)).contains(project);
         PipSettings _ = new PipSettings(Optional.empty(), host.environment());
       });
       memory.watchReads();
@@ -94,7 +94,7 @@ final class LastRunCacheTest {
 
   @Test
   void storesNoValueOfAVariable() throws IOException {
-    assertThat(FolderListing.tree(cache.resolve("ac")))
+    assertThat(FolderListing.walk(cache.resolve("ac")))
         .filteredOn(Files::isRegularFile)
         .isNotEmpty()
         .allSatisfy(

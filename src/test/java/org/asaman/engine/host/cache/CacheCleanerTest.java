@@ -79,7 +79,7 @@ final class CacheCleanerTest {
     try (CacheStore running = CacheStore.open(folder);
         CacheStore store = CacheStore.open(folder)) {
       Digest used = put(running, "used");
-      for (Path lock : FolderListing.untrackedMatching(folder.resolve("tmp"), "*.lock")) {
+      for (Path lock : FolderListing.globUntracked(folder.resolve("tmp"), "*.lock")) {
         Process _ =
             new ProcessBuilder("touch", "-d", "tomorrow", lock.toString()).start().onExit().get();
       }

@@ -377,7 +377,7 @@ final class CondaPinResolverTest {
     BuildRequest request =
         BuildRequest.of(Files.writeString(folder.resolve("r.txt"), options), folder);
     return IndexClients.of(
-            new BuildPlanner(host, DependencySelection.TO_BUILD, _ -> {}).withoutPackages(request), host, _ -> {})
+            new BuildPlanner(host, DependencySelection.BUILD_DEFAULTS, _ -> {}).withoutPackages(request), host, _ -> {})
         .sdists();
   }
 

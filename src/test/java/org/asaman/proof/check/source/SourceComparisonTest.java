@@ -419,7 +419,7 @@ class SourceComparisonTest {
     builds =
         Optional.of(
             service
-                .hosted(request, DependencySelection.TO_BUILD, VerificationInterpreters.Scope.TARGET, _ -> {})
+                .hosted(request, DependencySelection.BUILD_DEFAULTS, VerificationInterpreters.Scope.TARGET, _ -> {})
                 .builds()
                 .getFirst());
   }

@@ -1,0 +1,125 @@
+package org.asaman.formats.applock;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.LocalProjects;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.LockedFile;
+import org.asaman.formats.requirements.LockedIndex;
+import org.asaman.formats.requirements.PipedInput;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementsFile;
+import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.toml.TomlTableReader;
+
+/// Selects requirements from a parsed application lock of any format, and explains which packages a
+/// selection omits.
+record LockSelector(Path file, LockContents contents, Supplier<Map<String, String>> markers) {
+  /// Parses a TOML lock from a file or a pipe.
+  static TomlTableReader readToml(Path file) {
+    String text = PipedInput.text(file).orElseGet(() -> TomlTableReader.text(file, TomlTableReader.LOCK_LIMIT, ""));
+    return TomlTableReader.parseLock(file.toString(), text, "");
+  }
+
+  /// Returns the selected requirements. When selecting for a build, invalid entries go to
+  /// `problems`. Otherwise they stay in the result, so that verification reports each one.
+  RequirementsFile select(DependencySelection selection, List<Problem> problems) {
+    List<RequirementLine> requirements = new ArrayList<>();
+    for (RequirementLine requirement : distinctDependencies(contents.select(selection, markers))) {
+      if (!selection.forInstall() && requirement.target() instanceof RequirementTarget.Odd invalidEntry) {
+        problems.add(invalidEntry.problem());
+      } else {
+        requirements.add(requirement);
+      }
+    }
+    return new RequirementsFile(file, List.of(file), requirements, List.of(), List.of());
+  }
+
+  /// Removes the user's own projects, and duplicate entries that a lock lists for several groups or
+  /// extras.
+  static List<RequirementLine> distinctDependencies(List<RequirementLine> requirements) {
+    record Key(
+        RequirementTarget target, List<Hash> hashes, List<LockedFile> files, Optional<LockedIndex> index) {}
+    Set<Key> seenKeys = new HashSet<>();
+    return requirements.stream()
+        .filter(requirement -> !(requirement.target() instanceof RequirementTarget.OwnProject))
+        .filter(requirement -> seenKeys.add(new Key(requirement.target(), requirement.hashes(), requirement.files(), requirement.index())))
+        .toList();
+  }
+
+  /// Determines why each unselected package was omitted, by adding first all groups and then all
+  /// extras to the selection.
+  OmittedPackages findOmissions(DependencySelection selection, RequirementsFile selectedRequirements) {
+    Set<String> seenPackages =
+        displayNames(
+                selection.forInstall()
+                    ? selectedRequirements
+                    : select(selection.withInstallPurpose(), new ArrayList<>()))
+            .collect(Collectors.toCollection(HashSet::new));
+    List<String> allPackages =
+        distinctDependencies(contents.allEntries()).stream().map(OmittedPackages::displayName).distinct().toList();
+    List<String> localProjects = selection.forInstall() ? List.of() : findLocalProjects(selection);
+    if (seenPackages.containsAll(allPackages) && localProjects.isEmpty()) {
+      return OmittedPackages.NONE;
+    }
+    List<String> unselectedGroups =
+        contents.optionalGroups().stream()
+            .filter(group -> !selection.hasGroup(group))
+            .distinct()
+            .sorted()
+            .toList();
+    List<Problem> problems = new ArrayList<>();
+    List<String> byGroup =
+        unselectedGroups.isEmpty() ? List.of() : findAddedPackages(selection.withAllGroups(), seenPackages, problems);
+    List<String> omittedGroups = byGroup.isEmpty() && problems.isEmpty() ? List.of() : unselectedGroups;
+    List<String> byExtra =
+        selection.allExtras()
+            ? List.of()
+            : findAddedPackages(selection.withAllGroups().withAllExtras(), seenPackages, problems);
+    return new OmittedPackages(
+        omittedGroups,
+        contents instanceof UvLock && !omittedGroups.isEmpty()
+            ? UvLock.defaultGroups(file, omittedGroups)
+            : List.of(),
+        byGroup,
+        byExtra,
+        allPackages.stream().filter(displayName -> !seenPackages.contains(displayName)).toList(),
+        localProjects);
+  }
+
+  private List<String> findLocalProjects(DependencySelection selection) {
+    Optional<ProjectName> rootProject = LocalProjects.readName(file.resolveSibling(""));
+    return contents.select(selection, markers).stream()
+        .map(RequirementLine::target)
+        .filter(target -> target instanceof RequirementTarget.OwnProject && !target.name().equals(rootProject))
+        .map(RequirementTarget::toString)
+        .distinct()
+        .toList();
+  }
+
+  /// Returns the packages that a wider selection adds, and marks them as seen. Errors go to
+  /// `problems`, because an unselected group or extra must not fail the command.
+  private List<String> findAddedPackages(DependencySelection widerSelection, Set<String> seenPackages, List<Problem> problems) {
+    try {
+      return displayNames(select(widerSelection.withInstallPurpose(), problems)).filter(seenPackages::add).toList();
+    } catch (AsamanException e) {
+      problems.add(e.problem());
+      return List.of();
+    }
+  }
+
+  private Stream<String> displayNames(RequirementsFile selectedRequirements) {
+    return selectedRequirements.applying(markers.get()).stream().map(OmittedPackages::displayName);
+  }
+}
