@@ -281,14 +281,14 @@ public final class IndexClient {
   public Optional<List<String>> names(DistributionFile wheel, CacheStore store) {
     Optional<Digest> had = wheel.sha256().flatMap(store::named);
     if (had.isPresent()) {
-      return ZipArchive.names(store.path(had.get()));
+      return ZipArchive.listFileNames(store.path(had.get()));
     }
     try (ScratchFolder folder = store.scratchFolder("listing")) {
       return RemoteZipListing.names(wheel, transport.get(), folder.resolve("wheel"))
           .or(() ->
               wheel.size().isPresent()
                   ? Optional.empty()
-                  : ZipArchive.names(store.path(download(wheel, List.of(), store))));
+                  : ZipArchive.listFileNames(store.path(download(wheel, List.of(), store))));
     }
   }
 

@@ -30,7 +30,7 @@ record RemoteZipListing(DistributionFile file, Path copy, long tail)
   static Optional<List<String>> names(DistributionFile file, IndexTransport transport, Path copy) {
     for (long tail = 64 << 10; tail < MOST_BYTES; tail *= 16) {
       boolean more = transport.get(file.url(), new RemoteZipListing(file, copy, tail));
-      Optional<List<String>> names = ZipArchive.names(copy);
+      Optional<List<String>> names = ZipArchive.listFileNames(copy);
       if (names.isPresent() || !more) {
         return names;
       }

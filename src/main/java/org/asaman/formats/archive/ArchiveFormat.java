@@ -13,41 +13,41 @@ import org.apache.commons.compress.compressors.bzip2.BZip2CompressorInputStream;
 import org.tukaani.xz.ArrayCache;
 import org.tukaani.xz.SingleXZInputStream;
 
-/// The forms of source archives: how they are named, and how they begin.
+/// The supported formats of source archives, with their file name suffixes and magic numbers.
 enum ArchiveFormat {
   GZIP("a gzip file", ".tar.gz, .tgz", "1f8b"),
   BZIP2("a bzip2 file", ".tar.bz2", "425a68"),
   XZ("an xz file", ".tar.xz", "fd377a585a00"),
   ZIP("a zip file", ".zip", "504b0304, 504b0506");
 
-  /// Enough for the largest dictionary that `xz -9` makes (64 MiB), not for more.
-  private static final int XZ_KIBIBYTES = 100 << 10;
+  /// The xz decoder's memory limit, which leaves room for the 64 MiB dictionary of `xz -9`.
+  private static final int MAX_XZ_MEMORY_KIB = 100 << 10;
 
   final String description;
   private final String suffixes;
 
-  /// The first bytes of such a file, in hex.
-  private final String beginnings;
+  /// The byte sequences that a file of this format may start with, in hex and separated by commas.
+  private final String magicNumbers;
 
-  ArchiveFormat(String description, String suffixes, String beginnings) {
+  ArchiveFormat(String description, String suffixes, String magicNumbers) {
     this.description = description;
     this.suffixes = suffixes;
-    this.beginnings = beginnings;
+    this.magicNumbers = magicNumbers;
   }
 
-  static Optional<ArchiveFormat> ofName(String fileName) {
+  static Optional<ArchiveFormat> fromFileName(String fileName) {
     String name = fileName.toLowerCase(Locale.ROOT);
     return Stream.of(values())
         .filter(format -> Stream.of(format.suffixes.split(", ")).anyMatch(name::endsWith))
         .findFirst();
   }
 
-  static Optional<ArchiveFormat> ofContent(ByteBuffer start) {
-    byte[] bytes = new byte[Math.min(6, start.remaining())];
-    start.get(start.position(), bytes);
+  static Optional<ArchiveFormat> fromMagicNumber(ByteBuffer firstBytes) {
+    byte[] bytes = new byte[Math.min(6, firstBytes.remaining())];
+    firstBytes.get(firstBytes.position(), bytes);
     String hex = HexFormat.of().formatHex(bytes);
     return Stream.of(values())
-        .filter(format -> Stream.of(format.beginnings.split(", ")).anyMatch(hex::startsWith))
+        .filter(format -> Stream.of(format.magicNumbers.split(", ")).anyMatch(hex::startsWith))
         .findFirst();
   }
 
@@ -55,34 +55,37 @@ enum ArchiveFormat {
     return Stream.of(values()).map(format -> format.suffixes).collect(Collectors.joining(", "));
   }
 
-  /// Unpacks one stream that ends where the file ends.
-  InputStream decoder(InputStream file, ArchiveReadContext reading) {
-    InputStream packed = new SizeLimitedInputStream(file, Long.MAX_VALUE, reading);
+  /// Returns the decompressed content of `file`, which must hold exactly one compressed stream and
+  /// no trailing bytes. ZIP is not supported.
+  InputStream decompress(InputStream file, ArchiveReadContext context) {
+    InputStream compressed = new SizeLimitedInputStream(file, Long.MAX_VALUE, context);
     try {
       return switch (this) {
-        case GZIP -> new StrictGzipInputStream(packed);
-        case BZIP2 -> oneStream(new BZip2CompressorInputStream(packed), packed);
+        case GZIP -> new StrictGzipInputStream(compressed);
+        case BZIP2 -> rejectTrailingBytes(new BZip2CompressorInputStream(compressed), compressed);
         case XZ ->
-            oneStream(
-                new SingleXZInputStream(packed, XZ_KIBIBYTES, limitedMemory(reading)), packed);
+            rejectTrailingBytes(
+                new SingleXZInputStream(compressed, MAX_XZ_MEMORY_KIB, limitAllocations(context)), compressed);
         case ZIP -> throw new IllegalStateException("a zip file is no stream");
       };
     } catch (IOException e) {
-      throw SizeLimitedInputStream.damaged(reading, e);
+      throw SizeLimitedInputStream.translateReadError(context, e);
     }
   }
 
-  /// Each block of a few bytes can ask for a new dictionary. In an honest file, all but the last
-  /// fill theirs.
-  private static ArrayCache limitedMemory(ArchiveReadContext reading) {
+  /// Returns an allocator that limits the total memory requested by the xz decoder.
+  ///
+  /// In a malicious file, every tiny block can request a new, large dictionary. In a normal file,
+  /// all blocks but the last fill their dictionary, so the total stays close to the unpacked size.
+  private static ArrayCache limitAllocations(ArchiveReadContext context) {
     return new ArrayCache() {
-      private long taken = -1024L * XZ_KIBIBYTES;
+      private long allocatedBytes = -1024L * MAX_XZ_MEMORY_KIB;
 
       @Override
-      public byte[] getByteArray(int size, boolean zeros) {
-        taken += size;
-        reading.refuseIf(
-            taken > reading.limits().unpackedBytes(),
+      public byte[] getByteArray(int size, boolean fillWithZeros) {
+        allocatedBytes += size;
+        context.rejectIf(
+            allocatedBytes > context.limits().maxUnpackedBytes(),
             "",
             "has more xz blocks than its content can need");
         return new byte[size];
@@ -90,13 +93,14 @@ enum ArchiveFormat {
     };
   }
 
-  /// A decoder's output that ends only where the packed bytes end too.
-  private static InputStream oneStream(InputStream decoder, InputStream packed) {
+  /// Wraps `decoder` so that reading fails if `compressed` still has bytes when the decoder
+  /// finishes.
+  private static InputStream rejectTrailingBytes(InputStream decoder, InputStream compressed) {
     return new FilterInputStream(decoder) {
       @Override
       public int read(byte[] bytes, int offset, int length) throws IOException {
         int n = super.read(bytes, offset, length);
-        if (n < 0 && packed.read() >= 0) {
+        if (n < 0 && compressed.read() >= 0) {
           throw new IOException("there are bytes after the compressed stream");
         }
         return n;

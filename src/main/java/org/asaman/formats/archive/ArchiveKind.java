@@ -1,13 +1,16 @@
 package org.asaman.formats.archive;
 
-/// What an archive's members make, and so which names, links and kinds of members it may have.
+/// The kind of file tree in an archive, which determines the allowed paths, symlinks and member
+/// types.
 enum ArchiveKind {
-  /// A source tree: every file system can hold it, and nothing in it leads out of it.
+  /// A source tree that can be extracted on any file system. No path or symlink may escape from the
+  /// tree.
   SOURCE,
-  /// A source for Linux. Files and folders may differ in case alone. A link may not, so nothing
-  /// leads out of it on any file system.
-  CASE_SENSITIVE,
-  /// A root file system of Linux: names differ in case alone, links are absolute, and devices are
-  /// passed over. Its links are for those who take it as their root, and nobody else follows them.
-  ROOT
+  /// A source tree or wheel for Linux, where the names of files and folders may differ only in
+  /// case. A symlink's name must still be unique ignoring case, so that no path escapes from the
+  /// tree on a case-insensitive file system.
+  CASE_SENSITIVE_SOURCE,
+  /// A Linux root file system. Names may differ only in case, symlinks may be absolute, and devices
+  /// are skipped. Symlinks must only be resolved with this tree as `/`.
+  ROOTFS
 }

@@ -1,36 +1,39 @@
 package org.asaman.formats.archive;
 
-/// How far an archive may expand before it is refused. These bound the work, so a busy machine
-/// gives the same result.
+/// Limits that protect against archive bombs. They bound sizes and counts rather than time, so that
+/// the result does not depend on the machine's load.
 ///
-/// @param unpackedBytes all that comes out of it, tar headers and padding included
-/// @param members members and the folders that their names imply
-/// @param ratio unpacked to packed bytes, once more than [#FREE_BYTES] have come out
-public record ArchiveLimits(long unpackedBytes, int members, long ratio) {
+/// @param maxUnpackedBytes the total decompressed size, including tar headers and padding
+/// @param maxMembers the number of members, including implied parent folders
+/// @param maxCompressionRatio unpacked bytes per compressed byte, enforced only above
+///   [#RATIO_EXEMPT_BYTES]
+public record ArchiveLimits(long maxUnpackedBytes, int maxMembers, long maxCompressionRatio) {
   public static final ArchiveLimits DEFAULT = new ArchiveLimits(2L << 30, 100_000, 1000);
 
-  /// So much may come out of an archive however small it is.
-  private static final long FREE_BYTES = 10L << 20;
+  /// Archives that unpack to at most this size may have any compression ratio.
+  private static final long RATIO_EXEMPT_BYTES = 10L << 20;
 
-  /// The most bytes of one whole name in UTF-8, bytes of one part of it, and parts.
-  static final int PATH_LENGTH = 4096;
+  /// The maximum length of a member's path, encoded as UTF-8.
+  static final int MAX_PATH_BYTES = 4096;
 
-  static final int PART_LENGTH = 255;
-  static final int DEPTH = 100;
+  static final int MAX_SEGMENT_BYTES = 255;
+  static final int MAX_PATH_DEPTH = 100;
 
-  /// What is left for the next archive of several that count as one.
-  public ArchiveLimits without(long bytes) {
-    return new ArchiveLimits(Math.max(0, unpackedBytes - bytes), members, ratio);
+  /// Returns these limits with the size limit reduced by `usedBytes`, so that several archives can
+  /// share one budget.
+  public ArchiveLimits minusBytes(long usedBytes) {
+    return new ArchiveLimits(Math.max(0, maxUnpackedBytes - usedBytes), maxMembers, maxCompressionRatio);
   }
 
-  /// The unpacked bytes that an archive of so many packed bytes may give.
-  long unpackedBytesOf(long packed) {
-    boolean small = packed < unpackedBytes / ratio;
-    return small ? Math.min(unpackedBytes, Math.max(FREE_BYTES, packed * ratio)) : unpackedBytes;
+  /// Returns the maximum unpacked size of an archive of `compressedSize` bytes.
+  long maxUnpackedBytesFor(long compressedSize) {
+    boolean limitedByRatio = compressedSize < maxUnpackedBytes / maxCompressionRatio;
+    return limitedByRatio ? Math.min(maxUnpackedBytes, Math.max(RATIO_EXEMPT_BYTES, compressedSize * maxCompressionRatio)) : maxUnpackedBytes;
   }
 
-  /// The bytes that all names together may have: 1 KiB each on average.
-  long nameBytes() {
-    return members * 1024L;
+  /// Returns the limit on the combined length of all member paths, which is 1 KiB per allowed
+  /// member.
+  long maxTotalPathBytes() {
+    return maxMembers * 1024L;
   }
 }

@@ -3,24 +3,27 @@ package org.asaman.formats.archive;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// Is given the members of an archive in the archive's order.
+/// Receives the members of an archive in the order in which they are stored.
 ///
-/// Every path was checked: relative, parts separated by `/`, no `.` or `..`, unique also after
-/// Unicode normalisation and case folding, never under a file or a link. Folders may be implied.
+/// Every path is already validated: it is relative, uses `/` as its separator, has no `.` or `..`
+/// segment, and is not below a file or symlink. Paths are unique, and for [ArchiveKind#SOURCE]
+/// remain so after Unicode normalization and case folding. Parent folders may be omitted.
 public interface ArchiveMemberSink {
-  /// Takes a folder, which is ignored by default.
+  /// Receives a directory. Does nothing by default.
   default void directory(String path) {}
 
-  /// Takes a regular file; `content` need not be read or closed.
+  /// Receives a regular file. The sink does not have to read or close `content`.
   void file(String path, boolean executable, InputStream content) throws IOException;
 
-  /// Takes a link whose target is relative and leads, from the link's own folder, to somewhere in
-  /// the same top folder (nothing need be there): first `..` parts, if any, then names.
+  /// Receives a symlink, which may be dangling. Unless the archive is read as a rootfs, `target` is
+  /// relative, has `..` segments only at its start, and stays inside the symlink's top-level
+  /// folder.
   void symlink(String path, String target);
 
-  /// Is told what the tar header of the member says that is given next; a zip archive has none.
-  default void tarFacts(String path, TarMemberMetadata facts) {}
+  /// Receives a member's tar header metadata, just before the member itself. Not called for ZIP
+  /// archives.
+  default void tarMetadata(String path, TarMemberMetadata metadata) {}
 
-  /// Takes a further name of a regular file that was given before.
-  void hardLink(String path, String existing);
+  /// Receives a hard link to `target`, a regular file that appeared earlier in the archive.
+  void hardLink(String path, String target);
 }

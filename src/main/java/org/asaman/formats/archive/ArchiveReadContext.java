@@ -4,59 +4,59 @@ import java.util.ArrayList;
 import java.util.List;
 import org.asaman.formats.problem.AsamanException;
 
-/// One archive while it is read: what messages call it, what it holds, and how far it may expand.
-record ArchiveReadContext(String archive, ArchiveKind kind, ArchiveLimits limits) {
-  void refuseIf(boolean wrong, String member, String what) {
-    if (wrong) {
-      throw refused(member, what);
+/// The name, kind and limits of the archive being read, with helpers to report it as invalid.
+record ArchiveReadContext(String archiveName, ArchiveKind kind, ArchiveLimits limits) {
+  void rejectIf(boolean condition, String memberName, String message) {
+    if (condition) {
+      throw badArchive(memberName, message);
     }
   }
 
-  AsamanException refused(String what) {
-    return refused("", what);
+  AsamanException badArchive(String message) {
+    return badArchive("", message);
   }
 
-  AsamanException refused(String member, String what) {
-    return AsamanException.badArchive(archive, member, what);
+  AsamanException badArchive(String memberName, String message) {
+    return AsamanException.badArchive(archiveName, memberName, message);
   }
 
-  /// The target of a link in a root as it is: it is for those who take the tree as their root. In a
-  /// source without its empty and `.` parts, once it is proved to stay in the link's own top
-  /// folder.
+  /// Checks that a symlink stays inside its top-level folder, and returns its target without empty
+  /// and `.` segments. In a rootfs, a symlink may point anywhere, because it is resolved with the
+  /// tree as `/`, so a well-formed target is returned unchanged.
   ///
-  /// Going up is allowed at the start only: from there the way leads through real folders, since no
-  /// member lies under a link; whatever link is met on the way down was proved in the same way. A
-  /// `..` after a name could climb from wherever that name leads.
-  String linkTarget(String path, String target) {
-    boolean inRoot = kind == ArchiveKind.ROOT;
-    refuseIf(
-        target.length() > ArchiveLimits.PATH_LENGTH, path, "is a link with a target that is too long");
-    if (target.startsWith("/") && !inRoot) {
-      throw refused(path, "is a link to the absolute path '" + target + "'");
+  /// `..` is allowed only at the start of the target. There it traverses real folders, because no
+  /// member is below a symlink, and any symlink on the way back down has passed this same check. A
+  /// `..` after a name is unsafe, because that name could itself be a symlink.
+  String validateLinkTarget(String path, String target) {
+    boolean isRootfs = kind == ArchiveKind.ROOTFS;
+    rejectIf(
+        target.length() > ArchiveLimits.MAX_PATH_BYTES, path, "is a link with a target that is too long");
+    if (target.startsWith("/") && !isRootfs) {
+      throw badArchive(path, "is a link to the absolute path '" + target + "'");
     }
     if (target.isEmpty()
         || target.chars().anyMatch(Character::isISOControl)
-        || (target.contains("\\") && !inRoot)) {
-      throw refused(path, "is a link with an empty or malformed target");
+        || (target.contains("\\") && !isRootfs)) {
+      throw badArchive(path, "is a link with an empty or malformed target");
     }
-    if (inRoot) {
+    if (isRootfs) {
       return target;
     }
     long depth = path.chars().filter(c -> c == '/').count();
-    List<String> parts = new ArrayList<>();
-    boolean down = false;
-    int up = 0;
-    for (String part : target.split("/")) {
-      if (part.isEmpty() || part.equals(".")) {
+    List<String> segments = new ArrayList<>();
+    boolean hasDescended = false;
+    int levelsUp = 0;
+    for (String segment : target.split("/")) {
+      if (segment.isEmpty() || segment.equals(".")) {
         continue;
       }
-      boolean parent = part.equals("..");
-      if (parent && (down || ++up >= depth)) {
-        throw refused(path, "is a link that may leave its tree: '" + target + "'");
+      boolean isParent = segment.equals("..");
+      if (isParent && (hasDescended || ++levelsUp >= depth)) {
+        throw badArchive(path, "is a link that may leave its tree: '" + target + "'");
       }
-      down |= !parent;
-      parts.add(part);
+      hasDescended |= !isParent;
+      segments.add(segment);
     }
-    return parts.isEmpty() ? "." : String.join("/", parts);
+    return segments.isEmpty() ? "." : String.join("/", segments);
   }
 }

@@ -4,39 +4,38 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.util.Arrays;
 
-/// Reads the small fields in a range of a file with few system calls.
+/// Reads small header fields from a byte range of a file, buffering them to save system calls.
 final class BufferedHeaderReader {
   private final FileChannel channel;
   private final long end;
-  private final int ahead;
+  private final int readAheadBytes;
   private long position;
   private byte[] buffer = {};
-  private int used;
+  private int bufferOffset;
 
-  /// @param ahead how many bytes to read at once
-  BufferedHeaderReader(FileChannel channel, long start, long end, int ahead) {
+  BufferedHeaderReader(FileChannel channel, long start, long end, int readAheadBytes) {
     this.channel = channel;
     this.position = start;
     this.end = Math.max(start, end);
-    this.ahead = ahead;
+    this.readAheadBytes = readAheadBytes;
   }
 
   long position() {
     return position;
   }
 
-  /// The next bytes. They are fewer only at the end of the range.
-  byte[] take(int wanted) throws IOException {
-    int length = (int) Math.min(wanted, end - position);
-    if (length > buffer.length - used) {
+  /// Reads the next `maxBytes` bytes, or fewer if the range ends first.
+  byte[] read(int maxBytes) throws IOException {
+    int length = (int) Math.min(maxBytes, end - position);
+    if (length > buffer.length - bufferOffset) {
       buffer =
           FileRangeInputStream.readFully(
-                  channel, position, (int) Math.min(Math.max(length, ahead), end - position))
+                  channel, position, (int) Math.min(Math.max(length, readAheadBytes), end - position))
               .array();
-      used = 0;
+      bufferOffset = 0;
     }
     position += length;
-    used += length;
-    return Arrays.copyOfRange(buffer, used - length, used);
+    bufferOffset += length;
+    return Arrays.copyOfRange(buffer, bufferOffset - length, bufferOffset);
   }
 }

@@ -3,13 +3,14 @@ package org.asaman.formats.archive;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// A stream that is read in pieces; a single byte is a piece of one.
+/// An input stream whose subclasses implement only `read(byte[], int, int)`. Single-byte reads
+/// delegate to that method.
 public abstract class BulkInputStream extends InputStream {
 
   @Override
   public final int read() throws IOException {
-    byte[] one = new byte[1];
-    return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+    byte[] buffer = new byte[1];
+    return read(buffer, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(buffer[0]);
   }
 
   @Override

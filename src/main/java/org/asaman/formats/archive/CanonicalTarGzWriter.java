@@ -17,11 +17,12 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
 
-/// Writes `.tar.gz` archives whose bytes depend on the given members and time only; the gzip header
-/// (RFC 1952) has neither name nor time.
+/// Writes reproducible `.tar.gz` archives, whose bytes depend only on the members and the
+/// timestamp. The gzip header (RFC 1952) has no file name or modification time.
 public final class CanonicalTarGzWriter {
-  /// Deflate, no flags, no time, no level, of no system.
-  private static final byte[] HEADER = {0x1f, (byte) 0x8b, 8, 0, 0, 0, 0, 0, 0, (byte) 0xff};
+  /// A gzip header with the deflate method, an unknown OS, and no flags, timestamp or compression
+  /// level.
+  private static final byte[] GZIP_HEADER = {0x1f, (byte) 0x8b, 8, 0, 0, 0, 0, 0, 0, (byte) 0xff};
 
   private CanonicalTarGzWriter() {}
 
@@ -33,37 +34,37 @@ public final class CanonicalTarGzWriter {
       }
     }
 
-    record Link(String target) implements Item {}
+    record Symlink(String target) implements Item {}
 
     record Folder() implements Item {}
   }
 
-  /// Writes the members in their order, and flushes.
+  /// Writes `items` as a `.tar.gz` archive in the order of the map, and flushes `out`.
   ///
-  /// @param scratch a file that is written over: the archive before it is packed
+  /// @param tempTar a scratch file that is overwritten with the uncompressed archive
   public static void write(
-      OutputStream out, SortedMap<String, Item> items, Path scratch, long seconds)
+      OutputStream out, SortedMap<String, Item> items, Path tempTar, long epochSecond)
       throws IOException {
-    try (OutputStream tar = new BufferedOutputStream(Files.newOutputStream(scratch))) {
-      writeTar(tar, items, seconds);
+    try (OutputStream tar = new BufferedOutputStream(Files.newOutputStream(tempTar))) {
+      writeTar(tar, items, epochSecond);
     }
     CRC32 crc = new CRC32();
-    out.write(HEADER);
-    try (InputStream in = new CheckedInputStream(Files.newInputStream(scratch), crc)) {
+    out.write(GZIP_HEADER);
+    try (InputStream in = new CheckedInputStream(Files.newInputStream(tempTar), crc)) {
       ParallelDeflater.deflate(in, out);
     }
     out.write(
         ByteBuffer.allocate(8)
             .order(ByteOrder.LITTLE_ENDIAN)
             .putInt((int) crc.getValue())
-            .putInt((int) Files.size(scratch))
+            .putInt((int) Files.size(tempTar))
             .array());
     out.flush();
   }
 
-  /// Writes the archive without packing it, each member of nobody and of mode 0755 or 0644, and
-  /// closes the stream.
-  public static void writeTar(OutputStream out, SortedMap<String, Item> items, long seconds)
+  /// Writes an uncompressed tar archive, and closes `out`. Members get user and group ID 0 and no
+  /// owner names. Files and folders get mode 0755 or 0644.
+  public static void writeTar(OutputStream out, SortedMap<String, Item> items, long epochSecond)
       throws IOException {
     try (TarArchiveOutputStream tar =
         new TarArchiveOutputStream(out, StandardCharsets.UTF_8.name())) {
@@ -71,8 +72,8 @@ public final class CanonicalTarGzWriter {
       tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_POSIX);
       tar.setAddPaxHeadersForNonAsciiNames(true);
       for (Map.Entry<String, Item> member : items.entrySet()) {
-        TarArchiveEntry entry = entry(member.getKey(), member.getValue());
-        entry.setModTime(seconds * 1000);
+        TarArchiveEntry entry = createEntry(member.getKey(), member.getValue());
+        entry.setModTime(epochSecond * 1000);
         entry.setIds(0, 0);
         entry.setNames("", "");
         tar.putArchiveEntry(entry);
@@ -84,20 +85,20 @@ public final class CanonicalTarGzWriter {
     }
   }
 
-  private static TarArchiveEntry entry(String name, Item item) throws IOException {
+  private static TarArchiveEntry createEntry(String name, Item item) throws IOException {
     return switch (item) {
       case Item.File(Path content, boolean executable) ->
-          entry(name, TarConstants.LF_NORMAL, executable ? 0755 : 0644, Files.size(content), "");
-      case Item.Link(String target) -> entry(name, TarConstants.LF_SYMLINK, 0777, 0, target);
-      case Item.Folder _ -> entry(name + "/", TarConstants.LF_DIR, 0755, 0, "");
+          createEntry(name, TarConstants.LF_NORMAL, executable ? 0755 : 0644, Files.size(content), "");
+      case Item.Symlink(String target) -> createEntry(name, TarConstants.LF_SYMLINK, 0777, 0, target);
+      case Item.Folder _ -> createEntry(name + "/", TarConstants.LF_DIR, 0755, 0, "");
     };
   }
 
-  private static TarArchiveEntry entry(String name, byte type, int mode, long size, String link) {
+  private static TarArchiveEntry createEntry(String name, byte type, int mode, long size, String linkTarget) {
     TarArchiveEntry entry = new TarArchiveEntry(name, type);
     entry.setMode(mode);
     entry.setSize(size);
-    entry.setLinkName(link);
+    entry.setLinkName(linkTarget);
     return entry;
   }
 }

@@ -16,31 +16,32 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.zip.CRC32;
 
-/// Writes ZIP archives whose bytes depend on the given items and time only.
+/// Writes reproducible ZIP archives, whose bytes depend only on the items and the timestamp.
 ///
-/// Neither the JDK's zlib nor its version has a say: [ParallelDeflater] does the deflating. A member of
-/// one piece is stored where that is no larger. There are no folder members, extra fields, comments
-/// or data descriptors, and ZIP64 records only for more than 65,534 members.
+/// Compression uses [ParallelDeflater], so the output does not depend on the JDK or its zlib. A
+/// member that fits in one chunk is stored uncompressed if deflating does not shrink it. The
+/// archive has no directory entries, extra fields, comments or data descriptors, and has ZIP64
+/// records only for more than 65,534 members.
 public final class CanonicalZipWriter {
-  private static final int UNIX = 3;
-  private static final int VERSION = 20;
-  private static final int VERSION_64 = 45;
+  private static final int SYSTEM_UNIX = 3;
+  private static final int ZIP_VERSION = 20;
+  private static final int ZIP64_VERSION = 45;
 
-  private final FileChannel file;
+  private final FileChannel channel;
   private final OutputStream out;
   private final int dosTime;
-  private final ByteArrayOutputStream directory = new ByteArrayOutputStream();
+  private final ByteArrayOutputStream centralDirectory = new ByteArrayOutputStream();
 
-  /// Where the next member begins.
-  private long end;
+  /// The file offset just past the last finished member, where the next local header starts.
+  private long memberOffset;
 
-  private CanonicalZipWriter(FileChannel file, int dosTime) {
-    this.file = file;
-    this.out = new BufferedOutputStream(Channels.newOutputStream(file), 1 << 16);
+  private CanonicalZipWriter(FileChannel channel, int dosTime) {
+    this.channel = channel;
+    this.out = new BufferedOutputStream(Channels.newOutputStream(channel), 1 << 16);
     this.dosTime = dosTime;
   }
 
-  /// What a member holds.
+  /// Supplies the content of a ZIP member.
   @FunctionalInterface
   public interface Content {
     InputStream open() throws IOException;
@@ -50,7 +51,7 @@ public final class CanonicalZipWriter {
     }
   }
 
-  /// A regular file to be written.
+  /// A regular file to add to the archive.
   public record Item(String name, boolean executable, Content content) {
     /// Creates a file that is not executable.
     public Item(String name, Content content) {
@@ -58,10 +59,10 @@ public final class CanonicalZipWriter {
     }
   }
 
-  /// Writes the items in the given order, all with the given time (not before 1980).
+  /// Writes `items` to `file` in the given order, overwriting the file if it exists.
   ///
-  /// @param file is written over
-  /// @param items of different names
+  /// @param items the members, whose names must be unique
+  /// @param epochSecond the timestamp of every member, clamped to the ZIP range of 1980 to 2107
   public static void write(Path file, List<Item> items, long epochSecond) throws IOException {
     try (FileChannel channel =
         FileChannel.open(
@@ -69,113 +70,114 @@ public final class CanonicalZipWriter {
             StandardOpenOption.CREATE,
             StandardOpenOption.WRITE,
             StandardOpenOption.TRUNCATE_EXISTING)) {
-      CanonicalZipWriter zip = new CanonicalZipWriter(channel, DosTime.of(epochSecond));
-      ParallelDeflater deflation = new ParallelDeflater();
+      CanonicalZipWriter writer = new CanonicalZipWriter(channel, DosTime.fromEpochSecond(epochSecond));
+      ParallelDeflater deflater = new ParallelDeflater();
       for (Item item : items) {
         try (InputStream content = item.content().open()) {
-          deflation.add(content, zip.new Member(item));
+          deflater.add(content, writer.new MemberWriter(item));
         }
       }
-      deflation.finish();
-      zip.directory.writeTo(zip.out);
-      zip.out.write(zip.endRecords(items.size()));
-      zip.out.flush();
+      deflater.finish();
+      writer.centralDirectory.writeTo(writer.out);
+      writer.out.write(writer.endRecords(items.size()));
+      writer.out.flush();
     }
   }
 
-  /// A member on its way into the file. Its header says how long it is, so a member of several
-  /// pieces gets it again at the end.
-  private final class Member implements ParallelDeflater.Sink {
+  /// Writes one member, chunk by chunk. The local header precedes the data but holds its size and
+  /// CRC, so for a member with several chunks it is rewritten after the last one.
+  private final class MemberWriter implements ParallelDeflater.ChunkSink {
     private final Item item;
     private final byte[] name;
     private final CRC32 crc = new CRC32();
     private long size;
-    private long packedSize;
+    private long compressedSize;
 
-    Member(Item item) {
+    MemberWriter(Item item) {
       this.item = item;
       this.name = item.name().getBytes(StandardCharsets.UTF_8);
     }
 
     @Override
-    public void write(byte[] piece, byte[] deflated, boolean last) throws IOException {
-      crc.update(piece);
-      size += piece.length;
-      boolean stored = last && packedSize == 0 && deflated.length >= piece.length;
-      byte[] written = stored ? piece : deflated;
-      boolean first = packedSize == 0;
-      packedSize += written.length;
-      if (first) {
-        out.write(local(stored));
+    public void write(byte[] chunk, byte[] deflated, boolean isLast) throws IOException {
+      crc.update(chunk);
+      size += chunk.length;
+      boolean stored = isLast && compressedSize == 0 && deflated.length >= chunk.length;
+      byte[] data = stored ? chunk : deflated;
+      boolean isFirst = compressedSize == 0;
+      compressedSize += data.length;
+      if (isFirst) {
+        out.write(localHeader(stored));
       }
-      out.write(written);
-      if (last) {
-        if (!first) {
-          overwrite(local(stored), end);
+      out.write(data);
+      if (isLast) {
+        if (!isFirst) {
+          overwrite(localHeader(stored), memberOffset);
         }
-        directory.writeBytes(central(stored));
-        end += ZipConstants.LOCAL_SIZE + name.length + packedSize;
-        if (Math.max(end, size) >= ZipConstants.MAX_32) {
+        centralDirectory.writeBytes(centralHeader(stored));
+        memberOffset += ZipConstants.LOCAL_HEADER_SIZE + name.length + compressedSize;
+        if (Math.max(memberOffset, size) >= ZipConstants.MAX_U32) {
           throw new IllegalArgumentException("an archive of 4 GiB or more");
         }
       }
     }
 
-    private byte[] local(boolean stored) {
-      ByteBuffer local = buffer(ZipConstants.LOCAL_SIZE + name.length).putInt(ZipConstants.LOCAL);
-      putCommon(local, stored);
-      return bytes(local.put(name));
+    private byte[] localHeader(boolean stored) {
+      ByteBuffer header = allocateLittleEndian(ZipConstants.LOCAL_HEADER_SIZE + name.length).putInt(ZipConstants.LOCAL_SIGNATURE);
+      putCommonFields(header, stored);
+      return toByteArray(header.put(name));
     }
 
-    private byte[] central(boolean stored) {
-      ByteBuffer central = buffer(ZipConstants.CENTRAL_SIZE + name.length);
-      central.putInt(ZipConstants.CENTRAL).putShort((short) (UNIX << 8 | VERSION));
-      putCommon(central, stored);
-      central.putShort((short) 0); // comment length
-      central.putShort((short) 0); // disk
-      central.putShort((short) 0); // internal attributes
-      central.putInt((ZipMember.REGULAR | (item.executable() ? 0755 : 0644)) << 16);
-      return bytes(central.putInt((int) end).put(name));
+    private byte[] centralHeader(boolean stored) {
+      ByteBuffer header = allocateLittleEndian(ZipConstants.CENTRAL_HEADER_SIZE + name.length);
+      header.putInt(ZipConstants.CENTRAL_SIGNATURE).putShort((short) (SYSTEM_UNIX << 8 | ZIP_VERSION));
+      putCommonFields(header, stored);
+      header.putShort((short) 0); // comment length
+      header.putShort((short) 0); // disk
+      header.putShort((short) 0); // internal attributes
+      header.putInt((ZipMember.TYPE_REGULAR | (item.executable() ? 0755 : 0644)) << 16);
+      return toByteArray(header.putInt((int) memberOffset).put(name));
     }
 
-    /// The fields that stand alike in both headers, from "version needed" to the length of the
-    /// extra field.
-    private void putCommon(ByteBuffer header, boolean stored) {
-      boolean ascii = name.length == item.name().length();
-      header.putShort((short) VERSION);
-      header.putShort((short) (ascii ? 0 : ZipConstants.FLAG_UTF8));
+    /// Appends the fields that the local and central headers share, from "version needed" to "extra
+    /// field length".
+    private void putCommonFields(ByteBuffer header, boolean stored) {
+      boolean isAscii = name.length == item.name().length();
+      header.putShort((short) ZIP_VERSION);
+      header.putShort((short) (isAscii ? 0 : ZipConstants.FLAG_UTF8));
       header.putShort((short) (stored ? ZipConstants.STORED : ZipConstants.DEFLATED));
       header.putInt(dosTime).putInt((int) crc.getValue());
-      header.putInt((int) packedSize).putInt((int) size);
+      header.putInt((int) compressedSize).putInt((int) size);
       header.putShort((short) name.length).putShort((short) 0);
     }
   }
 
-  /// The end of the central directory, with its ZIP64 forms before it if there are so many members.
-  private byte[] endRecords(int count) {
-    int size = directory.size();
+  /// Returns the end of central directory record, preceded by the ZIP64 end record and locator if
+  /// the member count requires them.
+  private byte[] endRecords(int memberCount) {
+    int directorySize = centralDirectory.size();
     ByteBuffer records =
-        buffer(ZipConstants.END_64_SIZE + ZipConstants.LOCATOR_64_SIZE + ZipConstants.END_SIZE);
-    if (count >= ZipConstants.MAX_16) {
-      records.putInt(ZipConstants.END_64).putLong(ZipConstants.END_64_SIZE - 12);
-      records.putShort((short) (UNIX << 8 | VERSION_64)).putShort((short) VERSION_64);
-      records.putInt(0).putInt(0).putLong(count).putLong(count).putLong(size).putLong(end);
-      records.putInt(ZipConstants.LOCATOR_64).putInt(0).putLong(end + size).putInt(1);
+        allocateLittleEndian(ZipConstants.ZIP64_END_SIZE + ZipConstants.ZIP64_LOCATOR_SIZE + ZipConstants.END_RECORD_SIZE);
+    if (memberCount >= ZipConstants.MAX_U16) {
+      records.putInt(ZipConstants.ZIP64_END_SIGNATURE).putLong(ZipConstants.ZIP64_END_SIZE - 12);
+      records.putShort((short) (SYSTEM_UNIX << 8 | ZIP64_VERSION)).putShort((short) ZIP64_VERSION);
+      records.putInt(0).putInt(0).putLong(memberCount).putLong(memberCount).putLong(directorySize).putLong(memberOffset);
+      records.putInt(ZipConstants.ZIP64_LOCATOR_SIGNATURE).putInt(0).putLong(memberOffset + directorySize).putInt(1);
     }
-    short shortCount = (short) Math.min(count, ZipConstants.MAX_16);
-    records.putInt(ZipConstants.END).putShort((short) 0).putShort((short) 0);
+    short shortCount = (short) Math.min(memberCount, ZipConstants.MAX_U16);
+    records.putInt(ZipConstants.END_SIGNATURE).putShort((short) 0).putShort((short) 0);
     records.putShort(shortCount).putShort(shortCount);
-    records.putInt(size).putInt((int) end).putShort((short) 0);
-    return bytes(records);
+    records.putInt(directorySize).putInt((int) memberOffset).putShort((short) 0);
+    return toByteArray(records);
   }
 
-  private static ByteBuffer buffer(int length) {
+  private static ByteBuffer allocateLittleEndian(int length) {
     return ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
   }
 
-  private static byte[] bytes(ByteBuffer written) {
-    byte[] bytes = new byte[written.position()];
-    written.flip().get(bytes);
+  private static byte[] toByteArray(ByteBuffer buffer) {
+    byte[] bytes = new byte[buffer.position()];
+    buffer.flip().get(bytes);
     return bytes;
   }
 
@@ -183,7 +185,7 @@ public final class CanonicalZipWriter {
     out.flush();
     ByteBuffer buffer = ByteBuffer.wrap(bytes);
     while (buffer.hasRemaining()) {
-      int _ = file.write(buffer, position + buffer.position());
+      int _ = channel.write(buffer, position + buffer.position());
     }
   }
 }

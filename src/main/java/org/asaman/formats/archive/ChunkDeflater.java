@@ -5,47 +5,48 @@ import com.jcraft.jzlib.GZIPException;
 import com.jcraft.jzlib.JZlib;
 import java.io.ByteArrayOutputStream;
 
-/// Deflates one piece of a stream. What JZlib writes for exactly these calls is part of the
-/// canonical form.
+/// Deflates one chunk of a stream with JZlib. The output of this exact sequence of calls is part of
+/// the canonical wheel format, so changing the calls can change wheel hashes.
 final class ChunkDeflater {
-  /// The bytes before a piece that it can refer to.
-  static final int WINDOW = 1 << 15;
+  /// The size of the deflate window: how many preceding bytes a chunk can refer back to.
+  static final int WINDOW_SIZE = 1 << 15;
 
-  private static final int INPUT = 1 << 16;
+  private static final int BUFFER_SIZE = 1 << 16;
 
   private ChunkDeflater() {}
 
-  /// Unless the piece is the last one, it ends with an empty stored block.
+  /// Deflates `chunk`. Except for the last chunk, the output ends with an empty stored block (a
+  /// sync flush), so that the next chunk can be appended.
   ///
-  /// @param window the [#WINDOW] bytes before the piece; empty for the first piece
-  static byte[] deflate(byte[] window, byte[] piece, boolean last) {
+  /// @param window the [#WINDOW_SIZE] bytes that precede the chunk, or empty for the first chunk
+  static byte[] deflate(byte[] window, byte[] chunk, boolean isLast) {
     try {
       Deflater deflater = new Deflater(6, 15, true);
       if (window.length > 0) {
         byte[] _ = deflate(deflater, window, JZlib.Z_SYNC_FLUSH);
       }
-      return deflate(deflater, piece, last ? JZlib.Z_FINISH : JZlib.Z_SYNC_FLUSH);
+      return deflate(deflater, chunk, isLast ? JZlib.Z_FINISH : JZlib.Z_SYNC_FLUSH);
     } catch (GZIPException e) {
       throw new IllegalStateException(e);
     }
   }
 
-  private static byte[] deflate(Deflater deflater, byte[] input, int flush) {
+  private static byte[] deflate(Deflater deflater, byte[] input, int flushMode) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    byte[] output = new byte[Math.min(INPUT, 2 * input.length + 64)];
-    int from = 0;
-    boolean ends;
+    byte[] buffer = new byte[Math.min(BUFFER_SIZE, 2 * input.length + 64)];
+    int offset = 0;
+    boolean isEndOfInput;
     do {
-      int length = Math.min(INPUT, input.length - from);
-      ends = length < INPUT;
-      deflater.setInput(input, from, length, false);
+      int length = Math.min(BUFFER_SIZE, input.length - offset);
+      isEndOfInput = length < BUFFER_SIZE;
+      deflater.setInput(input, offset, length, false);
       do {
-        deflater.setOutput(output);
-        deflater.deflate(ends ? flush : JZlib.Z_NO_FLUSH);
-        out.write(output, 0, deflater.getNextOutIndex());
+        deflater.setOutput(buffer);
+        deflater.deflate(isEndOfInput ? flushMode : JZlib.Z_NO_FLUSH);
+        out.write(buffer, 0, deflater.getNextOutIndex());
       } while (deflater.getAvailOut() == 0);
-      from += length;
-    } while (!ends);
+      offset += length;
+    } while (!isEndOfInput);
     return out.toByteArray();
   }
 }

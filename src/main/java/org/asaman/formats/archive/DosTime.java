@@ -4,28 +4,28 @@ import java.time.DateTimeException;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 
-/// MS-DOS date (high 16 bits) and time (low 16 bits), as ZIP headers hold them: even seconds from
-/// 1980 to 2107.
+/// Converts to and from the MS-DOS timestamps in ZIP headers, which have the date in the high 16
+/// bits and the time in the low 16 bits. They cover 1980 to 2107 in steps of two seconds.
 final class DosTime {
-  private static final LocalDateTime FIRST = LocalDateTime.of(1980, 1, 1, 0, 0);
-  private static final LocalDateTime LAST = LocalDateTime.of(2107, 12, 31, 23, 59, 58);
+  private static final LocalDateTime MIN_TIME = LocalDateTime.of(1980, 1, 1, 0, 0);
+  private static final LocalDateTime MAX_TIME = LocalDateTime.of(2107, 12, 31, 23, 59, 58);
 
   private DosTime() {}
 
-  static int of(long epochSecond) {
-    long within =
+  static int fromEpochSecond(long epochSecond) {
+    long clampedSecond =
         Math.clamp(
-            epochSecond, FIRST.toEpochSecond(ZoneOffset.UTC), LAST.toEpochSecond(ZoneOffset.UTC));
-    LocalDateTime t = LocalDateTime.ofEpochSecond(within, 0, ZoneOffset.UTC);
-    return (t.getYear() - 1980) << 25
-        | t.getMonthValue() << 21
-        | t.getDayOfMonth() << 16
-        | t.getHour() << 11
-        | t.getMinute() << 5
-        | t.getSecond() / 2;
+            epochSecond, MIN_TIME.toEpochSecond(ZoneOffset.UTC), MAX_TIME.toEpochSecond(ZoneOffset.UTC));
+    LocalDateTime time = LocalDateTime.ofEpochSecond(clampedSecond, 0, ZoneOffset.UTC);
+    return (time.getYear() - 1980) << 25
+        | time.getMonthValue() << 21
+        | time.getDayOfMonth() << 16
+        | time.getHour() << 11
+        | time.getMinute() << 5
+        | time.getSecond() / 2;
   }
 
-  /// The time that the bits stand for; the first possible one if they stand for none.
+  /// Decodes a DOS timestamp, or returns 1980-01-01 if it is invalid.
   static LocalDateTime toLocalDateTime(int dosTime) {
     try {
       return LocalDateTime.of(
@@ -36,7 +36,7 @@ final class DosTime {
           dosTime >>> 5 & 63,
           (dosTime & 31) * 2);
     } catch (DateTimeException _) {
-      return FIRST;
+      return MIN_TIME;
     }
   }
 }

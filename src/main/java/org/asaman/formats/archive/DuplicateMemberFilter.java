@@ -7,52 +7,54 @@ import java.util.HashMap;
 import java.util.Map;
 import org.asaman.formats.digest.Digest;
 
-/// Lets a source archive hold a file twice, if both copies have the same bytes and mode. Every
-/// reader then gets the same files.
+/// Allows duplicate files in a source archive if all copies have the same content and mode, because
+/// every tool then extracts the same files.
 ///
-/// A sink gets only the first copy. Few archives repeat a file, so the bytes are compared in a
-/// second reading, with this as its sink.
+/// Only the first copy reaches the caller's sink. Duplicates are rare, so first copies are not
+/// hashed up front. They are compared in a second pass over the archive, with this filter as the
+/// sink.
 final class DuplicateMemberFilter implements ArchiveMemberSink {
-  private final ArchiveReadContext reading;
-  private final Map<String, Long> modes = new HashMap<>();
-  private final Map<String, Digest> copies = new HashMap<>();
+  private final ArchiveReadContext context;
+  private final Map<String, Long> modesByPath = new HashMap<>();
+  private final Map<String, Digest> duplicateDigests = new HashMap<>();
 
-  DuplicateMemberFilter(ArchiveReadContext reading) {
-    this.reading = reading;
+  DuplicateMemberFilter(ArchiveReadContext context) {
+    this.context = context;
   }
 
-  /// Whether this is the first file of its name. If it is not, this consumes its content.
-  boolean isFirst(String path, long mode, InputStream content) throws IOException {
-    Long firstMode = modes.putIfAbsent(path, mode);
+  /// Returns true the first time that `path` is seen. For a duplicate, consumes `content`, and
+  /// throws if the mode differs from the first copy or the content from an earlier duplicate.
+  boolean isFirstOccurrence(String path, long mode, InputStream content) throws IOException {
+    Long firstMode = modesByPath.putIfAbsent(path, mode);
     if (firstMode == null) {
       return true;
     }
-    Digest copy = digest(content);
-    requireEqual(path, firstMode == mode && copies.computeIfAbsent(path, _ -> copy).equals(copy));
+    Digest duplicateDigest = digest(content);
+    requireEqual(path, firstMode == mode && duplicateDigests.computeIfAbsent(path, _ -> duplicateDigest).equals(duplicateDigest));
     return false;
   }
 
-  boolean isEmpty() {
-    return copies.isEmpty();
+  boolean hasNoDuplicates() {
+    return duplicateDigests.isEmpty();
   }
 
   @Override
   public void file(String path, boolean executable, InputStream content) throws IOException {
-    Digest copy = copies.get(path);
-    requireEqual(path, copy == null || copy.equals(digest(content)));
+    Digest duplicateDigest = duplicateDigests.get(path);
+    requireEqual(path, duplicateDigest == null || duplicateDigest.equals(digest(content)));
   }
 
   @Override
   public void symlink(String path, String target) {}
 
   @Override
-  public void hardLink(String path, String existing) {}
+  public void hardLink(String path, String target) {}
 
   private static Digest digest(InputStream content) throws IOException {
     return Digest.copy(content, OutputStream.nullOutputStream());
   }
 
   private void requireEqual(String path, boolean equal) {
-    reading.refuseIf(!equal, path, "appears more than once, with other bytes or another mode");
+    context.rejectIf(!equal, path, "appears more than once, with other bytes or another mode");
   }
 }

@@ -4,28 +4,32 @@ import java.text.Normalizer;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/// How the file systems of Windows and macOS read a name.
+/// Normalizes file names as Windows and macOS do, to detect different names that refer to the same
+/// file.
 public final class FileNameNormalizer {
-  /// Devices, names that Windows would shorten, and characters that mean something else there.
-  private static final Pattern RESERVED =
+  /// Matches Windows device names such as `NUL`, names that end in a dot or space (which Windows
+  /// strips), and names with reserved characters such as `:`.
+  private static final Pattern WINDOWS_RESERVED_PATTERN =
       Pattern.compile(
           "(?is)(CON|PRN|AUX|NUL|CON(IN|OUT)\\$|(COM|LPT)[1-9¹²³]) *(\\..*)?|.*[. ]|.*[\\x00-\\x1f<>:\"\\\\|?*].*");
 
-  /// Windows gives a long name a second one, such as `ENTRY_~1.TXT`.
-  private static final Pattern SHORT = Pattern.compile("[^.]{1,6}~\\d{1,6}(\\.[^.]{1,3})?");
+  /// Matches an 8.3 short name such as `ENTRY_~1.TXT`, which Windows creates as an alias of a long
+  /// name.
+  private static final Pattern SHORT_NAME_PATTERN = Pattern.compile("[^.]{1,6}~\\d{1,6}(\\.[^.]{1,3})?");
 
-  private static final Pattern DROPPED_END = Pattern.compile("(?<![. ])[. ]++(?=/|\\z)");
+  private static final Pattern TRAILING_DOTS_AND_SPACES = Pattern.compile("(?<![. ])[. ]++(?=/|\\z)");
 
   private FileNameNormalizer() {}
 
   public static boolean isReservedOnWindows(String name) {
-    return RESERVED.matcher(name).matches();
+    return WINDOWS_RESERVED_PATTERN.matcher(name).matches();
   }
 
-  /// Whether some system takes this name for another one, by more than the case of ASCII letters.
-  public static boolean mayMeanAnother(String name) {
+  /// Returns true if some file system may treat `name` as an alias of a different name, for a
+  /// reason other than ASCII case.
+  public static boolean canAliasAnotherName(String name) {
     return isReservedOnWindows(name)
-        || SHORT.matcher(name).matches()
+        || SHORT_NAME_PATTERN.matcher(name).matches()
         || name.codePoints()
             .anyMatch(c ->
                 c > '~'
@@ -33,17 +37,19 @@ public final class FileNameNormalizer {
                         || fold(Character.toString(c)).matches("\\p{ASCII}+")));
   }
 
-  /// Folds each name of a path, and drops the dots and spaces at its end, as Windows does.
+  /// Applies [#fold] to a path, and strips trailing dots and spaces from each segment, as Windows
+  /// does.
   public static String foldPath(String path) {
-    return DROPPED_END.matcher(fold(path)).replaceAll("");
+    return TRAILING_DOTS_AND_SPACES.matcher(fold(path)).replaceAll("");
   }
 
-  /// The form under which file systems that ignore case or normalise would see a name.
+  /// Case-folds and Unicode-normalizes a name, so that names compare as on a case-insensitive or
+  /// normalizing file system.
   public static String fold(String name) {
     if (name.chars().allMatch(c -> c <= '~')) {
       return name.toLowerCase(Locale.ROOT);
     }
-    String upper = Normalizer.normalize(name, Normalizer.Form.NFD).toUpperCase(Locale.ROOT);
-    return Normalizer.normalize(upper.toLowerCase(Locale.ROOT), Normalizer.Form.NFC);
+    String upperCase = Normalizer.normalize(name, Normalizer.Form.NFD).toUpperCase(Locale.ROOT);
+    return Normalizer.normalize(upperCase.toLowerCase(Locale.ROOT), Normalizer.Form.NFC);
   }
 }

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 
-/// Reads a range of a file, without moving the channel's own position.
+/// Reads a byte range of a file without changing the channel's position.
 final class FileRangeInputStream extends BulkInputStream {
   private final FileChannel channel;
   private final long end;
@@ -18,7 +18,8 @@ final class FileRangeInputStream extends BulkInputStream {
     this.end = end;
   }
 
-  /// Reads exactly these bytes, as a little-endian buffer; `length` must be small.
+  /// Reads exactly `length` bytes at `position` into a little-endian buffer. The buffer is
+  /// allocated up front, so `length` must be small.
   static ByteBuffer readFully(FileChannel channel, long position, int length) throws IOException {
     byte[] bytes = new byte[length];
     int _ = new FileRangeInputStream(channel, position, position + length).readNBytes(bytes, 0, length);
@@ -33,8 +34,8 @@ final class FileRangeInputStream extends BulkInputStream {
     if (position >= end) {
       return -1;
     }
-    int wanted = (int) Math.min(length, end - position);
-    int n = channel.read(ByteBuffer.wrap(bytes, offset, wanted), position);
+    int bytesToRead = (int) Math.min(length, end - position);
+    int n = channel.read(ByteBuffer.wrap(bytes, offset, bytesToRead), position);
     if (n < 0) {
       throw new EOFException("the file became shorter while it was read");
     }

@@ -4,35 +4,37 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
 
-/// The content of a member, whose header states its size. Most members are small, so buffers are no
-/// larger than needed.
+/// The content of an archive member whose size is known from its header. Most members are small, so
+/// this stream uses the size to avoid oversized buffers.
 abstract class FixedSizeInputStream extends BulkInputStream {
-  private static final int BUFFER = 1 << 16;
+  private static final int MAX_BUFFER_BYTES = 1 << 16;
 
-  /// The header is untrusted, so no more than this is allocated before it is read.
-  private static final int MOST_AHEAD = 1 << 20;
+  /// The size in a member's header is untrusted, so at most this much is allocated before the data
+  /// is read.
+  private static final int MAX_PREALLOCATED_BYTES = 1 << 20;
 
-  /// The bytes that are still to come. If they are not there, reading fails.
-  abstract long left();
+  /// Returns the number of unread bytes according to the header. Reading fails if the data ends
+  /// earlier.
+  abstract long remainingBytes();
 
   @Override
-  public final byte[] readNBytes(int most) throws IOException {
-    if (left() == 0 || Math.min(most, left()) > MOST_AHEAD) {
-      return super.readNBytes(left() == 0 ? Math.min(most, 1) : most);
+  public final byte[] readNBytes(int maxBytes) throws IOException {
+    if (remainingBytes() == 0 || Math.min(maxBytes, remainingBytes()) > MAX_PREALLOCATED_BYTES) {
+      return super.readNBytes(remainingBytes() == 0 ? Math.min(maxBytes, 1) : maxBytes);
     }
-    byte[] bytes = new byte[(int) Math.min(most, left())];
+    byte[] bytes = new byte[(int) Math.min(maxBytes, remainingBytes())];
     int length = readNBytes(bytes, 0, bytes.length);
     return length == bytes.length ? bytes : Arrays.copyOf(bytes, length);
   }
 
   @Override
   public final long transferTo(OutputStream out) throws IOException {
-    byte[] buffer = new byte[Math.clamp(left(), 1, BUFFER)];
-    long sum = 0;
+    byte[] buffer = new byte[Math.clamp(remainingBytes(), 1, MAX_BUFFER_BYTES)];
+    long totalBytes = 0;
     for (int n = read(buffer); n >= 0; n = read(buffer)) {
       out.write(buffer, 0, n);
-      sum += n;
+      totalBytes += n;
     }
-    return sum;
+    return totalBytes;
   }
 }

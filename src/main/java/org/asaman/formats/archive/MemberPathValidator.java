@@ -5,145 +5,147 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/// The names of an archive's members as the tree they make; refuses what is no safe, unique name.
+/// Rejects unsafe or duplicate member paths, such as `../x` or a path below a symlink.
 ///
-/// Nothing is ever resolved on a disk: what is a folder, file or link is known from the members.
+/// The validator builds an in-memory tree of the archive's members, and never resolves a path on
+/// disk.
 final class MemberPathValidator {
-  enum Kind {
+  enum MemberType {
     FOLDER,
     FILE,
     LINK,
-    /// What is never made, and has a name all the same.
+    /// A device or FIFO. It is never extracted, but no other member may use its path.
     DEVICE
   }
 
   private static final class Node {
     final String name;
-    final Kind kind;
-    boolean given;
+    final MemberType type;
+    boolean isExplicit;
     final Map<String, Node> children = new HashMap<>();
 
-    /// The children by folded name. Folders that differ only in case share this map.
-    final Map<String, Node> folded;
+    /// The children by case-folded name. Folders whose names differ only in case share this map.
+    final Map<String, Node> childrenByFoldedName;
 
-    Node(String name, Kind kind, Map<String, Node> folded) {
+    Node(String name, MemberType type, Map<String, Node> childrenByFoldedName) {
       this.name = name;
-      this.kind = kind;
-      this.folded = folded;
+      this.type = type;
+      this.childrenByFoldedName = childrenByFoldedName;
     }
   }
 
-  private final ArchiveReadContext reading;
-  private final Node root = new Node("", Kind.FOLDER, new HashMap<>());
+  private final ArchiveReadContext context;
+  private final Node root = new Node("", MemberType.FOLDER, new HashMap<>());
 
-  /// Neighbours mostly share their folder, whose path is then not checked again.
-  private String lastFolder = "";
+  /// The parent path of the previous member. Consecutive members usually share a parent, which is
+  /// then validated only once.
+  private String lastParentPath = "";
 
   private Node lastParent = root;
-  private int nodes;
-  private long nameBytes;
+  private int nodeCount;
+  private long totalPathBytes;
 
-  MemberPathValidator(ArchiveReadContext reading) {
-    this.reading = reading;
+  MemberPathValidator(ArchiveReadContext context) {
+    this.context = context;
   }
 
-  /// Adds a member, and the folders its path implies.
-  void add(String path, Kind kind) {
+  /// Validates and records a member and its implied parent folders.
+  void add(String path, MemberType type) {
     checkLengths(path);
-    int start = path.lastIndexOf('/') + 1;
-    if (start != lastFolder.length() || !path.startsWith(lastFolder)) {
-      lastParent = parent(path);
-      lastFolder = path.substring(0, start);
+    int nameStart = path.lastIndexOf('/') + 1;
+    if (nameStart != lastParentPath.length() || !path.startsWith(lastParentPath)) {
+      lastParent = getOrCreateParent(path);
+      lastParentPath = path.substring(0, nameStart);
     }
-    Node node = child(lastParent, path, path.substring(start), kind);
-    reading.refuseIf(node.given || node.kind != kind, path, "appears more than once");
-    node.given = true;
+    Node node = getOrCreateChild(lastParent, path, path.substring(nameStart), type);
+    context.rejectIf(node.isExplicit || node.type != type, path, "appears more than once");
+    node.isExplicit = true;
   }
 
-  private Node parent(String path) {
-    String[] parts = path.split("/", -1);
-    reading.refuseIf(
-        parts.length > ArchiveLimits.DEPTH, path, "is nested more than " + ArchiveLimits.DEPTH + " folders deep");
+  private Node getOrCreateParent(String path) {
+    String[] segments = path.split("/", -1);
+    context.rejectIf(
+        segments.length > ArchiveLimits.MAX_PATH_DEPTH, path, "is nested more than " + ArchiveLimits.MAX_PATH_DEPTH + " folders deep");
     Node node = root;
-    for (int i = 0; i < parts.length - 1; i++) {
-      node = child(node, path, parts[i], Kind.FOLDER);
+    for (int i = 0; i < segments.length - 1; i++) {
+      node = getOrCreateChild(node, path, segments[i], MemberType.FOLDER);
     }
     return node;
   }
 
-  private Node child(Node parent, String path, String part, Kind kind) {
-    checkPart(path, part, parent.name.isEmpty());
-    if (parent.kind != Kind.FOLDER) {
-      String found = parent.kind.name().toLowerCase(Locale.ROOT);
-      throw reading.refused(path, "lies under a " + found + ", not a folder");
+  private Node getOrCreateChild(Node parent, String path, String segment, MemberType type) {
+    checkSegment(path, segment, parent.name.isEmpty());
+    if (parent.type != MemberType.FOLDER) {
+      String parentType = parent.type.name().toLowerCase(Locale.ROOT);
+      throw context.badArchive(path, "lies under a " + parentType + ", not a folder");
     }
-    return parent.children.computeIfAbsent(part, _ -> grow(parent, path, part, kind));
+    return parent.children.computeIfAbsent(segment, _ -> createChild(parent, path, segment, type));
   }
 
-  private Node grow(Node parent, String path, String part, Kind kind) {
-    if (++nodes > reading.limits().members()) {
-      throw reading.refused(
-          path, "is one more than the limit of " + reading.limits().members() + " members");
+  private Node createChild(Node parent, String path, String segment, MemberType type) {
+    if (++nodeCount > context.limits().maxMembers()) {
+      throw context.badArchive(
+          path, "is one more than the limit of " + context.limits().maxMembers() + " members");
     }
-    String key = fold(part);
-    Node twin = parent.folded.get(key);
-    if (twin != null
-        && (reading.kind() != ArchiveKind.CASE_SENSITIVE
-            || kind == Kind.LINK
-            || twin.kind == Kind.LINK)) {
-      throw reading.refused(path, "differs from '" + twin.name + "' only in case or Unicode form");
+    String foldedName = fold(segment);
+    Node collidingNode = parent.childrenByFoldedName.get(foldedName);
+    if (collidingNode != null
+        && (context.kind() != ArchiveKind.CASE_SENSITIVE_SOURCE
+            || type == MemberType.LINK
+            || collidingNode.type == MemberType.LINK)) {
+      throw context.badArchive(path, "differs from '" + collidingNode.name + "' only in case or Unicode form");
     }
-    Node node = new Node(part, kind, twin == null ? new HashMap<>() : twin.folded);
-    parent.folded.put(key, node);
+    Node node = new Node(segment, type, collidingNode == null ? new HashMap<>() : collidingNode.childrenByFoldedName);
+    parent.childrenByFoldedName.put(foldedName, node);
     return node;
   }
 
   private void checkLengths(String path) {
     int length = utf8Length(path);
-    if (length > ArchiveLimits.PATH_LENGTH) {
-      throw reading.refused(
+    if (length > ArchiveLimits.MAX_PATH_BYTES) {
+      throw context.badArchive(
           path.substring(0, Math.min(60, path.length())) + "...",
-          "has a name longer than " + ArchiveLimits.PATH_LENGTH + " bytes");
+          "has a name longer than " + ArchiveLimits.MAX_PATH_BYTES + " bytes");
     }
-    nameBytes += length;
-    if (nameBytes > reading.limits().nameBytes()) {
-      throw reading.refused(path, "makes all names together longer than the limit");
+    totalPathBytes += length;
+    if (totalPathBytes > context.limits().maxTotalPathBytes()) {
+      throw context.badArchive(path, "makes all names together longer than the limit");
     }
   }
 
-  private void checkPart(String path, String part, boolean first) {
-    if (part.isEmpty()) {
-      throw reading.refused(
+  private void checkSegment(String path, String segment, boolean isFirstSegment) {
+    if (segment.isEmpty()) {
+      throw context.badArchive(
           path,
           path.startsWith("/")
               ? "is an absolute path"
               : path.isEmpty() ? "has no name" : "has an empty part in its name");
     }
-    reading.refuseIf(part.equals(".."), path, "climbs out of its folder with '..'");
-    reading.refuseIf(part.equals("."), path, "has a part '.' in its name");
-    if (reading.kind() != ArchiveKind.ROOT
-        && first
-        && part.length() > 1
-        && part.charAt(1) == ':'
-        && Character.isLetter(part.charAt(0))) {
-      throw reading.refused(path, "starts with a drive letter");
+    context.rejectIf(segment.equals(".."), path, "climbs out of its folder with '..'");
+    context.rejectIf(segment.equals("."), path, "has a part '.' in its name");
+    if (context.kind() != ArchiveKind.ROOTFS
+        && isFirstSegment
+        && segment.length() > 1
+        && segment.charAt(1) == ':'
+        && Character.isLetter(segment.charAt(0))) {
+      throw context.badArchive(path, "starts with a drive letter");
     }
-    if (!isPlain(part) && part.codePoints().anyMatch(this::isForbidden)) {
-      throw reading.refused(path, "has a backslash, NUL or control character in its name");
+    if (!isPlainAscii(segment) && segment.codePoints().anyMatch(this::isForbidden)) {
+      throw context.badArchive(path, "has a backslash, NUL or control character in its name");
     }
-    if (utf8Length(part) > ArchiveLimits.PART_LENGTH) {
-      throw reading.refused(
-          path, "has a part longer than " + ArchiveLimits.PART_LENGTH + " bytes in its name");
+    if (utf8Length(segment) > ArchiveLimits.MAX_SEGMENT_BYTES) {
+      throw context.badArchive(
+          path, "has a part longer than " + ArchiveLimits.MAX_SEGMENT_BYTES + " bytes in its name");
     }
   }
 
-  private boolean isForbidden(int c) {
-    int type = Character.getType(c);
-    return (c == '\\' && reading.kind() != ArchiveKind.ROOT)
-        || type == Character.CONTROL
-        || type == Character.SURROGATE
-        || type == Character.LINE_SEPARATOR
-        || type == Character.PARAGRAPH_SEPARATOR;
+  private boolean isForbidden(int codePoint) {
+    int category = Character.getType(codePoint);
+    return (codePoint == '\\' && context.kind() != ArchiveKind.ROOTFS)
+        || category == Character.CONTROL
+        || category == Character.SURROGATE
+        || category == Character.LINE_SEPARATOR
+        || category == Character.PARAGRAPH_SEPARATOR;
   }
 
   private static int utf8Length(String text) {
@@ -151,12 +153,12 @@ final class MemberPathValidator {
   }
 
   private String fold(String name) {
-    return reading.kind() == ArchiveKind.ROOT ? name : FileNameNormalizer.fold(name);
+    return context.kind() == ArchiveKind.ROOTFS ? name : FileNameNormalizer.fold(name);
   }
 
-  /// Whether a name is printable ASCII without a backslash, as nearly all are. Half a surrogate
-  /// pair is encoded as `?`.
-  private static boolean isPlain(String name) {
+  /// Returns true if `name` is printable ASCII without a backslash or `?`, which is the fast path
+  /// for nearly all names. `?` is excluded because `getBytes` turns an unpaired surrogate into it.
+  private static boolean isPlainAscii(String name) {
     for (byte c : name.getBytes(StandardCharsets.UTF_8)) {
       if (c < ' ' || c > '~' || c == '?' || c == '\\') {
         return false;

@@ -13,106 +13,112 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.FutureTask;
 
-/// Deflates streams one after another, on all processors: each in pieces of one size, some ahead of
-/// the one that is written next.
+/// Deflates a sequence of streams on all processors. Each stream is split into fixed-size chunks,
+/// which are compressed concurrently and written in order.
 ///
-/// The result depends on the content alone. The size of a piece is part of the canonical form, so
-/// another one would change the hashes of wheels.
+/// The output depends only on the content. The chunk size is part of the canonical wheel format, so
+/// changing it would change wheel hashes.
 final class ParallelDeflater {
-  static final int PIECE = 1 << 19;
+  static final int CHUNK_SIZE = 1 << 19;
 
-  /// Small files go to another thread together, because waking it costs as much as deflating one.
-  private static final int BATCH = 1 << 18;
+  /// Small files are batched up to this size, because waking a worker thread costs as much as
+  /// deflating one of them.
+  private static final int MIN_BATCH_BYTES = 1 << 18;
 
-  /// Each piece counts as this many more bytes, so that empty files fill a batch too.
-  private static final int EACH = 1 << 10;
+  /// Each chunk counts this many extra bytes toward the batch size, so that empty files also fill a
+  /// batch.
+  private static final int CHUNK_OVERHEAD_BYTES = 1 << 10;
 
-  private static final int AHEAD = 2 * Runtime.getRuntime().availableProcessors();
+  private static final int MAX_BATCHES_IN_FLIGHT = 2 * Runtime.getRuntime().availableProcessors();
 
-  /// Takes a stream's pieces in their order, each as it was and deflated.
-  interface Sink {
-    void write(byte[] piece, byte[] deflated, boolean last) throws IOException;
+  /// Receives the chunks of a stream in order, both uncompressed and deflated.
+  interface ChunkSink {
+    void write(byte[] chunk, byte[] deflated, boolean isLast) throws IOException;
   }
 
-  /// @param window what comes before the content, for matches that lie in it
-  @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record Piece(byte[] window, byte[] content, boolean last, Sink sink) {}
+  /// A chunk to compress.
+  ///
+  /// @param window the bytes that precede `content`, which deflate can refer back to
+  @SuppressWarnings("ArrayRecordComponent") // Chunks are never compared.
+  private record Chunk(byte[] window, byte[] content, boolean isLast, ChunkSink sink) {}
 
-  private record Batch(List<Piece> pieces, FutureTask<List<byte[]>> deflated) {}
+  private record Batch(List<Chunk> chunks, FutureTask<List<byte[]>> task) {}
 
-  private final Queue<Batch> begun = new ArrayDeque<>();
+  private final Queue<Batch> batchesInFlight = new ArrayDeque<>();
 
-  private final List<Piece> waiting = new ArrayList<>();
-  private int waitingBytes;
+  private final List<Chunk> pendingChunks = new ArrayList<>();
+  private int pendingBytes;
 
   static void deflate(InputStream in, OutputStream out) throws IOException {
-    ParallelDeflater deflation = new ParallelDeflater();
-    deflation.add(in, (_, deflated, _) -> out.write(deflated));
-    deflation.finish();
+    ParallelDeflater deflater = new ParallelDeflater();
+    deflater.add(in, (_, deflated, _) -> out.write(deflated));
+    deflater.finish();
   }
 
-  /// Reads a stream to its end. Its last pieces may be written later, at the latest by [#finish].
-  void add(InputStream in, Sink sink) throws IOException {
-    byte[] before = {};
+  /// Reads all of `in` and queues it for compression. Some chunks may not reach `sink` until
+  /// [#finish] is called.
+  void add(InputStream in, ChunkSink sink) throws IOException {
+    byte[] previousContent = {};
     do {
       byte[] window =
           Arrays.copyOfRange(
-              before, Math.max(0, before.length - ChunkDeflater.WINDOW), before.length);
-      byte[] content = in.readNBytes(PIECE);
-      waiting.add(new Piece(window, content, content.length < PIECE, sink));
-      waitingBytes += content.length + EACH;
-      if (waitingBytes >= BATCH) {
-        ForkJoinPool.commonPool().execute(begin().deflated);
-        if (begun.size() > AHEAD) {
-          writeNext();
+              previousContent, Math.max(0, previousContent.length - ChunkDeflater.WINDOW_SIZE), previousContent.length);
+      byte[] content = in.readNBytes(CHUNK_SIZE);
+      pendingChunks.add(new Chunk(window, content, content.length < CHUNK_SIZE, sink));
+      pendingBytes += content.length + CHUNK_OVERHEAD_BYTES;
+      if (pendingBytes >= MIN_BATCH_BYTES) {
+        ForkJoinPool.commonPool().execute(enqueueBatch().task);
+        if (batchesInFlight.size() > MAX_BATCHES_IN_FLIGHT) {
+          writeOldestBatch();
         }
       }
-      before = content;
-    } while (before.length == PIECE);
+      previousContent = content;
+    } while (previousContent.length == CHUNK_SIZE);
   }
 
   void finish() throws IOException {
-    Batch _ = begin();
-    while (!begun.isEmpty()) {
-      writeNext();
+    Batch _ = enqueueBatch();
+    while (!batchesInFlight.isEmpty()) {
+      writeOldestBatch();
     }
   }
 
-  /// Makes a batch of the pieces that wait.
-  private Batch begin() {
-    List<Piece> pieces = List.copyOf(waiting);
-    waiting.clear();
-    waitingBytes = 0;
-    Batch batch = new Batch(pieces, new FutureTask<>(() -> deflated(pieces)));
-    begun.add(batch);
+  /// Moves the pending chunks into a new batch, and queues it without starting its task.
+  private Batch enqueueBatch() {
+    List<Chunk> chunks = List.copyOf(pendingChunks);
+    pendingChunks.clear();
+    pendingBytes = 0;
+    Batch batch = new Batch(chunks, new FutureTask<>(() -> deflateChunks(chunks)));
+    batchesInFlight.add(batch);
     return batch;
   }
 
-  private static List<byte[]> deflated(List<Piece> pieces) {
-    return pieces.stream()
-        .map(piece -> ChunkDeflater.deflate(piece.window, piece.content, piece.last))
+  private static List<byte[]> deflateChunks(List<Chunk> chunks) {
+    return chunks.stream()
+        .map(chunk -> ChunkDeflater.deflate(chunk.window, chunk.content, chunk.isLast))
         .toList();
   }
 
-  /// While a thread of the pool is at the next batch, this one does those that come later.
-  private void writeNext() throws IOException {
-    Batch next = begun.element();
-    for (Batch batch : begun) {
-      if (!next.deflated.isDone()) {
-        batch.deflated.run();
+  /// Writes the oldest batch once it is compressed. Until then, the calling thread helps by
+  /// compressing batches that no pool thread has started.
+  private void writeOldestBatch() throws IOException {
+    Batch oldestBatch = batchesInFlight.element();
+    for (Batch batch : batchesInFlight) {
+      if (!oldestBatch.task.isDone()) {
+        batch.task.run();
       }
     }
-    begun.remove();
-    List<byte[]> deflated = await(next);
-    for (int i = 0; i < deflated.size(); i++) {
-      Piece piece = next.pieces.get(i);
-      piece.sink.write(piece.content, deflated.get(i), piece.last);
+    batchesInFlight.remove();
+    List<byte[]> deflatedChunks = await(oldestBatch);
+    for (int i = 0; i < deflatedChunks.size(); i++) {
+      Chunk chunk = oldestBatch.chunks.get(i);
+      chunk.sink.write(chunk.content, deflatedChunks.get(i), chunk.isLast);
     }
   }
 
   private static List<byte[]> await(Batch batch) throws InterruptedIOException {
     try {
-      return batch.deflated.get();
+      return batch.task.get();
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted");

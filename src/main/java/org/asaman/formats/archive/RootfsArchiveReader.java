@@ -9,49 +9,49 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import org.asaman.formats.problem.AsamanException;
 
-/// Reads a root file system, or a folder of one, out of a tar archive as untrusted input.
+/// Reads an untrusted tar archive of a root file system, or of one of its folders.
 ///
-/// Devices and FIFOs are not given to the sink. Targets of links are given as they are: whoever
-/// follows one takes the tree as the root.
+/// Devices and FIFOs are skipped. Symlink targets are passed on unchanged, so callers must resolve
+/// them with the extracted tree as `/`.
 public final class RootfsArchiveReader {
   public static final ArchiveLimits LIMITS = new ArchiveLimits(16L << 30, 1_000_000, 1000);
 
   private RootfsArchiveReader() {}
 
-  /// Gives every member of an archive, packed or not, to the sink; refuses the archive as soon as
-  /// something is wrong with it.
+  /// Passes each member of a plain or compressed tar archive to `sink`. Throws as soon as the
+  /// archive turns out to be invalid.
   public static void read(Path archive, ArchiveLimits limits, ArchiveMemberSink sink) {
-    ArchiveReadContext reading = new ArchiveReadContext(archive.toString(), ArchiveKind.ROOT, limits);
+    ArchiveReadContext context = new ArchiveReadContext(archive.toString(), ArchiveKind.ROOTFS, limits);
     try (FileChannel channel = FileChannel.open(archive);
         InputStream file = new BufferedInputStream(Channels.newInputStream(channel), 1 << 16)) {
-      ByteBuffer start = TarHeader.firstBlock(channel);
-      if (start.equals(ByteBuffer.allocate(TarHeader.BLOCK))) {
-        return; // an empty one, as a layer of an image may be
+      ByteBuffer firstBlock = TarHeader.readFirstBlock(channel);
+      if (firstBlock.equals(ByteBuffer.allocate(TarHeader.BLOCK_SIZE))) {
+        return; // The archive is empty, which is valid for a container image layer.
       }
-      if (TarHeader.looksLikeOne(start)) {
-        TarReader.read(file, limits.unpackedBytes(), reading, sink);
+      if (TarHeader.looksLikeTar(firstBlock)) {
+        TarReader.read(file, limits.maxUnpackedBytes(), context, sink);
         return;
       }
       try (InputStream tar =
-          ZstdSkippableFrameFilter.begins(start)
-              ? new ZstdDecompressor(file, reading)
-              : packing(start, archive).decoder(file, reading)) {
-        TarReader.read(tar, limits.unpackedBytesOf(channel.size()), reading, sink);
+          ZstdSkippableFrameFilter.hasZstdMagic(firstBlock)
+              ? new ZstdDecompressor(file, context)
+              : detectCompression(firstBlock, archive).decompress(file, context)) {
+        TarReader.read(tar, limits.maxUnpackedBytesFor(channel.size()), context, sink);
       }
     } catch (IOException e) {
       throw AsamanException.unreadable(archive, e);
     }
   }
 
-  /// Reads an archive that is not packed as it comes.
-  public static void readFolder(InputStream archive, String name, ArchiveLimits limits, ArchiveMemberSink sink)
+  /// Streams the members of an uncompressed tar archive to `sink`.
+  public static void readTarStream(InputStream archive, String displayName, ArchiveLimits limits, ArchiveMemberSink sink)
       throws IOException {
-    ArchiveReadContext reading = new ArchiveReadContext(name, ArchiveKind.ROOT, limits);
-    TarReader.read(archive, limits.unpackedBytes(), reading, sink);
+    ArchiveReadContext context = new ArchiveReadContext(displayName, ArchiveKind.ROOTFS, limits);
+    TarReader.read(archive, limits.maxUnpackedBytes(), context, sink);
   }
 
-  private static ArchiveFormat packing(ByteBuffer start, Path archive) {
-    return ArchiveFormat.ofContent(start)
+  private static ArchiveFormat detectCompression(ByteBuffer firstBlock, Path archive) {
+    return ArchiveFormat.fromMagicNumber(firstBlock)
         .filter(format -> format != ArchiveFormat.ZIP)
         .orElseThrow(() ->
             AsamanException.badFile(

@@ -6,24 +6,24 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
 
-/// Writes a tar archive without owners or times, in the GNU form, where names are plain bytes. It
-/// is for a sandbox's own `tar`, and made for speed.
+/// A fast, minimal writer of tar archives that `tar` extracts inside a sandbox. It omits owners and
+/// timestamps, and uses the GNU format, in which names are raw bytes.
 public record SandboxTarWriter(OutputStream out) {
-  private static final int BLOCK = 512;
-  private static final int NAME = 100;
-  private static final byte[] ZEROS = new byte[2 * BLOCK];
-  private static final byte[] MAGIC = "ustar  ".getBytes(UTF_8);
+  private static final int BLOCK_SIZE = 512;
+  private static final int NAME_FIELD_SIZE = 100;
+  private static final byte[] ZEROS = new byte[2 * BLOCK_SIZE];
+  private static final byte[] GNU_MAGIC = "ustar  ".getBytes(UTF_8);
 
-  public void file(String path, boolean executable, byte[] content) throws IOException {
-    member('0', path, "", executable ? 0555 : 0444, content);
+  public void writeFile(String path, boolean executable, byte[] content) throws IOException {
+    writeMember('0', path, "", executable ? 0555 : 0444, content);
   }
 
-  public void folder(String path) throws IOException {
-    member('5', path, "", 0755, new byte[0]);
+  public void writeFolder(String path) throws IOException {
+    writeMember('5', path, "", 0755, new byte[0]);
   }
 
-  public void symlink(String path, String target) throws IOException {
-    member('2', path, target, 0777, new byte[0]);
+  public void writeSymlink(String path, String target) throws IOException {
+    writeMember('2', path, target, 0777, new byte[0]);
   }
 
   public void finish() throws IOException {
@@ -31,36 +31,37 @@ public record SandboxTarWriter(OutputStream out) {
     out.flush();
   }
 
-  private void member(char type, String path, String target, int mode, byte[] content)
+  private void writeMember(char type, String path, String target, int mode, byte[] content)
       throws IOException {
-    byte[] header = new byte[BLOCK];
-    name(header, 157, target, 'K');
-    name(header, 0, path, 'L');
-    octal(header, 100, 7, mode);
-    octal(header, 108, 7, 0);
-    octal(header, 116, 7, 0);
-    octal(header, 124, 11, content.length);
-    octal(header, 136, 11, 0);
+    byte[] header = new byte[BLOCK_SIZE];
+    putName(header, 157, target, 'K');
+    putName(header, 0, path, 'L');
+    putOctal(header, 100, 7, mode);
+    putOctal(header, 108, 7, 0);
+    putOctal(header, 116, 7, 0);
+    putOctal(header, 124, 11, content.length);
+    putOctal(header, 136, 11, 0);
     header[156] = (byte) type;
-    System.arraycopy(MAGIC, 0, header, 257, MAGIC.length);
-    octal(header, 148, 7, TarHeader.checksum(header));
+    System.arraycopy(GNU_MAGIC, 0, header, 257, GNU_MAGIC.length);
+    putOctal(header, 148, 7, TarHeader.checksum(header));
     out.write(header);
     out.write(content);
-    out.write(ZEROS, 0, -content.length & (BLOCK - 1));
+    out.write(ZEROS, 0, -content.length & (BLOCK_SIZE - 1));
   }
 
-  /// A long name goes ahead, in a member of its own.
-  private void name(byte[] header, int at, String text, char type) throws IOException {
-    byte[] bytes = text.getBytes(UTF_8);
-    if (bytes.length >= NAME) {
-      member(type, "././@LongLink", "", 0, Arrays.copyOf(bytes, bytes.length + 1));
+  /// Puts `name` into a header field. If it does not fit, first writes a GNU long-name member that
+  /// holds the full name.
+  private void putName(byte[] header, int offset, String name, char longNameType) throws IOException {
+    byte[] bytes = name.getBytes(UTF_8);
+    if (bytes.length >= NAME_FIELD_SIZE) {
+      writeMember(longNameType, "././@LongLink", "", 0, Arrays.copyOf(bytes, bytes.length + 1));
     }
-    System.arraycopy(bytes, 0, header, at, Math.min(NAME, bytes.length));
+    System.arraycopy(bytes, 0, header, offset, Math.min(NAME_FIELD_SIZE, bytes.length));
   }
 
-  private static void octal(byte[] header, int at, int digits, long value) {
+  private static void putOctal(byte[] header, int offset, int digits, long value) {
     for (int i = 0; i < digits; i++) {
-      header[at + digits - 1 - i] = (byte) ('0' + ((value >> (3 * i)) & 7));
+      header[offset + digits - 1 - i] = (byte) ('0' + ((value >> (3 * i)) & 7));
     }
   }
 }

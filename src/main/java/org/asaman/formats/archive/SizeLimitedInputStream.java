@@ -4,16 +4,17 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.concurrent.CancellationException;
 
-/// A stream within a limit of size; its failures become refusals.
+/// Rejects an archive once more than a given number of bytes is read, and reports I/O errors as a
+/// damaged archive.
 final class SizeLimitedInputStream extends BulkInputStream {
   private final InputStream in;
-  private final ArchiveReadContext reading;
-  private long left;
+  private final ArchiveReadContext context;
+  private long remainingBytes;
 
-  SizeLimitedInputStream(InputStream in, long limit, ArchiveReadContext reading) {
+  SizeLimitedInputStream(InputStream in, long maxBytes, ArchiveReadContext context) {
     this.in = in;
-    this.left = limit;
-    this.reading = reading;
+    this.remainingBytes = maxBytes;
+    this.context = context;
   }
 
   @Override
@@ -22,10 +23,10 @@ final class SizeLimitedInputStream extends BulkInputStream {
     try {
       n = in.read(bytes, offset, length);
     } catch (IOException e) {
-      throw damaged(reading, e);
+      throw translateReadError(context, e);
     }
-    left -= Math.max(n, 0);
-    reading.refuseIf(left < 0, "", "expands past the limit for an archive of this size");
+    remainingBytes -= Math.max(n, 0);
+    context.rejectIf(remainingBytes < 0, "", "expands past the limit for an archive of this size");
     return n;
   }
 
@@ -34,12 +35,12 @@ final class SizeLimitedInputStream extends BulkInputStream {
     in.close();
   }
 
-  static RuntimeException damaged(ArchiveReadContext reading, IOException e) {
+  static RuntimeException translateReadError(ArchiveReadContext context, IOException e) {
     if (Thread.currentThread().isInterrupted()) {
       return new CancellationException("interrupted while reading an archive");
     }
-    String why = e.getMessage();
-    return reading.refused(
-        "is damaged or cut short" + (why == null || why.isBlank() ? "" : ": " + why));
+    String reason = e.getMessage();
+    return context.badArchive(
+        "is damaged or cut short" + (reason == null || reason.isBlank() ? "" : ": " + reason));
   }
 }

@@ -12,99 +12,102 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.asaman.formats.problem.AsamanException;
 
-/// Reads the archives that source distributions come in.
+/// Reads and validates source archives, such as sdists.
 public final class SourceArchiveReader {
   private SourceArchiveReader() {}
 
-  /// Gives every member of a `.tar.gz`, `.tgz`, `.tar.bz2`, `.tar.xz` or `.zip` to the sink, in the
-  /// archive's order; refuses the archive as soon as something is wrong with it.
+  /// Passes each member of a `.tar.gz`, `.tgz`, `.tar.bz2`, `.tar.xz` or `.zip` file to `sink`, in
+  /// archive order. Throws as soon as the archive turns out to be invalid.
   public static void read(Path archive, ArchiveLimits limits, ArchiveMemberSink sink) {
     read(archive, new ArchiveReadContext(archive.toString(), ArchiveKind.SOURCE, limits), sink);
   }
 
-  private static void read(Path archive, ArchiveReadContext reading, ArchiveMemberSink sink) {
-    DuplicateMemberFilter repeated = new DuplicateMemberFilter(reading);
-    read(archive, reading, sink, repeated);
-    if (!repeated.isEmpty()) {
-      read(archive, reading, repeated, new DuplicateMemberFilter(reading));
+  private static void read(Path archive, ArchiveReadContext context, ArchiveMemberSink sink) {
+    DuplicateMemberFilter duplicateFilter = new DuplicateMemberFilter(context);
+    readOnce(archive, context, sink, duplicateFilter);
+    if (!duplicateFilter.hasNoDuplicates()) {
+      readOnce(archive, context, duplicateFilter, new DuplicateMemberFilter(context));
     }
   }
 
-  private static void read(
-      Path archive, ArchiveReadContext reading, ArchiveMemberSink sink, DuplicateMemberFilter repeated) {
+  private static void readOnce(
+      Path archive, ArchiveReadContext context, ArchiveMemberSink sink, DuplicateMemberFilter duplicateFilter) {
     ZipArchive.requireFile(archive);
     try (FileChannel channel = FileChannel.open(archive)) {
-      ArchiveFormat format = format(reading.archive(), channel, reading);
+      ArchiveFormat format = detectFormat(context.archiveName(), channel, context);
       if (format == ArchiveFormat.ZIP) {
-        readZip(archive, reading, sink, repeated);
+        readZip(archive, context, sink, duplicateFilter);
         return;
       }
-      InputStream packed = new BufferedInputStream(Channels.newInputStream(channel), 1 << 16);
-      try (InputStream tar = format.decoder(packed, reading)) {
+      InputStream compressed = new BufferedInputStream(Channels.newInputStream(channel), 1 << 16);
+      try (InputStream tar = format.decompress(compressed, context)) {
         TarReader.read(
             tar,
-            reading.limits().unpackedBytesOf(channel.size()),
-            reading,
+            context.limits().maxUnpackedBytesFor(channel.size()),
+            context,
             sink,
-            Optional.of(repeated));
+            Optional.of(duplicateFilter));
       }
     } catch (IOException e) {
       throw AsamanException.unreadable(archive, e);
     }
   }
 
-  /// The same, but files and folders may differ in case alone.
-  public static void readCaseSensitive(String name, Path archive, ArchiveLimits limits, ArchiveMemberSink sink) {
-    read(archive, new ArchiveReadContext(name, ArchiveKind.CASE_SENSITIVE, limits), sink);
+  /// Like [#read], but allows file and folder names that differ only in case.
+  ///
+  /// @param fileName the archive's original name, which determines its format and appears in errors
+  public static void readCaseSensitive(String fileName, Path archive, ArchiveLimits limits, ArchiveMemberSink sink) {
+    read(archive, new ArchiveReadContext(fileName, ArchiveKind.CASE_SENSITIVE_SOURCE, limits), sink);
   }
 
-  /// Gives every member of a tar archive that is not packed to the sink.
+  /// Passes each member of an uncompressed tar archive to `sink`.
   public static void readTar(Path archive, ArchiveLimits limits, ArchiveMemberSink sink) {
     ZipArchive.requireFile(archive);
-    ArchiveReadContext reading = new ArchiveReadContext(archive.toString(), ArchiveKind.SOURCE, limits);
+    ArchiveReadContext context = new ArchiveReadContext(archive.toString(), ArchiveKind.SOURCE, limits);
     try (InputStream tar = Files.newInputStream(archive)) {
-      TarReader.read(tar, limits.unpackedBytes(), reading, sink);
+      TarReader.read(tar, limits.maxUnpackedBytes(), context, sink);
     } catch (IOException e) {
       throw AsamanException.unreadable(archive, e);
     }
   }
 
-  /// The format by content, which must be the one by name, and the only one.
-  private static ArchiveFormat format(String name, FileChannel channel, ArchiveReadContext reading)
+  /// Detects the format from the magic number. Throws if it does not match the file name, or if the
+  /// file can be read as both tar and ZIP.
+  private static ArchiveFormat detectFormat(String fileName, FileChannel channel, ArchiveReadContext context)
       throws IOException {
-    ArchiveFormat named =
-        ArchiveFormat.ofName(name)
+    ArchiveFormat expectedFormat =
+        ArchiveFormat.fromFileName(fileName)
             .orElseThrow(() ->
-                reading.refused(
+                context.badArchive(
                     "is not a source archive by its name; one of "
                         + ArchiveFormat.allSuffixes()
                         + " is needed"));
-    ByteBuffer start = TarHeader.firstBlock(channel);
-    ArchiveFormat found =
-        ArchiveFormat.ofContent(start)
-            .orElseThrow(() -> reading.refused("is not " + named.description));
-    reading.refuseIf(found != named, "", "is " + found.description + " in spite of its name");
-    boolean both =
-        found == ArchiveFormat.ZIP
-            ? TarHeader.looksLikeOne(start)
-            : ZipEndRecord.looksLikeOne(ZipEndRecord.tail(channel));
-    reading.refuseIf(both, "", "can be read as a tar and as a zip archive");
-    return found;
+    ByteBuffer firstBlock = TarHeader.readFirstBlock(channel);
+    ArchiveFormat actualFormat =
+        ArchiveFormat.fromMagicNumber(firstBlock)
+            .orElseThrow(() -> context.badArchive("is not " + expectedFormat.description));
+    context.rejectIf(actualFormat != expectedFormat, "", "is " + actualFormat.description + " in spite of its name");
+    boolean isPolyglot =
+        actualFormat == ArchiveFormat.ZIP
+            ? TarHeader.looksLikeTar(firstBlock)
+            : ZipEndRecord.isPresentIn(ZipEndRecord.readTail(channel));
+    context.rejectIf(isPolyglot, "", "can be read as a tar and as a zip archive");
+    return actualFormat;
   }
 
   private static void readZip(
-      Path file, ArchiveReadContext reading, ArchiveMemberSink sink, DuplicateMemberFilter repeated)
+      Path file, ArchiveReadContext context, ArchiveMemberSink sink, DuplicateMemberFilter duplicateFilter)
       throws IOException {
-    try (ZipArchive archive = ZipArchive.openAllowingRepeats(file, reading)) {
+    try (ZipArchive archive = ZipArchive.openAllowingDuplicates(file, context)) {
       for (ZipMember member : archive.members()) {
         try (InputStream content = archive.read(member)) {
-          if (member.directory()) {
+          if (member.isDirectory()) {
             sink.directory(member.name());
-          } else if (member.symlink()) {
-            sink.symlink(member.name(), target(member, content, reading));
-          } else if (repeated.isFirst(
-              member.name(), (long) member.system() << 32 | member.mode(), content)) {
-            sink.file(member.name(), member.executable(), content);
+          } else if (member.isSymlink()) {
+            sink.symlink(member.name(), readLinkTarget(member, content, context));
+          } else if (duplicateFilter.isFirstOccurrence(
+              member.name(), (long) member.createSystem() << 32 | member.mode(), content)) {
+            sink.file(member.name(), member.isExecutable(), content);
           }
           content.transferTo(OutputStream.nullOutputStream());
         }
@@ -112,14 +115,14 @@ public final class SourceArchiveReader {
     }
   }
 
-  private static String target(ZipMember member, InputStream content, ArchiveReadContext reading)
+  private static String readLinkTarget(ZipMember member, InputStream content, ArchiveReadContext context)
       throws IOException {
-    if (member.size() > ArchiveLimits.PATH_LENGTH) {
-      throw reading.refused(member.name(), "is a link with a target that is too long");
+    if (member.size() > ArchiveLimits.MAX_PATH_BYTES) {
+      throw context.badArchive(member.name(), "is a link with a target that is too long");
     }
     String target =
-        TarHeader.utf8(content.readAllBytes())
-            .orElseThrow(() -> reading.refused(member.name(), "is a link with a malformed target"));
-    return reading.linkTarget(member.name(), target);
+        TarHeader.decodeUtf8(content.readAllBytes())
+            .orElseThrow(() -> context.badArchive(member.name(), "is a link with a malformed target"));
+    return context.validateLinkTarget(member.name(), target);
   }
 }

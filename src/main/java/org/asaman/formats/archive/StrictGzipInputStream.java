@@ -10,31 +10,31 @@ import java.util.zip.CRC32;
 import java.util.zip.Inflater;
 import java.util.zip.InflaterInputStream;
 
-/// Unpacks gzip (RFC 1952): one member from the first byte to the last, as readers differ in what
-/// they make of a second one or of bytes after it.
+/// Decompresses a gzip file (RFC 1952) that has exactly one member. Further members and trailing
+/// bytes are rejected, because tools disagree on how to handle them.
 public final class StrictGzipInputStream extends InflaterInputStream {
   private static final int FLAG_HEADER_CRC = 2;
   private static final int FLAG_EXTRA = 4;
   private static final int FLAG_NAME = 8;
   private static final int FLAG_COMMENT = 16;
   private static final int FLAGS_RESERVED = 0xe0;
-  private static final int MOST_TEXT = 1 << 16;
+  private static final int MAX_HEADER_STRING_BYTES = 1 << 16;
 
   private final CRC32 crc = new CRC32();
-  private final List<String> header;
+  private final List<String> headerFields;
   private boolean finished;
 
-  /// Reads the header; the stream is closed with this one.
+  /// Reads the gzip header from `in`. Closing this stream also closes `in`.
   public StrictGzipInputStream(InputStream in) throws IOException {
     super(in, new Inflater(true), 1 << 16);
-    this.header = readHeader();
+    this.headerFields = readHeader();
     crc.reset();
   }
 
-  /// What the header says of who packed the file, when and how, in words of which there are always
-  /// as many.
-  public List<String> header() {
-    return header;
+  /// Returns the gzip header's fields for display, such as `time 0`. The list always has time,
+  /// level, system, name and flags, in that order.
+  public List<String> headerFields() {
+    return headerFields;
   }
 
   @Override
@@ -44,7 +44,7 @@ public final class StrictGzipInputStream extends InflaterInputStream {
       crc.update(bytes, offset, n);
     } else if (n < 0 && !finished) {
       finished = true;
-      checkEnd();
+      checkTrailer();
     }
     return n;
   }
@@ -56,35 +56,34 @@ public final class StrictGzipInputStream extends InflaterInputStream {
   }
 
   private List<String> readHeader() throws IOException {
-    ByteBuffer head = littleEndian(next(10));
-    int flags = head.get(3);
-    if (head.getShort(0) != (short) 0x8b1f || head.get(2) != 8 || (flags & FLAGS_RESERVED) != 0) {
+    ByteBuffer header = littleEndian(readHeaderBytes(10));
+    int flags = header.get(3);
+    if (header.getShort(0) != (short) 0x8b1f || header.get(2) != 8 || (flags & FLAGS_RESERVED) != 0) {
       throw new IOException("malformed gzip header");
     }
     if ((flags & FLAG_EXTRA) != 0) {
-      next(Short.toUnsignedInt(littleEndian(next(2)).getShort()));
+      readHeaderBytes(Short.toUnsignedInt(littleEndian(readHeaderBytes(2)).getShort()));
     }
-    String name = (flags & FLAG_NAME) != 0 ? text() : "none";
+    String name = (flags & FLAG_NAME) != 0 ? readNulTerminatedString() : "none";
     if ((flags & FLAG_COMMENT) != 0) {
-      text();
+      readNulTerminatedString();
     }
-    short expected = (short) crc.getValue();
-    if ((flags & FLAG_HEADER_CRC) != 0 && littleEndian(next(2)).getShort() != expected) {
+    short expectedCrc = (short) crc.getValue();
+    if ((flags & FLAG_HEADER_CRC) != 0 && littleEndian(readHeaderBytes(2)).getShort() != expectedCrc) {
       throw new IOException("the gzip header does not fit its checksum");
     }
     return List.of(
-        "time " + Integer.toUnsignedString(head.getInt(4)),
-        "level " + Byte.toUnsignedInt(head.get(8)),
-        "system " + Byte.toUnsignedInt(head.get(9)),
+        "time " + Integer.toUnsignedString(header.getInt(4)),
+        "level " + Byte.toUnsignedInt(header.get(8)),
+        "system " + Byte.toUnsignedInt(header.get(9)),
         "name " + name,
         "flags " + flags);
   }
 
-  /// Text of the header up to its NUL.
-  private String text() throws IOException {
+  private String readNulTerminatedString() throws IOException {
     StringBuilder text = new StringBuilder();
-    for (byte b = next(1)[0]; b != 0; b = next(1)[0]) {
-      if (text.length() == MOST_TEXT) {
+    for (byte b = readHeaderBytes(1)[0]; b != 0; b = readHeaderBytes(1)[0]) {
+      if (text.length() == MAX_HEADER_STRING_BYTES) {
         throw new IOException("malformed gzip header");
       }
       text.append((char) Byte.toUnsignedInt(b));
@@ -92,7 +91,7 @@ public final class StrictGzipInputStream extends InflaterInputStream {
     return text.toString();
   }
 
-  private byte[] next(int length) throws IOException {
+  private byte[] readHeaderBytes(int length) throws IOException {
     byte[] bytes = in.readNBytes(length);
     if (bytes.length < length) {
       throw new EOFException("the gzip stream has no end");
@@ -101,21 +100,21 @@ public final class StrictGzipInputStream extends InflaterInputStream {
     return bytes;
   }
 
-  /// Checks CRC-32 and length (modulo 2^32), and that nothing follows.
-  private void checkEnd() throws IOException {
-    byte[] end = new byte[9];
-    int left = Math.min(inf.getRemaining(), end.length);
-    System.arraycopy(buf, len - inf.getRemaining(), end, 0, left);
-    int length = left + in.readNBytes(end, left, end.length - left);
+  /// Checks the CRC-32 and length (modulo 2^32) in the gzip trailer, and that no bytes follow it.
+  private void checkTrailer() throws IOException {
+    byte[] trailer = new byte[9];
+    int bufferedBytes = Math.min(inf.getRemaining(), trailer.length);
+    System.arraycopy(buf, len - inf.getRemaining(), trailer, 0, bufferedBytes);
+    int length = bufferedBytes + in.readNBytes(trailer, bufferedBytes, trailer.length - bufferedBytes);
     if (length < 8) {
       throw new EOFException("the gzip stream has no end");
     }
     if (length > 8) {
       throw new IOException("there are bytes after the gzip stream");
     }
-    ByteBuffer numbers = littleEndian(end);
-    if (numbers.getInt() != (int) crc.getValue()
-        || numbers.getInt() != (int) inf.getBytesWritten()) {
+    ByteBuffer trailerFields = littleEndian(trailer);
+    if (trailerFields.getInt() != (int) crc.getValue()
+        || trailerFields.getInt() != (int) inf.getBytesWritten()) {
       throw new IOException("the content does not fit the checksum of the gzip stream");
     }
   }

@@ -12,128 +12,130 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.formats.problem.AsamanException;
 
-/// What the headers before a member's own say about it: GNU long names and PAX records
-/// (POSIX.1-2001).
+/// Collects the extended headers that precede a tar member and override fields of its header: GNU
+/// long names and PAX records (POSIX.1-2001).
 final class TarExtendedHeaders {
-  /// The most that an ustar header can say of a size.
-  private static final long USTAR_SIZE = 0777_7777_7777L;
+  /// The largest size that fits in the size field of a ustar header.
+  private static final long MAX_USTAR_SIZE = 0777_7777_7777L;
 
-  private static final Pattern SIZE = Pattern.compile("[0-9]{1,18}");
-  private static final Pattern RECORD = Pattern.compile("([0-9]{1,7}) ([^=]++)=");
-  private static final int TOLD_BYTES = 100;
+  private static final Pattern SIZE_PATTERN = Pattern.compile("[0-9]{1,18}");
+  private static final Pattern RECORD_PREFIX_PATTERN = Pattern.compile("([0-9]{1,7}) ([^=]++)=");
+  private static final int MAX_METADATA_VALUE_BYTES = 100;
 
-  private final ArchiveReadContext reading;
-  private final Set<Character> types = new HashSet<>();
+  private final ArchiveReadContext context;
+  private final Set<Character> seenTypes = new HashSet<>();
 
-  /// The values by the keywords of PAX.
-  private final Map<String, String> values = new HashMap<>();
+  /// The overriding values by PAX keyword. GNU long names are stored as `path` and `linkpath`.
+  private final Map<String, String> overrides = new HashMap<>();
 
-  private String form = "";
+  private String formatSuffix = "";
 
-  TarExtendedHeaders(ArchiveReadContext reading) {
-    this.reading = reading;
+  TarExtendedHeaders(ArchiveReadContext context) {
+    this.context = context;
   }
 
   boolean isEmpty() {
-    return types.isEmpty();
+    return seenTypes.isEmpty();
   }
 
-  /// Takes an extended header of type `L`, `K` (GNU: a long name, a long link target) or `x` (PAX).
+  /// Adds an extended header of type `L` (GNU long name), `K` (GNU long link target) or `x` (PAX).
   void add(char type, byte[] content) {
-    reading.refuseIf(!types.add(type), "", "has two extended headers of one kind for one member");
+    context.rejectIf(!seenTypes.add(type), "", "has two extended headers of one kind for one member");
     Map<String, String> records =
         switch (type) {
-          case 'L' -> Map.of("path", longName(content));
-          case 'K' -> Map.of("linkpath", longName(content));
-          default -> parse(content);
+          case 'L' -> Map.of("path", parseLongName(content));
+          case 'K' -> Map.of("linkpath", parseLongName(content));
+          default -> parsePaxRecords(content);
         };
-    form = type == 'x' ? ", pax " + String.join(" ", records.keySet()) : ", long names";
+    formatSuffix = type == 'x' ? ", pax " + String.join(" ", records.keySet()) : ", long names";
     records.forEach((key, value) -> {
-      reading.refuseIf(values.put(key, value) != null, "", "has two long names");
+      context.rejectIf(overrides.put(key, value) != null, "", "has two long names");
     });
   }
 
-  private String longName(byte[] content) {
-    return TarHeader.utf8(content)
+  private String parseLongName(byte[] content) {
+    return TarHeader.decodeUtf8(content)
         .map(text -> text.endsWith("\0") ? text.substring(0, text.length() - 1) : text)
         .filter(text -> !text.isEmpty() && text.indexOf('\0') < 0)
-        .orElseThrow(() -> reading.refused("has a malformed long name"));
+        .orElseThrow(() -> context.badArchive("has a malformed long name"));
   }
 
-  /// The records of a PAX header by their keywords, each `LENGTH KEYWORD=VALUE` and a line feed,
-  /// the length that of the whole record. Malformed ones are refused, never skipped.
-  SortedMap<String, String> parse(byte[] bytes) {
+  /// Parses a PAX header into a map from keyword to value. Each record is `LENGTH KEYWORD=VALUE`
+  /// and a newline, where `LENGTH` covers the whole record. Malformed records are rejected, never
+  /// skipped.
+  SortedMap<String, String> parsePaxRecords(byte[] bytes) {
     SortedMap<String, String> records = new TreeMap<>();
-    Matcher beginning = RECORD.matcher(new String(bytes, StandardCharsets.ISO_8859_1));
-    int at = 0;
-    while (at < bytes.length) {
-      if (!beginning.region(at, bytes.length).lookingAt()) {
-        throw malformed();
+    Matcher prefixMatcher = RECORD_PREFIX_PATTERN.matcher(new String(bytes, StandardCharsets.ISO_8859_1));
+    int offset = 0;
+    while (offset < bytes.length) {
+      if (!prefixMatcher.region(offset, bytes.length).lookingAt()) {
+        throw malformedPaxHeader();
       }
-      int end = at + Integer.parseInt(beginning.group(1));
-      if (end <= beginning.end() || end > bytes.length || bytes[end - 1] != '\n') {
-        throw malformed();
+      int end = offset + Integer.parseInt(prefixMatcher.group(1));
+      if (end <= prefixMatcher.end() || end > bytes.length || bytes[end - 1] != '\n') {
+        throw malformedPaxHeader();
       }
       String key =
-          TarHeader.utf8(Arrays.copyOfRange(bytes, beginning.start(2), beginning.end(2)))
-              .orElseThrow(this::malformed);
+          TarHeader.decodeUtf8(Arrays.copyOfRange(bytes, prefixMatcher.start(2), prefixMatcher.end(2)))
+              .orElseThrow(this::malformedPaxHeader);
       if (key.startsWith("GNU.sparse.") || key.equals("SCHILY.realsize")) {
-        throw reading.refused("has a sparse file in it");
+        throw context.badArchive("has a sparse file in it");
       }
-      byte[] value = Arrays.copyOfRange(bytes, beginning.end(), end - 1);
-      if (records.put(key, value(key, value)) != null) {
-        throw reading.refused("has a PAX header with two values for " + key);
+      byte[] value = Arrays.copyOfRange(bytes, prefixMatcher.end(), end - 1);
+      if (records.put(key, decodeValue(key, value)) != null) {
+        throw context.badArchive("has a PAX header with two values for " + key);
       }
-      at = end;
+      offset = end;
     }
     return records;
   }
 
-  /// Only the path, the link target and the size are ever acted upon; others, such as a time, are
-  /// told as they stand and cannot do harm, or may be any bytes.
-  private String value(String key, byte[] value) {
+  /// Decodes a PAX value. Only the path, link target and size affect extraction, so only they are
+  /// validated. The timestamp and owner are truncated and passed on as text. Other values may be
+  /// arbitrary bytes, and are discarded.
+  private String decodeValue(String key, byte[] value) {
     return switch (key) {
       case "path", "linkpath", "size" ->
-          TarHeader.utf8(value)
+          TarHeader.decodeUtf8(value)
               .filter(text -> !text.isEmpty() && text.indexOf('\0') < 0)
-              .orElseThrow(() -> reading.refused("has a PAX header with a malformed " + key));
+              .orElseThrow(() -> context.badArchive("has a PAX header with a malformed " + key));
       case "mtime", "uid", "gid", "uname", "gname" ->
-          new String(value, 0, Math.min(value.length, TOLD_BYTES), StandardCharsets.UTF_8);
+          new String(value, 0, Math.min(value.length, MAX_METADATA_VALUE_BYTES), StandardCharsets.UTF_8);
       default -> "";
     };
   }
 
-  private AsamanException malformed() {
-    return reading.refused("has a malformed PAX header");
+  private AsamanException malformedPaxHeader() {
+    return context.badArchive("has a malformed PAX header");
   }
 
-  /// The header with everything replaced that was said about it before.
+  /// Returns a copy of `header` with the overrides from the extended headers applied.
   TarHeader applyTo(TarHeader header) {
-    String name = values.getOrDefault("path", header.name());
-    TarMemberMetadata facts = header.facts();
+    String name = overrides.getOrDefault("path", header.name());
+    TarMemberMetadata metadata = header.metadata();
     return new TarHeader(
         name,
-        values.getOrDefault("linkpath", header.link()),
+        overrides.getOrDefault("linkpath", header.linkTarget()),
         header.type(),
-        values.containsKey("size") ? size(values.get("size"), header.size(), name) : header.size(),
-        header.old(),
+        overrides.containsKey("size") ? parseSize(overrides.get("size"), header.size(), name) : header.size(),
+        header.isV7(),
         new TarMemberMetadata(
-            facts.mode(),
-            values.getOrDefault("uid", facts.user()),
-            values.getOrDefault("gid", facts.group()),
-            values.getOrDefault("uname", facts.userName()),
-            values.getOrDefault("gname", facts.groupName()),
-            values.getOrDefault("mtime", facts.time()),
-            facts.form() + form));
+            metadata.mode(),
+            overrides.getOrDefault("uid", metadata.uid()),
+            overrides.getOrDefault("gid", metadata.gid()),
+            overrides.getOrDefault("uname", metadata.userName()),
+            overrides.getOrDefault("gname", metadata.groupName()),
+            overrides.getOrDefault("mtime", metadata.mtime()),
+            metadata.headerFormat() + formatSuffix));
   }
 
-  /// A PAX size that the header could have held itself must be the header's: otherwise a reader
-  /// without PAX finds the next header elsewhere.
-  private long size(String digits, long headerSize, String member) {
-    reading.refuseIf(!SIZE.matcher(digits).matches(), member, "has a malformed PAX size");
+  /// Parses a PAX size. A size that would fit in the ustar header must equal `headerSize`, or else
+  /// a tool without PAX support would look for the next header at a different offset.
+  private long parseSize(String digits, long headerSize, String memberName) {
+    context.rejectIf(!SIZE_PATTERN.matcher(digits).matches(), memberName, "has a malformed PAX size");
     long size = Long.parseLong(digits);
-    if (size != headerSize && (size <= USTAR_SIZE || headerSize != 0)) {
-      throw reading.refused(member, "has a PAX size that differs from its header's");
+    if (size != headerSize && (size <= MAX_USTAR_SIZE || headerSize != 0)) {
+      throw context.badArchive(memberName, "has a PAX size that differs from its header's");
     }
     return size;
   }

@@ -11,114 +11,117 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.zip.Adler32;
 
-/// One 512-byte tar header (POSIX.1-1988 ustar, GNU, or the older v7 form).
+/// A 512-byte tar header in the ustar (POSIX.1-1988), GNU or older v7 format.
 ///
-/// @param old whether it is a v7 header, in which a folder shows only by its name's last slash
-record TarHeader(String name, String link, char type, long size, boolean old, TarMemberMetadata facts) {
-  static final int BLOCK = 512;
+/// @param isV7 true for a v7 header, which marks a directory only by a trailing slash in its name
+record TarHeader(String name, String linkTarget, char type, long size, boolean isV7, TarMemberMetadata metadata) {
+  static final int BLOCK_SIZE = 512;
 
-  private static final int CHECKSUM = 148;
-  private static final int MAGIC = 257;
-  private static final byte[] USTAR = "ustar\00000".getBytes(StandardCharsets.US_ASCII);
-  private static final byte[] GNU = "ustar  \0".getBytes(StandardCharsets.US_ASCII);
-  private static final byte[] ZEROS = new byte[BLOCK];
-  private static final byte[] V7 = new byte[8];
+  private static final int CHECKSUM_OFFSET = 148;
+  private static final int MAGIC_OFFSET = 257;
+  private static final byte[] USTAR_MAGIC = "ustar\00000".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] GNU_MAGIC = "ustar  \0".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] ZEROS = new byte[BLOCK_SIZE];
+  private static final byte[] V7_MAGIC = new byte[8];
 
-  static TarHeader parse(byte[] block, ArchiveReadContext reading) {
+  static TarHeader parse(byte[] block, ArchiveReadContext context) {
     if (!hasValidChecksum(block)) {
-      throw reading.refused("has a tar header with a wrong checksum, or bytes between members");
+      throw context.badArchive("has a tar header with a wrong checksum, or bytes between members");
     }
-    byte[] magic = Arrays.copyOfRange(block, MAGIC, MAGIC + 8);
-    boolean ustar = Arrays.equals(magic, USTAR);
-    boolean old = Arrays.equals(magic, V7);
-    reading.refuseIf(
-        !ustar && !old && !Arrays.equals(magic, GNU), "", "has a tar header of an unknown form");
-    String name = text(block, 0, 100, "name", reading);
-    String prefix = ustar ? text(block, 345, 155, "name", reading) : "";
+    byte[] magic = Arrays.copyOfRange(block, MAGIC_OFFSET, MAGIC_OFFSET + 8);
+    boolean isUstar = Arrays.equals(magic, USTAR_MAGIC);
+    boolean isV7 = Arrays.equals(magic, V7_MAGIC);
+    context.rejectIf(
+        !isUstar && !isV7 && !Arrays.equals(magic, GNU_MAGIC), "", "has a tar header of an unknown form");
+    String name = parseString(block, 0, 100, "name", context);
+    String prefix = isUstar ? parseString(block, 345, 155, "name", context) : "";
     String path = prefix.isEmpty() ? name : prefix + "/" + name;
-    TarMemberMetadata facts =
+    TarMemberMetadata metadata =
         new TarMemberMetadata(
-            number(block, 100, 8, path, "mode", reading),
-            String.valueOf(number(block, 108, 8, path, "user", reading)),
-            String.valueOf(number(block, 116, 8, path, "group", reading)),
-            old ? "" : loose(block, 265, 32),
-            old ? "" : loose(block, 297, 32),
-            time(block, path, reading),
-            ustar ? "ustar" : old ? "v7" : "gnu");
-    number(block, 329, 8, path, "device", reading);
-    number(block, 337, 8, path, "device", reading);
+            parseNumber(block, 100, 8, path, "mode", context),
+            String.valueOf(parseNumber(block, 108, 8, path, "user", context)),
+            String.valueOf(parseNumber(block, 116, 8, path, "group", context)),
+            isV7 ? "" : parseLenientString(block, 265, 32),
+            isV7 ? "" : parseLenientString(block, 297, 32),
+            parseMtime(block, path, context),
+            isUstar ? "ustar" : isV7 ? "v7" : "gnu");
+    parseNumber(block, 329, 8, path, "device", context);
+    parseNumber(block, 337, 8, path, "device", context);
     return new TarHeader(
         path,
-        text(block, 157, 100, "link target", reading),
+        parseString(block, 157, 100, "link target", context),
         (char) (block[156] & 0xff),
-        number(block, 124, 12, path, "size", reading),
-        old,
-        facts);
+        parseNumber(block, 124, 12, path, "size", context),
+        isV7,
+        metadata);
   }
 
-  /// Whether some reader would take the bytes for the start of a tar archive.
-  static boolean looksLikeOne(ByteBuffer start) {
-    if (start.remaining() < BLOCK) {
+  /// Returns true if `firstBlock` has a valid tar header checksum, so that some tools would treat
+  /// the file as a tar archive.
+  static boolean looksLikeTar(ByteBuffer firstBlock) {
+    if (firstBlock.remaining() < BLOCK_SIZE) {
       return false;
     }
-    byte[] block = new byte[BLOCK];
-    start.get(0, block);
+    byte[] block = new byte[BLOCK_SIZE];
+    firstBlock.get(0, block);
     return hasValidChecksum(block);
   }
 
-  /// The start of a file, as long as a header, or all of a shorter file.
-  static ByteBuffer firstBlock(FileChannel channel) throws IOException {
-    return FileRangeInputStream.readFully(channel, 0, (int) Math.min(channel.size(), BLOCK));
+  /// Reads the first 512 bytes of a file, or the whole file if it is shorter.
+  static ByteBuffer readFirstBlock(FileChannel channel) throws IOException {
+    return FileRangeInputStream.readFully(channel, 0, (int) Math.min(channel.size(), BLOCK_SIZE));
   }
 
-  /// Whether a range of at most one block holds only zeros.
+  /// Returns true if the range contains only zeros. `length` must not exceed [#BLOCK_SIZE].
   static boolean isZero(byte[] bytes, int offset, int length) {
     return Arrays.equals(bytes, offset, offset + length, ZEROS, 0, length);
   }
 
-  boolean executable() {
-    return (facts.mode() & 0111) != 0;
+  boolean isExecutable() {
+    return (metadata.mode() & 0111) != 0;
   }
 
-  /// Seconds since 1970; times before that, negative numbers in base 256, may be malformed, as
-  /// readers do not mind.
-  private static String time(byte[] block, String path, ArchiveReadContext reading) {
+  /// Returns the modification time in seconds since 1970, as text. Earlier times (negative base-256
+  /// numbers) are not validated, because other tools tolerate malformed ones.
+  private static String parseMtime(byte[] block, String path, ArchiveReadContext context) {
     return block[136] == (byte) 0xff
         ? "before 1970"
-        : String.valueOf(number(block, 136, 12, path, "time", reading));
+        : String.valueOf(parseNumber(block, 136, 12, path, "time", context));
   }
 
-  /// Text up to the first NUL that is told, and nothing else made of it.
-  private static String loose(byte[] block, int offset, int length) {
+  /// Decodes a field up to its first NUL without validation. This is only for informational fields,
+  /// such as the owner's name.
+  private static String parseLenientString(byte[] block, int offset, int length) {
     String text = new String(block, offset, length, StandardCharsets.UTF_8);
     int end = text.indexOf('\0');
     return end < 0 ? text : text.substring(0, end);
   }
 
   private static boolean hasValidChecksum(byte[] block) {
-    return number(block, CHECKSUM, 8).equals(OptionalLong.of(checksum(block)));
+    return parseNumber(block, CHECKSUM_OFFSET, 8).equals(OptionalLong.of(checksum(block)));
   }
 
-  /// The sum of a header's bytes, with spaces in place of the checksum itself.
+  /// Returns the sum of a header's bytes, counting the checksum field as spaces.
   static int checksum(byte[] block) {
-    // The low half of an Adler-32 is 1 plus the sum of up to 256 bytes, and native code computes
-    // it.
+    // Use Adler32 to add the bytes, because it runs in native code. For up to 256 bytes, its low 16
+    // bits are their sum plus 1.
     Adler32 adler = new Adler32();
     int sum = 0;
-    for (int at = 0; at < BLOCK; at += 256) {
+    for (int i = 0; i < BLOCK_SIZE; i += 256) {
       adler.reset();
-      adler.update(block, at, 256);
+      adler.update(block, i, 256);
       sum += ((int) adler.getValue() & 0xffff) - 1;
     }
-    for (int at = CHECKSUM; at < CHECKSUM + 8; at++) {
-      sum += ' ' - (block[at] & 0xff);
+    for (int i = CHECKSUM_OFFSET; i < CHECKSUM_OFFSET + 8; i++) {
+      sum += ' ' - (block[i] & 0xff);
     }
     return sum;
   }
 
-  /// UTF-8 up to the first NUL or the field's end; after a NUL there may be NULs only.
-  private static String text(
-      byte[] block, int offset, int length, String what, ArchiveReadContext reading) {
+  /// Decodes a NUL-padded UTF-8 field. Throws if it is invalid UTF-8 or has data after the first
+  /// NUL.
+  private static String parseString(
+      byte[] block, int offset, int length, String fieldName, ArchiveReadContext context) {
     if (isZero(block, offset, length)) {
       return "";
     }
@@ -126,20 +129,20 @@ record TarHeader(String name, String link, char type, long size, boolean old, Ta
     while (end > offset && block[end - 1] == 0) {
       end--;
     }
-    return utf8(Arrays.copyOfRange(block, offset, end))
+    return decodeUtf8(Arrays.copyOfRange(block, offset, end))
         .filter(text -> text.indexOf(0) < 0)
         .orElseThrow(() ->
-            reading.refused(
+            context.badArchive(
                 new String(block, offset, length, StandardCharsets.US_ASCII)
                     .replaceAll("\\x00+$", ""),
-                "has a " + what + " that is not UTF-8, or with bytes after its NUL"));
+                "has a " + fieldName + " that is not UTF-8, or with bytes after its NUL"));
   }
 
-  /// Empty where the bytes are no UTF-8.
-  static Optional<String> utf8(byte[] bytes) {
-    String lenient = new String(bytes, StandardCharsets.UTF_8);
-    if (lenient.indexOf('\ufffd') < 0) {
-      return Optional.of(lenient);
+  /// Decodes `bytes`, or returns empty if they are not valid UTF-8.
+  static Optional<String> decodeUtf8(byte[] bytes) {
+    String text = new String(bytes, StandardCharsets.UTF_8);
+    if (text.indexOf('\ufffd') < 0) {
+      return Optional.of(text);
     }
     try {
       return Optional.of(
@@ -149,15 +152,16 @@ record TarHeader(String name, String link, char type, long size, boolean old, Ta
     }
   }
 
-  private static long number(
-      byte[] block, int offset, int length, String member, String what, ArchiveReadContext reading) {
-    return number(block, offset, length)
-        .orElseThrow(() -> reading.refused(member, "has a malformed or negative " + what));
+  private static long parseNumber(
+      byte[] block, int offset, int length, String memberName, String fieldName, ArchiveReadContext context) {
+    return parseNumber(block, offset, length)
+        .orElseThrow(() -> context.badArchive(memberName, "has a malformed or negative " + fieldName));
   }
 
-  /// Octal digits among leading spaces and trailing spaces or NULs, or GNU's base 256: never
-  /// negative.
-  private static OptionalLong number(byte[] block, int offset, int length) {
+  /// Parses a numeric field, or returns empty if it is malformed or negative. The field is either
+  /// octal, with optional leading spaces and trailing spaces or NULs, or in GNU's base-256
+  /// encoding.
+  private static OptionalLong parseNumber(byte[] block, int offset, int length) {
     if (block[offset] < 0) {
       BigInteger value = new BigInteger(1, block, offset + 1, length - 1);
       return block[offset] == (byte) 0x80 && value.bitLength() < Long.SIZE
@@ -165,17 +169,17 @@ record TarHeader(String name, String link, char type, long size, boolean old, Ta
           : OptionalLong.empty();
     }
     int end = offset + length;
-    int at = offset;
+    int i = offset;
     long value = 0;
-    while (at < end && block[at] == ' ') {
-      at++;
+    while (i < end && block[i] == ' ') {
+      i++;
     }
-    for (; at < end && block[at] >= '0' && block[at] <= '7'; at++) {
-      value = 8 * value + block[at] - '0';
+    for (; i < end && block[i] >= '0' && block[i] <= '7'; i++) {
+      value = 8 * value + block[i] - '0';
     }
-    while (at < end && (block[at] == ' ' || block[at] == 0)) {
-      at++;
+    while (i < end && (block[i] == ' ' || block[i] == 0)) {
+      i++;
     }
-    return at == end ? OptionalLong.of(value) : OptionalLong.empty();
+    return i == end ? OptionalLong.of(value) : OptionalLong.empty();
   }
 }

@@ -1,18 +1,19 @@
 package org.asaman.formats.archive;
 
-/// What a tar member's headers say beyond its name, type and content; nothing of it is acted upon.
+/// The mode, owner, timestamp and header format of a tar member, as stored in its headers.
 ///
-/// The numbers of user and group and the time are texts: PAX records may hold any.
+/// The IDs and the timestamp are strings, because PAX records can hold arbitrary text.
 ///
-/// @param time seconds since 1970, with a fraction where a PAX record has one
-/// @param form `ustar`, `gnu` or `v7`, and which extensions stand before the header
+/// @param mtime seconds since 1970, which may have a fraction in a PAX record
+/// @param headerFormat `ustar`, `gnu` or `v7`, followed by any extended headers, as in `ustar, pax
+///   mtime path`
 public record TarMemberMetadata(
     long mode,
-    String user,
-    String group,
+    String uid,
+    String gid,
     String userName,
     String groupName,
-    String time,
-    String form) {
+    String mtime,
+    String headerFormat) {
   public static final TarMemberMetadata EMPTY = new TarMemberMetadata(0, "", "", "", "", "", "");
 }

@@ -10,184 +10,185 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The one reader of tar archives.
+/// A strict streaming parser, through which asaman reads all tar archives.
 ///
-/// It is one state machine: headers that extend the next one are gathered, then the member is given
-/// to the sink. Nothing that other readers might take differently is skipped or mended.
+/// It collects the extended headers of each member, and then passes the member to a sink. Anything
+/// that other tools might interpret differently is rejected, never skipped or repaired.
 final class TarReader {
-  private static final int PAX_LIMIT = 1 << 20;
+  private static final int MAX_PAX_HEADER_BYTES = 1 << 20;
 
   private final InputStream in;
-  private final ArchiveReadContext reading;
+  private final ArchiveReadContext context;
   private final ArchiveMemberSink sink;
-  private final MemberPathValidator tree;
-  private final Optional<DuplicateMemberFilter> repeated;
+  private final MemberPathValidator pathValidator;
+  private final Optional<DuplicateMemberFilter> duplicateFilter;
 
-  /// Of the regular files so far, by their paths.
-  private final Map<String, Long> sizes = new HashMap<>();
+  /// The sizes of the regular files read so far, by path. Hard links may only point to these files.
+  private final Map<String, Long> fileSizes = new HashMap<>();
 
-  private long linked;
-  private long paxBytes;
-  private int globals;
+  private long totalHardLinkBytes;
+  private long totalPaxBytes;
+  private int globalHeaderCount;
 
   private TarReader(
-      InputStream in, ArchiveReadContext reading, ArchiveMemberSink sink, Optional<DuplicateMemberFilter> repeated) {
-    this.repeated = repeated;
+      InputStream in, ArchiveReadContext context, ArchiveMemberSink sink, Optional<DuplicateMemberFilter> duplicateFilter) {
+    this.duplicateFilter = duplicateFilter;
     this.in = in;
-    this.reading = reading;
+    this.context = context;
     this.sink = sink;
-    this.tree = new MemberPathValidator(reading);
+    this.pathValidator = new MemberPathValidator(context);
   }
 
-  /// Reads an archive that is packed no more.
-  ///
-  /// @param most the bytes that it may have
-  static void read(InputStream tar, long most, ArchiveReadContext reading, ArchiveMemberSink sink)
+  /// Passes each member of an uncompressed tar stream to `sink`. Throws if the stream is longer
+  /// than `maxBytes`.
+  static void read(InputStream tar, long maxBytes, ArchiveReadContext context, ArchiveMemberSink sink)
       throws IOException {
-    read(tar, most, reading, sink, Optional.empty());
+    read(tar, maxBytes, context, sink, Optional.empty());
   }
 
-  /// The same, where `repeated` judges a file that appears again.
+  /// Passes each member of an uncompressed tar stream to `sink`. Duplicate files are checked by
+  /// `duplicateFilter` if it is present, and rejected otherwise.
   static void read(
       InputStream tar,
-      long most,
-      ArchiveReadContext reading,
+      long maxBytes,
+      ArchiveReadContext context,
       ArchiveMemberSink sink,
-      Optional<DuplicateMemberFilter> repeated)
+      Optional<DuplicateMemberFilter> duplicateFilter)
       throws IOException {
-    InputStream limited = new BufferedInputStream(new SizeLimitedInputStream(tar, most, reading), 1 << 16);
-    new TarReader(limited, reading, sink, repeated).read();
+    InputStream in = new BufferedInputStream(new SizeLimitedInputStream(tar, maxBytes, context), 1 << 16);
+    new TarReader(in, context, sink, duplicateFilter).readMembers();
   }
 
-  private void read() throws IOException {
-    TarExtendedHeaders extensions = new TarExtendedHeaders(reading);
-    byte[] block = read(TarHeader.BLOCK);
+  private void readMembers() throws IOException {
+    TarExtendedHeaders extendedHeaders = new TarExtendedHeaders(context);
+    byte[] block = readFully(TarHeader.BLOCK_SIZE);
     while (!TarHeader.isZero(block, 0, block.length)) {
-      TarHeader header = TarHeader.parse(block, reading);
+      TarHeader header = TarHeader.parse(block, context);
       switch (header.type()) {
-        case 'L', 'K' -> extensions.add(header.type(), extension(header, ArchiveLimits.PATH_LENGTH + 1));
-        case 'x' -> extensions.add(header.type(), pax(header));
-        case 'g' -> checkGlobal(extensions.parse(pax(header)));
+        case 'L', 'K' -> extendedHeaders.add(header.type(), readExtendedHeader(header, ArchiveLimits.MAX_PATH_BYTES + 1));
+        case 'x' -> extendedHeaders.add(header.type(), readPaxHeader(header));
+        case 'g' -> checkGlobalHeader(extendedHeaders.parsePaxRecords(readPaxHeader(header)));
         default -> {
-          member(extensions.applyTo(header));
-          extensions = new TarExtendedHeaders(reading);
+          readMember(extendedHeaders.applyTo(header));
+          extendedHeaders = new TarExtendedHeaders(context);
         }
       }
-      block = read(TarHeader.BLOCK);
+      block = readFully(TarHeader.BLOCK_SIZE);
     }
-    reading.refuseIf(
-        !extensions.isEmpty(), "", "ends with an extended header that belongs to no member");
-    requireEnd();
+    context.rejectIf(
+        !extendedHeaders.isEmpty(), "", "ends with an extended header that belongs to no member");
+    requireEndOfArchive();
   }
 
-  /// After a first block of zeros there must be another one, and nothing but zeros.
-  private void requireEnd() throws IOException {
-    byte[] bytes = read(TarHeader.BLOCK);
+  /// Checks that the first zero block of the end-of-archive marker is followed by a second one, and
+  /// then only by zeros.
+  private void requireEndOfArchive() throws IOException {
+    byte[] bytes = readFully(TarHeader.BLOCK_SIZE);
     for (int n = bytes.length; n >= 0; n = in.read(bytes)) {
-      reading.refuseIf(
+      context.rejectIf(
           !TarHeader.isZero(bytes, 0, n), "", "has bytes after the end of the tar archive");
     }
   }
 
-  private void checkGlobal(Map<String, String> records) {
+  private void checkGlobalHeader(Map<String, String> records) {
     if (!Collections.disjoint(records.keySet(), Set.of("path", "linkpath", "size"))) {
-      throw reading.refused("has a global PAX header that names every member alike");
+      throw context.badArchive("has a global PAX header that names every member alike");
     }
-    int most = reading.limits().members();
-    reading.refuseIf(++globals > most, "", "has more than the limit of " + most + " members");
+    int maxMembers = context.limits().maxMembers();
+    context.rejectIf(++globalHeaderCount > maxMembers, "", "has more than the limit of " + maxMembers + " members");
   }
 
-  private void member(TarHeader header) throws IOException {
+  private void readMember(TarHeader header) throws IOException {
     switch (header.type()) {
-      case '0', '7' -> file(header);
+      case '0', '7' -> readFile(header);
       case '\0' -> {
-        if (header.old() && header.name().endsWith("/")) {
-          directory(header);
+        if (header.isV7() && header.name().endsWith("/")) {
+          readDirectory(header);
         } else {
-          file(header);
+          readFile(header);
         }
       }
-      case '1' -> hardLink(header);
-      case '2' -> symlink(header);
-      case '5' -> directory(header);
-      case '3', '4', '6' -> device(header);
-      case 'S' -> throw reading.refused(header.name(), "is a sparse file");
+      case '1' -> readHardLink(header);
+      case '2' -> readSymlink(header);
+      case '5' -> readDirectory(header);
+      case '3', '4', '6' -> skipDevice(header);
+      case 'S' -> throw context.badArchive(header.name(), "is a sparse file");
       default ->
-          throw reading.refused(
+          throw context.badArchive(
               header.name(),
               String.format("is a tar member of the unknown type 0x%02x", (int) header.type()));
     }
   }
 
-  private void file(TarHeader header) throws IOException {
-    reading.refuseIf(
+  private void readFile(TarHeader header) throws IOException {
+    context.rejectIf(
         header.name().endsWith("/"), header.name(), "is a file with the name of a folder");
-    String path = withoutDot(header.name());
-    Content content = new Content(path, header.size());
-    if (repeated.isEmpty() || repeated.get().isFirst(path, header.facts().mode(), content)) {
-      tree.add(path, MemberPathValidator.Kind.FILE);
-      sizes.put(path, header.size());
-      sink.tarFacts(path, header.facts());
-      sink.file(path, header.executable(), content);
+    String path = stripLeadingDotSlash(header.name());
+    MemberInputStream content = new MemberInputStream(path, header.size());
+    if (duplicateFilter.isEmpty() || duplicateFilter.get().isFirstOccurrence(path, header.metadata().mode(), content)) {
+      pathValidator.add(path, MemberPathValidator.MemberType.FILE);
+      fileSizes.put(path, header.size());
+      sink.tarMetadata(path, header.metadata());
+      sink.file(path, header.isExecutable(), content);
     }
     content.transferTo(OutputStream.nullOutputStream());
     skipPadding(path, header.size());
   }
 
-  private void directory(TarHeader header) {
+  private void readDirectory(TarHeader header) {
     requireNoContent(header);
     String name = header.name();
-    String path = withoutDot(name.endsWith("/") ? name.substring(0, name.length() - 1) : name);
+    String path = stripLeadingDotSlash(name.endsWith("/") ? name.substring(0, name.length() - 1) : name);
     if (!path.equals(".")) {
-      tree.add(path, MemberPathValidator.Kind.FOLDER);
-      sink.tarFacts(path, header.facts());
+      pathValidator.add(path, MemberPathValidator.MemberType.FOLDER);
+      sink.tarMetadata(path, header.metadata());
       sink.directory(path);
     }
   }
 
-  private void hardLink(TarHeader header) {
+  private void readHardLink(TarHeader header) {
     requireNoContent(header);
-    String path = withoutDot(header.name());
-    String existing = withoutDot(header.link());
-    Long size = sizes.get(existing);
+    String path = stripLeadingDotSlash(header.name());
+    String target = stripLeadingDotSlash(header.linkTarget());
+    Long size = fileSizes.get(target);
     if (size == null) {
-      throw reading.refused(
-          path, "is a hard link to '" + existing + "', which is not a regular file before it");
+      throw context.badArchive(
+          path, "is a hard link to '" + target + "', which is not a regular file before it");
     }
-    tree.add(path, MemberPathValidator.Kind.FILE);
-    // Each link may become a file of its own.
-    sizes.put(path, size);
-    linked += size;
-    if (linked > reading.limits().unpackedBytes()) {
-      throw reading.refused(
+    pathValidator.add(path, MemberPathValidator.MemberType.FILE);
+    // A hard link may be extracted as a copy, so count its full size.
+    fileSizes.put(path, size);
+    totalHardLinkBytes += size;
+    if (totalHardLinkBytes > context.limits().maxUnpackedBytes()) {
+      throw context.badArchive(
           path,
           "makes all hard links larger than the limit of "
-              + reading.limits().unpackedBytes()
+              + context.limits().maxUnpackedBytes()
               + " bytes");
     }
-    sink.tarFacts(path, header.facts());
-    sink.hardLink(path, existing);
+    sink.tarMetadata(path, header.metadata());
+    sink.hardLink(path, target);
   }
 
-  private void symlink(TarHeader header) {
+  private void readSymlink(TarHeader header) {
     requireNoContent(header);
-    String path = withoutDot(header.name());
-    tree.add(path, MemberPathValidator.Kind.LINK);
-    sink.tarFacts(path, header.facts());
-    sink.symlink(path, reading.linkTarget(path, header.link()));
+    String path = stripLeadingDotSlash(header.name());
+    pathValidator.add(path, MemberPathValidator.MemberType.LINK);
+    sink.tarMetadata(path, header.metadata());
+    sink.symlink(path, context.validateLinkTarget(path, header.linkTarget()));
   }
 
-  private void device(TarHeader header) {
-    reading.refuseIf(reading.kind() != ArchiveKind.ROOT, header.name(), "is a device or FIFO");
+  private void skipDevice(TarHeader header) {
+    context.rejectIf(context.kind() != ArchiveKind.ROOTFS, header.name(), "is a device or FIFO");
     requireNoContent(header);
-    tree.add(withoutDot(header.name()), MemberPathValidator.Kind.DEVICE);
+    pathValidator.add(stripLeadingDotSlash(header.name()), MemberPathValidator.MemberType.DEVICE);
   }
 
   private void requireNoContent(TarHeader header) {
-    reading.refuseIf(header.size() != 0, header.name(), "is a folder or link with content");
+    context.rejectIf(header.size() != 0, header.name(), "is a folder or link with content");
   }
 
-  private static String withoutDot(String name) {
+  private static String stripLeadingDotSlash(String name) {
     int start = 0;
     while (name.startsWith("./", start) && name.length() > start + 2) {
       start += 2;
@@ -195,61 +196,63 @@ final class TarReader {
     return name.substring(start);
   }
 
-  /// The records of one PAX header; what those of all members say may be remembered.
-  private byte[] pax(TarHeader header) throws IOException {
-    long most = Math.max(PAX_LIMIT, reading.limits().nameBytes() / 4);
-    paxBytes += header.size();
-    if (paxBytes > most && header.size() <= PAX_LIMIT) {
-      throw reading.refused("has PAX headers of more than " + most + " bytes together");
+  /// Reads the content of a PAX header. The total size of all PAX headers is limited too, because a
+  /// sink may hold the metadata of every member in memory.
+  private byte[] readPaxHeader(TarHeader header) throws IOException {
+    long maxTotalBytes = Math.max(MAX_PAX_HEADER_BYTES, context.limits().maxTotalPathBytes() / 4);
+    totalPaxBytes += header.size();
+    if (totalPaxBytes > maxTotalBytes && header.size() <= MAX_PAX_HEADER_BYTES) {
+      throw context.badArchive("has PAX headers of more than " + maxTotalBytes + " bytes together");
     }
-    return extension(header, PAX_LIMIT);
+    return readExtendedHeader(header, MAX_PAX_HEADER_BYTES);
   }
 
-  private byte[] extension(TarHeader header, int limit) throws IOException {
-    if (header.size() > limit) {
-      throw reading.refused(header.name(), "is an extended header longer than " + limit + " bytes");
+  private byte[] readExtendedHeader(TarHeader header, int maxBytes) throws IOException {
+    if (header.size() > maxBytes) {
+      throw context.badArchive(header.name(), "is an extended header longer than " + maxBytes + " bytes");
     }
-    byte[] content = read((int) header.size());
+    byte[] content = readFully((int) header.size());
     skipPadding(header.name(), header.size());
     return content;
   }
 
-  private void skipPadding(String member, long size) throws IOException {
-    int length = (int) (-size & (TarHeader.BLOCK - 1));
-    reading.refuseIf(
-        !TarHeader.isZero(read(length), 0, length), member, "has hidden bytes after its content");
+  private void skipPadding(String memberName, long size) throws IOException {
+    int length = (int) (-size & (TarHeader.BLOCK_SIZE - 1));
+    context.rejectIf(
+        !TarHeader.isZero(readFully(length), 0, length), memberName, "has hidden bytes after its content");
   }
 
-  private byte[] read(int length) throws IOException {
+  private byte[] readFully(int length) throws IOException {
     byte[] bytes = new byte[length];
-    reading.refuseIf(
+    context.rejectIf(
         in.readNBytes(bytes, 0, length) < length, "", "is cut short: the tar archive has no end");
     return bytes;
   }
 
-  /// One member's content, for as long as the member is the current one.
-  private final class Content extends FixedSizeInputStream {
+  /// The content of the current member. The stream is valid only until the reader moves on to the
+  /// next member.
+  private final class MemberInputStream extends FixedSizeInputStream {
     private final String path;
-    private long left;
+    private long remainingBytes;
 
-    Content(String path, long size) {
+    MemberInputStream(String path, long size) {
       this.path = path;
-      this.left = size;
+      this.remainingBytes = size;
     }
 
     @Override
-    long left() {
-      return left;
+    long remainingBytes() {
+      return remainingBytes;
     }
 
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
-      if (length == 0 || left == 0) {
+      if (length == 0 || remainingBytes == 0) {
         return length == 0 ? 0 : -1;
       }
-      int n = in.read(bytes, offset, (int) Math.min(length, left));
-      reading.refuseIf(n < 0, path, "is cut short");
-      left -= n;
+      int n = in.read(bytes, offset, (int) Math.min(length, remainingBytes));
+      context.rejectIf(n < 0, path, "is cut short");
+      remainingBytes -= n;
       return n;
     }
   }

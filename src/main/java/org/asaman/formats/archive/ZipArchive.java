@@ -16,61 +16,66 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 
-/// The one reader of ZIP archives. Whatever two readers could take differently is refused.
+/// A strict ZIP reader, which rejects any archive that two tools could interpret differently.
 ///
-/// The file must be its members from the first byte on, each directly after the one before, then
-/// the central directory that says the same, then the end record, and nothing else.
+/// The file must consist of the members without gaps, a central directory that agrees with their
+/// local headers, and the end record. No other bytes are allowed.
 public final class ZipArchive implements AutoCloseable {
   private final Path file;
   private final FileChannel channel;
-  private final ArchiveReadContext reading;
+  private final ArchiveReadContext context;
   private final List<ZipMember> members;
 
-  private ZipArchive(Path file, FileChannel channel, ArchiveReadContext reading, boolean allowsRepeats)
+  private ZipArchive(Path file, FileChannel channel, ArchiveReadContext context, boolean allowDuplicates)
       throws IOException {
     this.file = file;
     this.channel = channel;
-    this.reading = reading;
-    ZipEndRecord end = ZipEndRecord.read(channel, reading);
-    this.members = located(readDirectory(end, allowsRepeats), end.directoryOffset());
+    this.context = context;
+    ZipEndRecord endRecord = ZipEndRecord.read(channel, context);
+    this.members = readLocalHeaders(readCentralDirectory(endRecord, allowDuplicates), endRecord.directoryOffset());
   }
 
-  /// Opens and checks an archive.
+  /// Opens an archive and validates its headers and layout.
   public static ZipArchive open(Path file, ArchiveLimits limits) {
     return open(file.toString(), file, limits);
   }
 
-  /// The same for an archive that is stored under another name than its own.
-  public static ZipArchive open(String name, Path file, ArchiveLimits limits) {
+  /// Opens and validates an archive that is stored under a different name, as in the cache.
+  ///
+  /// @param fileName the original name, which appears in errors and supplies a wheel's platform
+  ///   tags
+  public static ZipArchive open(String fileName, Path file, ArchiveLimits limits) {
     return open(
         file,
         new ArchiveReadContext(
-            name, isForLinux(name) ? ArchiveKind.CASE_SENSITIVE : ArchiveKind.SOURCE, limits),
-        /* allowsRepeats= */ false);
+            fileName, isForLinux(fileName) ? ArchiveKind.CASE_SENSITIVE_SOURCE : ArchiveKind.SOURCE, limits),
+        /* allowDuplicates= */ false);
   }
 
-  /// Linux keeps two files whose names differ only in case. A wheel's tags say where it goes, and
-  /// any other archive stays on this system.
-  private static boolean isForLinux(String name) {
-    String platforms = name.replaceFirst("(?s).*-([^-/]+)\\.whl|.*", "$1");
-    return Stream.of(platforms.split("\\."))
-        .allMatch(one ->
-            one.isEmpty()
+  /// Returns true if the archive will be extracted on Linux, where file names may differ only in
+  /// case. For a wheel, the platform tags decide. Any other archive is extracted on the current
+  /// system.
+  private static boolean isForLinux(String fileName) {
+    String platformTags = fileName.replaceFirst("(?s).*-([^-/]+)\\.whl|.*", "$1");
+    return Stream.of(platformTags.split("\\."))
+        .allMatch(platform ->
+            platform.isEmpty()
                 ? System.getProperty("os.name", "").equals("Linux")
-                : one.contains("linux"));
+                : platform.contains("linux"));
   }
 
-  /// Opens an archive in which a file may appear twice. The caller must compare such files.
-  static ZipArchive openAllowingRepeats(Path file, ArchiveReadContext reading) {
-    return open(file, reading, /* allowsRepeats= */ true);
+  /// Opens an archive that may contain duplicate files. The caller must check that the copies are
+  /// identical.
+  static ZipArchive openAllowingDuplicates(Path file, ArchiveReadContext context) {
+    return open(file, context, /* allowDuplicates= */ true);
   }
 
-  private static ZipArchive open(Path file, ArchiveReadContext reading, boolean allowsRepeats) {
+  private static ZipArchive open(Path file, ArchiveReadContext context, boolean allowDuplicates) {
     requireFile(file);
     try {
       FileChannel channel = FileChannel.open(file);
       try {
-        return new ZipArchive(file, channel, reading, allowsRepeats);
+        return new ZipArchive(file, channel, context, allowDuplicates);
       } catch (IOException | RuntimeException e) {
         channel.close();
         throw e;
@@ -80,9 +85,9 @@ public final class ZipArchive implements AutoCloseable {
     }
   }
 
-  /// The names of the files that the central directory lists. Nothing is checked, and the rest of
-  /// the archive may be missing.
-  public static Optional<List<String>> names(Path file) {
+  /// Returns the file names in the central directory, or empty if it is unreadable. Nothing is
+  /// validated, and the rest of the archive may be missing.
+  public static Optional<List<String>> listFileNames(Path file) {
     try (java.util.zip.ZipFile zip = new java.util.zip.ZipFile(file.toFile())) {
       return Optional.of(
           zip.stream()
@@ -100,22 +105,23 @@ public final class ZipArchive implements AutoCloseable {
     }
   }
 
-  /// Whether it goes to a system that tells all names apart.
+  /// Returns true if the archive is meant for a case-sensitive file system.
   public boolean isCaseSensitive() {
-    return reading.kind() == ArchiveKind.CASE_SENSITIVE;
+    return context.kind() == ArchiveKind.CASE_SENSITIVE_SOURCE;
   }
 
-  /// The members in the central directory's order.
+  /// Returns the members in central directory order.
   public List<ZipMember> members() {
     return members;
   }
 
-  /// The member's content; size and CRC-32 are checked before the last byte is given.
+  /// Opens a member's decompressed content. The stream verifies the size and CRC-32 before it
+  /// returns the last byte.
   public InputStream read(ZipMember member) {
-    return new ZipMemberInputStream(member, readPacked(member), reading);
+    return new ZipMemberInputStream(member, readCompressed(member), context);
   }
 
-  public InputStream readPacked(ZipMember member) {
+  public InputStream readCompressed(ZipMember member) {
     long start = member.dataOffset();
     return new FileRangeInputStream(channel, start, start + member.compressedSize());
   }
@@ -129,61 +135,62 @@ public final class ZipArchive implements AutoCloseable {
     }
   }
 
-  private List<ZipMember> readDirectory(ZipEndRecord end, boolean allowsRepeats) throws IOException {
-    int most = reading.limits().members();
-    reading.refuseIf(end.entries() > most, "", "has more than the limit of " + most + " members");
-    MemberPathValidator tree = new MemberPathValidator(reading);
-    long left = reading.limits().unpackedBytesOf(channel.size());
-    List<ZipMember> directory = new ArrayList<>();
-    Set<String> files = new HashSet<>();
-    long start = end.directoryOffset();
-    BufferedHeaderReader headers = new BufferedHeaderReader(channel, start, start + end.directorySize(), 1 << 16);
-    for (long i = 0; i < end.entries(); i++) {
-      ZipMember member = new ZipHeaderReader(channel, reading).next(headers);
-      if (!allowsRepeats || !member.regular() || files.add(member.name())) {
-        tree.add(
+  private List<ZipMember> readCentralDirectory(ZipEndRecord endRecord, boolean allowDuplicates) throws IOException {
+    int maxMembers = context.limits().maxMembers();
+    context.rejectIf(endRecord.entryCount() > maxMembers, "", "has more than the limit of " + maxMembers + " members");
+    MemberPathValidator pathValidator = new MemberPathValidator(context);
+    long remainingBytes = context.limits().maxUnpackedBytesFor(channel.size());
+    List<ZipMember> centralDirectory = new ArrayList<>();
+    Set<String> seenFiles = new HashSet<>();
+    long start = endRecord.directoryOffset();
+    BufferedHeaderReader headers = new BufferedHeaderReader(channel, start, start + endRecord.directorySize(), 1 << 16);
+    for (long i = 0; i < endRecord.entryCount(); i++) {
+      ZipMember member = new ZipHeaderReader(channel, context).readCentralHeader(headers);
+      if (!allowDuplicates || !member.isRegularFile() || seenFiles.add(member.name())) {
+        pathValidator.add(
             member.name(),
-            member.directory()
-                ? MemberPathValidator.Kind.FOLDER
-                : member.symlink() ? MemberPathValidator.Kind.LINK : MemberPathValidator.Kind.FILE);
+            member.isDirectory()
+                ? MemberPathValidator.MemberType.FOLDER
+                : member.isSymlink() ? MemberPathValidator.MemberType.LINK : MemberPathValidator.MemberType.FILE);
       }
-      if (member.size() > left) {
-        throw reading.refused(member.name(), "expands past the limit for an archive of this size");
+      if (member.size() > remainingBytes) {
+        throw context.badArchive(member.name(), "expands past the limit for an archive of this size");
       }
-      left -= member.size();
-      directory.add(member);
+      remainingBytes -= member.size();
+      centralDirectory.add(member);
     }
-    reading.refuseIf(
-        headers.take(1).length > 0,
+    context.rejectIf(
+        headers.read(1).length > 0,
         "",
         "has more in its central directory than its end record says");
-    return directory;
+    return centralDirectory;
   }
 
-  /// The same members, once each was found to lie directly after the one before.
-  private List<ZipMember> located(List<ZipMember> directory, long directoryOffset)
+  /// Reads all local headers, and returns the members with their data offsets filled in. Throws if
+  /// members overlap or have gaps between them.
+  private List<ZipMember> readLocalHeaders(List<ZipMember> centralDirectory, long directoryOffset)
       throws IOException {
-    List<ZipMember> byOffset =
-        directory.stream().sorted(Comparator.comparingLong(ZipMember::localOffset)).toList();
-    Map<Long, ZipMember> located = new HashMap<>();
-    long position = 0;
-    for (int i = 0; i < byOffset.size(); i++) {
-      ZipMember member = byOffset.get(i);
-      if (member.localOffset() != position) {
-        throw reading.refused(
+    List<ZipMember> sortedMembers =
+        centralDirectory.stream().sorted(Comparator.comparingLong(ZipMember::localOffset)).toList();
+    Map<Long, ZipMember> membersByCentralOffset = new HashMap<>();
+    long expectedOffset = 0;
+    for (int i = 0; i < sortedMembers.size(); i++) {
+      ZipMember member = sortedMembers.get(i);
+      if (member.localOffset() != expectedOffset) {
+        throw context.badArchive(
             member.name(),
-            member.localOffset() < position
+            member.localOffset() < expectedOffset
                 ? "overlaps another member"
                 : "has hidden bytes before it");
       }
-      long next = i + 1 < byOffset.size() ? byOffset.get(i + 1).localOffset() : directoryOffset;
-      long limit = Math.min(next, directoryOffset);
-      ZipMember found = new ZipHeaderReader(channel, reading).located(member, limit);
-      located.put(found.centralOffset(), found);
-      position = found.descriptor() ? limit : found.dataOffset() + found.compressedSize();
+      long nextOffset = i + 1 < sortedMembers.size() ? sortedMembers.get(i + 1).localOffset() : directoryOffset;
+      long limit = Math.min(nextOffset, directoryOffset);
+      ZipMember resolvedMember = new ZipHeaderReader(channel, context).readLocalHeader(member, limit);
+      membersByCentralOffset.put(resolvedMember.centralOffset(), resolvedMember);
+      expectedOffset = resolvedMember.hasDataDescriptor() ? limit : resolvedMember.dataOffset() + resolvedMember.compressedSize();
     }
-    reading.refuseIf(
-        position != directoryOffset, "", "has hidden bytes before its central directory");
-    return directory.stream().map(member -> located.get(member.centralOffset())).toList();
+    context.rejectIf(
+        expectedOffset != directoryOffset, "", "has hidden bytes before its central directory");
+    return centralDirectory.stream().map(member -> membersByCentralOffset.get(member.centralOffset())).toList();
   }
 }

@@ -2,23 +2,23 @@ package org.asaman.formats.archive;
 
 import java.nio.ByteBuffer;
 
-/// Numbers of the ZIP format (PKWARE APPNOTE 6.3); all fields are little-endian.
+/// Constants of the ZIP format (PKWARE APPNOTE 6.3). All header fields are little-endian.
 final class ZipConstants {
-  static final int LOCAL = 0x04034b50;
-  static final int CENTRAL = 0x02014b50;
-  static final int DESCRIPTOR = 0x08074b50;
-  static final int END = 0x06054b50;
-  static final int END_64 = 0x06064b50;
-  static final int LOCATOR_64 = 0x07064b50;
+  static final int LOCAL_SIGNATURE = 0x04034b50;
+  static final int CENTRAL_SIGNATURE = 0x02014b50;
+  static final int DESCRIPTOR_SIGNATURE = 0x08074b50;
+  static final int END_SIGNATURE = 0x06054b50;
+  static final int ZIP64_END_SIGNATURE = 0x06064b50;
+  static final int ZIP64_LOCATOR_SIGNATURE = 0x07064b50;
 
-  static final int LOCAL_SIZE = 30;
-  static final int CENTRAL_SIZE = 46;
-  static final int END_SIZE = 22;
-  static final int END_64_SIZE = 56;
-  static final int LOCATOR_64_SIZE = 20;
+  static final int LOCAL_HEADER_SIZE = 30;
+  static final int CENTRAL_HEADER_SIZE = 46;
+  static final int END_RECORD_SIZE = 22;
+  static final int ZIP64_END_SIZE = 56;
+  static final int ZIP64_LOCATOR_SIZE = 20;
 
-  /// The newest version of the format, 6.3, that a header may ask for.
-  static final int VERSION = 63;
+  /// The highest accepted value of a header's "version needed to extract" field, which means 6.3.
+  static final int MAX_VERSION = 63;
 
   static final int STORED = 0;
   static final int DEFLATED = 8;
@@ -31,16 +31,16 @@ final class ZipConstants {
   static final int EXTRA_ZIP64 = 0x0001;
   static final int EXTRA_UNICODE_PATH = 0x7075;
 
-  static final int MAX_16 = 0xffff;
-  static final long MAX_32 = 0xffff_ffffL;
+  static final int MAX_U16 = 0xffff;
+  static final long MAX_U32 = 0xffff_ffffL;
 
   private ZipConstants() {}
 
-  static int u16(ByteBuffer in, int at) {
-    return Short.toUnsignedInt(in.getShort(at));
+  static int u16(ByteBuffer buffer, int offset) {
+    return Short.toUnsignedInt(buffer.getShort(offset));
   }
 
-  static long u32(ByteBuffer in, int at) {
-    return Integer.toUnsignedLong(in.getInt(at));
+  static long u32(ByteBuffer buffer, int offset) {
+    return Integer.toUnsignedLong(buffer.getInt(offset));
   }
 }

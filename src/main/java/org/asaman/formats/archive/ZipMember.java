@@ -2,19 +2,19 @@ package org.asaman.formats.archive;
 
 import java.time.LocalDateTime;
 
-/// A member of a [ZipArchive], as its central and local headers agree on it.
+/// The header fields of a member of a [ZipArchive].
 ///
-/// @param name without the slash that ends a folder's name
-/// @param system the number of the system that the member says it was made on: 3 is Unix, 0 FAT
-/// @param mode type and permission bits as stated, on whatever system
-/// @param flags the general purpose flags of the headers
-/// @param method 0 stored, 8 deflated
-/// @param centralOffset where the member's header in the central directory starts
-/// @param dataOffset where its packed content starts
+/// @param name the path, without the trailing slash of a directory
+/// @param createSystem the system in the "version made by" field: 3 for Unix, 0 for FAT
+/// @param mode the stored file type and permission bits, even if the system is not Unix
+/// @param flags the general purpose bit flags
+/// @param method the compression method: 0 for stored, 8 for deflated
+/// @param centralOffset the file offset of the member's central directory header
+/// @param dataOffset the file offset of the compressed content
 public record ZipMember(
     String name,
-    boolean directory,
-    int system,
+    boolean isDirectory,
+    int createSystem,
     int mode,
     int flags,
     int method,
@@ -22,60 +22,62 @@ public record ZipMember(
     long crc,
     long size,
     long compressedSize,
-    boolean extras,
+    boolean hasExtraFields,
     long centralOffset,
     long localOffset,
     long dataOffset) {
-  static final int TYPE = 0170000;
-  static final int REGULAR = 0100000;
-  static final int LINK = 0120000;
+  static final int TYPE_MASK = 0170000;
+  static final int TYPE_REGULAR = 0100000;
+  static final int TYPE_SYMLINK = 0120000;
 
-  private static final int UNIX = 3;
-  private static final int MAC_OS_X = 19;
+  private static final int SYSTEM_UNIX = 3;
+  private static final int SYSTEM_MACOS = 19;
 
-  /// Type and permission bits, 0 where the archive was not made on a Unix.
+  /// Returns the file type and permission bits, or 0 if the member was not created on Unix or
+  /// macOS.
   public int unixMode() {
-    return system == UNIX || system == MAC_OS_X ? mode : 0;
+    return createSystem == SYSTEM_UNIX || createSystem == SYSTEM_MACOS ? mode : 0;
   }
 
-  /// pip wants the type of a regular file, and ignores the system.
-  public boolean executableForPip() {
-    return (mode & TYPE) == REGULAR && (mode & 0111) != 0;
+  /// Returns true if pip installs the member as executable. pip requires the regular file type in
+  /// the mode, and ignores [#createSystem].
+  public boolean isExecutableForPip() {
+    return (mode & TYPE_MASK) == TYPE_REGULAR && (mode & 0111) != 0;
   }
 
-  /// uv ignores both the type and the system.
-  public boolean executableForUv() {
+  /// Returns true if uv installs the member as executable. uv ignores both the file type and
+  /// [#createSystem].
+  public boolean isExecutableForUv() {
     return (mode & 0111) != 0;
   }
 
-  public boolean symlink() {
-    return (unixMode() & TYPE) == LINK;
+  public boolean isSymlink() {
+    return (unixMode() & TYPE_MASK) == TYPE_SYMLINK;
   }
 
-  public boolean regular() {
-    return !directory && !symlink();
+  public boolean isRegularFile() {
+    return !isDirectory && !isSymlink();
   }
 
-  public boolean executable() {
-    return regular() && (unixMode() & 0111) != 0;
+  public boolean isExecutable() {
+    return isRegularFile() && (unixMode() & 0111) != 0;
   }
 
-  /// 1980-01-01 where the archive holds no valid date.
-  public LocalDateTime modified() {
+  /// Returns the modification time, or 1980-01-01 if the stored timestamp is invalid.
+  public LocalDateTime modifiedTime() {
     return DosTime.toLocalDateTime(dosTime);
   }
 
-  /// Whether a data descriptor follows the content.
-  public boolean descriptor() {
+  public boolean hasDataDescriptor() {
     return (flags & ZipConstants.FLAG_DESCRIPTOR) != 0;
   }
 
-  /// The same with what its local header says besides.
-  ZipMember located(long data, boolean moreExtras) {
+  /// Returns a copy with the values that only the local header provides.
+  ZipMember withLocalHeader(long newDataOffset, boolean hasLocalExtraFields) {
     return new ZipMember(
         name,
-        directory,
-        system,
+        isDirectory,
+        createSystem,
         mode,
         flags,
         method,
@@ -83,9 +85,9 @@ public record ZipMember(
         crc,
         size,
         compressedSize,
-        extras || moreExtras,
+        hasExtraFields || hasLocalExtraFields,
         centralOffset,
         localOffset,
-        data);
+        newDataOffset);
   }
 }

@@ -9,28 +9,28 @@ import java.util.zip.Inflater;
 import java.util.zip.InflaterInputStream;
 import java.util.zip.ZipException;
 
-/// The unpacked content of one ZIP member; what does not fit its header is refused while it is
-/// read, and before its last byte is given.
+/// Decompresses one ZIP member. If the size or CRC-32 does not match the header, reading fails
+/// before the last byte is returned.
 final class ZipMemberInputStream extends FixedSizeInputStream {
   private final ZipMember member;
-  private final ArchiveReadContext reading;
+  private final ArchiveReadContext context;
   private final Inflater inflater = new Inflater(true);
-  private final InputStream packed;
-  private final CheckedInputStream unpacked;
-  private long left;
-  private boolean ended;
+  private final InputStream compressed;
+  private final CheckedInputStream decompressed;
+  private long remainingBytes;
+  private boolean finished;
 
-  ZipMemberInputStream(ZipMember member, InputStream content, ArchiveReadContext reading) {
+  ZipMemberInputStream(ZipMember member, InputStream rawContent, ArchiveReadContext context) {
     this.member = member;
-    this.reading = reading;
-    this.left = member.size();
-    this.packed = new SizeLimitedInputStream(content, Long.MAX_VALUE, reading);
-    this.unpacked =
+    this.context = context;
+    this.remainingBytes = member.size();
+    this.compressed = new SizeLimitedInputStream(rawContent, Long.MAX_VALUE, context);
+    this.decompressed =
         new CheckedInputStream(
             member.method() == ZipConstants.STORED
-                ? packed
+                ? compressed
                 : new InflaterInputStream(
-                    packed, inflater, Math.clamp(member.compressedSize(), 1, 1 << 15)),
+                    compressed, inflater, Math.clamp(member.compressedSize(), 1, 1 << 15)),
             new CRC32());
   }
 
@@ -39,46 +39,46 @@ final class ZipMemberInputStream extends FixedSizeInputStream {
     if (length == 0) {
       return 0;
     }
-    if (ended) {
+    if (finished) {
       return -1;
     }
-    int n = left == 0 ? 0 : unpack(bytes, offset, (int) Math.min(length, left));
-    reading.refuseIf(n < 0, member.name(), "unpacks to less than its header says");
-    left -= n;
-    if (left == 0) {
-      checkEnd();
+    int n = remainingBytes == 0 ? 0 : decompress(bytes, offset, (int) Math.min(length, remainingBytes));
+    context.rejectIf(n < 0, member.name(), "unpacks to less than its header says");
+    remainingBytes -= n;
+    if (remainingBytes == 0) {
+      verifySizeAndCrc();
     }
     return n == 0 ? -1 : n;
   }
 
   @Override
-  long left() {
-    return left;
+  long remainingBytes() {
+    return remainingBytes;
   }
 
   @Override
   public void close() {
     inflater.end();
-    ended = true;
+    finished = true;
   }
 
-  private void checkEnd() throws IOException {
-    reading.refuseIf(
-        unpack(new byte[1], 0, 1) >= 0, member.name(), "unpacks to more than its header says");
-    if (inflater.getRemaining() > 0 || packed.read() >= 0) {
-      throw reading.refused(member.name(), "has hidden bytes after its content");
+  private void verifySizeAndCrc() throws IOException {
+    context.rejectIf(
+        decompress(new byte[1], 0, 1) >= 0, member.name(), "unpacks to more than its header says");
+    if (inflater.getRemaining() > 0 || compressed.read() >= 0) {
+      throw context.badArchive(member.name(), "has hidden bytes after its content");
     }
-    if (unpacked.getChecksum().getValue() != member.crc()) {
-      throw reading.refused(member.name(), "has a content that does not fit its CRC-32");
+    if (decompressed.getChecksum().getValue() != member.crc()) {
+      throw context.badArchive(member.name(), "has a content that does not fit its CRC-32");
     }
-    ended = true;
+    finished = true;
   }
 
-  private int unpack(byte[] bytes, int offset, int length) throws IOException {
+  private int decompress(byte[] bytes, int offset, int length) throws IOException {
     try {
-      return unpacked.read(bytes, offset, length);
+      return decompressed.read(bytes, offset, length);
     } catch (EOFException | ZipException _) {
-      throw reading.refused(member.name(), "has damaged or truncated content");
+      throw context.badArchive(member.name(), "has damaged or truncated content");
     }
   }
 }

@@ -1,76 +1,78 @@
 package org.asaman.formats.archive;
 
-import static org.asaman.formats.archive.ZipConstants.MAX_32;
+import static org.asaman.formats.archive.ZipConstants.MAX_U32;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.HashSet;
 import java.util.Set;
 
-/// The sizes and offset in a ZIP header, taken from its ZIP64 field where the header says so.
+/// A ZIP member's sizes and local header offset. A header value of `0xffffffff` is a placeholder
+/// for a value in the ZIP64 extra field.
 ///
-/// @param big whether there was a ZIP64 field
-record ZipSizes(long size, long compressedSize, long offset, boolean big) {
+/// @param isZip64 true if any value came from a ZIP64 extra field
+record ZipSizes(long size, long compressedSize, long offset, boolean isZip64) {
 
-  /// The values of the header itself, before its extra fields are read.
+  /// Creates an instance from the header's 32-bit values, before the extra fields are applied.
   ZipSizes(long size, long compressedSize, long offset) {
-    this(size, compressedSize, offset, /* big= */ false);
+    this(size, compressedSize, offset, /* isZip64= */ false);
   }
 
-  /// Checks a header's extra fields: each whole, no kind twice, none that gives another name, and
-  /// ZIP64 values exactly where the header's own are saturated.
-  ZipSizes withExtras(ByteBuffer in, String member, ArchiveReadContext reading) {
-    Set<Integer> kinds = new HashSet<>();
+  /// Validates a header's extra fields, and returns the sizes with any ZIP64 values applied.
+  /// Rejects truncated or duplicate fields, a Unicode path field (a second name), and ZIP64 values
+  /// that do not correspond to the header's `0xffffffff` placeholders.
+  ZipSizes applyExtraFields(ByteBuffer in, String memberName, ArchiveReadContext context) {
+    Set<Integer> seenIds = new HashSet<>();
     ZipSizes result = this;
     while (in.hasRemaining()) {
-      reading.refuseIf(in.remaining() < 4, member, "has a malformed extra field");
-      int kind = Short.toUnsignedInt(in.getShort());
+      context.rejectIf(in.remaining() < 4, memberName, "has a malformed extra field");
+      int fieldId = Short.toUnsignedInt(in.getShort());
       int length = Short.toUnsignedInt(in.getShort());
-      reading.refuseIf(length > in.remaining(), member, "has a malformed extra field");
-      if (!kinds.add(kind)) {
-        throw reading.refused(member, String.format("has extra field 0x%04x twice", kind));
+      context.rejectIf(length > in.remaining(), memberName, "has a malformed extra field");
+      if (!seenIds.add(fieldId)) {
+        throw context.badArchive(memberName, String.format("has extra field 0x%04x twice", fieldId));
       }
-      reading.refuseIf(
-          kind == ZipConstants.EXTRA_UNICODE_PATH, member, "has a second name in an extra field");
-      ByteBuffer value = in.slice(in.position(), length).order(ByteOrder.LITTLE_ENDIAN);
-      if (kind == ZipConstants.EXTRA_ZIP64) {
-        result = zip64(value, member, reading);
+      context.rejectIf(
+          fieldId == ZipConstants.EXTRA_UNICODE_PATH, memberName, "has a second name in an extra field");
+      ByteBuffer fieldData = in.slice(in.position(), length).order(ByteOrder.LITTLE_ENDIAN);
+      if (fieldId == ZipConstants.EXTRA_ZIP64) {
+        result = applyZip64Field(fieldData, memberName, context);
       }
       in.position(in.position() + length);
     }
-    reading.refuseIf(
-        !result.big && saturated() > 0, member, "lacks the ZIP64 field that its header asks for");
+    context.rejectIf(
+        !result.isZip64 && countZip64Placeholders() > 0, memberName, "lacks the ZIP64 field that its header asks for");
     return result;
   }
 
-  private ZipSizes zip64(ByteBuffer value, String member, ArchiveReadContext reading) {
-    if (repeats(value)) {
+  private ZipSizes applyZip64Field(ByteBuffer fieldData, String memberName, ArchiveReadContext context) {
+    if (isRedundantZip64Field(fieldData)) {
       return this;
     }
-    if (saturated() == 0 || value.remaining() != 8 * saturated()) {
-      throw reading.refused(member, "has a ZIP64 field that does not fit its header");
+    if (countZip64Placeholders() == 0 || fieldData.remaining() != 8 * countZip64Placeholders()) {
+      throw context.badArchive(memberName, "has a ZIP64 field that does not fit its header");
     }
-    long realSize = size == MAX_32 ? value.getLong() : size;
-    long realCompressed = compressedSize == MAX_32 ? value.getLong() : compressedSize;
-    long realOffset = offset == MAX_32 ? value.getLong() : offset;
-    if (realSize < 0 || realCompressed < 0 || realOffset < 0) {
-      throw reading.refused(member, "has a negative size or offset");
+    long zip64Size = size == MAX_U32 ? fieldData.getLong() : size;
+    long zip64CompressedSize = compressedSize == MAX_U32 ? fieldData.getLong() : compressedSize;
+    long zip64Offset = offset == MAX_U32 ? fieldData.getLong() : offset;
+    if (zip64Size < 0 || zip64CompressedSize < 0 || zip64Offset < 0) {
+      throw context.badArchive(memberName, "has a negative size or offset");
     }
-    return new ZipSizes(realSize, realCompressed, realOffset, /* big= */ true);
+    return new ZipSizes(zip64Size, zip64CompressedSize, zip64Offset, /* isZip64= */ true);
   }
 
-  /// Python writes the field into local headers also where it is not needed: then it must say the
-  /// same.
-  private boolean repeats(ByteBuffer value) {
-    return saturated() == 0
-        && value.remaining() == 16
-        && value.getLong(0) == size
-        && value.getLong(8) == compressedSize;
+  /// Returns true if the ZIP64 field only repeats the header's sizes. Python writes such fields
+  /// into local headers even when they are not needed.
+  private boolean isRedundantZip64Field(ByteBuffer fieldData) {
+    return countZip64Placeholders() == 0
+        && fieldData.remaining() == 16
+        && fieldData.getLong(0) == size
+        && fieldData.getLong(8) == compressedSize;
   }
 
-  private int saturated() {
-    return (size == MAX_32 ? 1 : 0)
-        + (compressedSize == MAX_32 ? 1 : 0)
-        + (offset == MAX_32 ? 1 : 0);
+  private int countZip64Placeholders() {
+    return (size == MAX_U32 ? 1 : 0)
+        + (compressedSize == MAX_U32 ? 1 : 0)
+        + (offset == MAX_U32 ? 1 : 0);
   }
 }

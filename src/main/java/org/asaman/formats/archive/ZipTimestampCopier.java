@@ -10,34 +10,35 @@ import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.Map;
 
-/// The times of zip members, taken from one archive into another of the same members.
+/// Copies member timestamps from one ZIP archive to another.
 public final class ZipTimestampCopier {
-  private static final int LOCAL_TIME = 10;
-  private static final int CENTRAL_TIME = 12;
+  private static final int LOCAL_TIME_OFFSET = 10;
+  private static final int CENTRAL_TIME_OFFSET = 12;
 
   private ZipTimestampCopier() {}
 
-  /// Writes `archive` to `target`, each member with the time that a member of the same name has in
-  /// `clock`; all other bytes stay.
-  public static void copy(Path archive, Path clock, Path target) throws IOException {
-    Map<String, Integer> times = new HashMap<>();
-    try (ZipArchive timed = ZipArchive.open(clock, ArchiveLimits.DEFAULT)) {
-      timed.members().forEach(member -> times.put(member.name(), member.dosTime()));
+  /// Copies `archive` to `target`, giving each member the timestamp of the member with the same
+  /// name in `reference`. All other bytes are unchanged.
+  public static void copy(Path archive, Path reference, Path target) throws IOException {
+    Map<String, Integer> timesByName = new HashMap<>();
+    try (ZipArchive referenceZip = ZipArchive.open(reference, ArchiveLimits.DEFAULT)) {
+      referenceZip.members().forEach(member -> timesByName.put(member.name(), member.dosTime()));
     }
-    // A copy made by the file system would be read-only where the archive is.
-    try (ZipArchive copied = ZipArchive.open(archive, ArchiveLimits.DEFAULT);
+    // Stream into a new file, because a file system copy of a read-only archive would be read-only
+    // too.
+    try (ZipArchive zip = ZipArchive.open(archive, ArchiveLimits.DEFAULT);
         FileChannel channel =
             FileChannel.open(target, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
       Files.copy(archive, Channels.newOutputStream(channel));
-      for (ZipMember member : copied.members()) {
-        int time = times.getOrDefault(member.name(), member.dosTime());
-        write(channel, member.centralOffset() + CENTRAL_TIME, time);
-        write(channel, member.localOffset() + LOCAL_TIME, time);
+      for (ZipMember member : zip.members()) {
+        int dosTime = timesByName.getOrDefault(member.name(), member.dosTime());
+        writeTimestamp(channel, member.centralOffset() + CENTRAL_TIME_OFFSET, dosTime);
+        writeTimestamp(channel, member.localOffset() + LOCAL_TIME_OFFSET, dosTime);
       }
     }
   }
 
-  private static void write(FileChannel channel, long at, int time) throws IOException {
-    int _ = channel.write(ByteBuffer.allocate(4).putInt(0, Integer.reverseBytes(time)), at);
+  private static void writeTimestamp(FileChannel channel, long offset, int dosTime) throws IOException {
+    int _ = channel.write(ByteBuffer.allocate(4).putInt(0, Integer.reverseBytes(dosTime)), offset);
   }
 }

@@ -8,16 +8,16 @@ import java.util.zip.Adler32;
 
 /// Writes zlib streams (RFC 1950), which `InflaterInputStream` reads.
 public final class ZlibWriter {
-  /// Deflate with a window of 32 KiB, at the default level.
+  /// The zlib header for deflate with a 32 KiB window and the default compression level.
   private static final byte[] HEADER = {0x78, (byte) 0x9c};
 
   private ZlibWriter() {}
 
   public static void write(byte[] content, OutputStream out) throws IOException {
-    Adler32 sum = new Adler32();
-    sum.update(content);
+    Adler32 checksum = new Adler32();
+    checksum.update(content);
     out.write(HEADER);
     ParallelDeflater.deflate(new ByteArrayInputStream(content), out);
-    out.write(ByteBuffer.allocate(Integer.BYTES).putInt((int) sum.getValue()).array());
+    out.write(ByteBuffer.allocate(Integer.BYTES).putInt((int) checksum.getValue()).array());
   }
 }

@@ -5,14 +5,15 @@ import io.airlift.compress.v3.zstd.ZstdInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// Decompresses zstd in Java: the wheel of asaman does not have the library's native decoder.
+/// Decompresses zstd in pure Java, because asaman's wheel does not bundle the library's native
+/// decoder.
 final class ZstdDecompressor extends BulkInputStream {
   private final InputStream decoder;
 
-  ZstdDecompressor(InputStream file, ArchiveReadContext reading) {
+  ZstdDecompressor(InputStream file, ArchiveReadContext context) {
     this.decoder =
         new ZstdInputStream(
-            new ZstdSkippableFrameFilter(new SizeLimitedInputStream(file, Long.MAX_VALUE, reading), reading));
+            new ZstdSkippableFrameFilter(new SizeLimitedInputStream(file, Long.MAX_VALUE, context), context));
   }
 
   @Override

@@ -76,7 +76,7 @@ public record CanonicalSbom(String text, List<String> how) {
     SortedMap<String, CanonicalSbom> rewritten = new TreeMap<>(RecordFile.BYTEWISE);
     List<ZipMember> members =
         wheel.members().stream()
-            .filter(member -> member.regular() && member.size() <= MOST_SIZE)
+            .filter(member -> member.isRegularFile() && member.size() <= MOST_SIZE)
             .filter(member -> member.name().startsWith(wheel.distInfo() + "/sboms/"))
             .filter(member -> member.name().endsWith(".json"))
             .sorted(Comparator.comparing(ZipMember::name, RecordFile.BYTEWISE))

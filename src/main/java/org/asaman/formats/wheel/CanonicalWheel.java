@@ -85,13 +85,13 @@ public record CanonicalWheel(Path file, Digest digest, List<CanonicalizationChan
             .thenComparing(RecordFile.BYTEWISE);
     List<CanonicalZipWriter.Item> items = new ArrayList<>();
     wheel.members().stream()
-        .filter(member -> member.regular() && !withoutHash.contains(member.name()))
+        .filter(member -> member.isRegularFile() && !withoutHash.contains(member.name()))
         .sorted(Comparator.comparing(ZipMember::name, order))
         .forEach(member -> {
           byte[] other = replaced.get(member.name());
           CanonicalZipWriter.Content content =
               other == null ? () -> wheel.read(member) : CanonicalZipWriter.Content.of(other);
-          items.add(new CanonicalZipWriter.Item(member.name(), member.executable(), content));
+          items.add(new CanonicalZipWriter.Item(member.name(), member.isExecutable(), content));
         });
     items.add(
         new CanonicalZipWriter.Item(
@@ -110,7 +110,7 @@ public record CanonicalWheel(Path file, Digest digest, List<CanonicalizationChan
         if (members.isEmpty() || !looksCanonical(members)) {
           return Optional.empty();
         }
-        time = members.getFirst().modified().toEpochSecond(ZoneOffset.UTC);
+        time = members.getFirst().modifiedTime().toEpochSecond(ZoneOffset.UTC);
       }
       try (ValidatedWheel wheel = ValidatedWheel.open(file, ArchiveLimits.DEFAULT)) {
         // ZIP has even seconds only, but a bill of materials has the exact time.
@@ -135,7 +135,7 @@ public record CanonicalWheel(Path file, Digest digest, List<CanonicalizationChan
     return members.stream()
         .allMatch(member ->
             member.dosTime() == members.getFirst().dosTime()
-                && !member.extras()
-                && member.unixMode() == (member.executable() ? 0100755 : 0100644));
+                && !member.hasExtraFields()
+                && member.unixMode() == (member.isExecutable() ? 0100755 : 0100644));
   }
 }

@@ -86,13 +86,13 @@ final class CanonicalizationDiff {
     if (!after.equals(names(before, member -> kept.contains(member.name())))) {
       add("order", "put the files in order: by name, .dist-info last, RECORD at the end");
     }
-    List<String> folders = names(before, ZipMember::directory);
+    List<String> folders = names(before, ZipMember::isDirectory);
     if (!folders.isEmpty()) {
       String entries = folders.size() == 1 ? "entry" : "entries";
       add("folders", "left out " + folders.size() + " folder " + entries + shown(folders));
     }
     List<String> signatures =
-        names(before, member -> member.regular() && !kept.contains(member.name()));
+        names(before, member -> member.isRegularFile() && !kept.contains(member.name()));
     if (!signatures.isEmpty()) {
       String all = ProblemFormatter.count(signatures.size(), "signature");
       add("signatures", "left out " + all + " of the old RECORD" + shown(signatures));
@@ -101,9 +101,9 @@ final class CanonicalizationDiff {
 
   /// What the headers of the files say otherwise.
   private void headers(List<Pair> kept) {
-    List<Pair> times = different(kept, ZipMember::modified);
+    List<Pair> times = different(kept, ZipMember::modifiedTime);
     if (!times.isEmpty()) {
-      List<LocalDateTime> was = times.stream().map(pair -> pair.was().modified()).sorted().toList();
+      List<LocalDateTime> was = times.stream().map(pair -> pair.was().modifiedTime()).sorted().toList();
       String first = TIME.format(was.getFirst());
       String last = TIME.format(was.getLast());
       add(
@@ -112,7 +112,7 @@ final class CanonicalizationDiff {
               "set the time of %s from %s to %s",
               ProblemFormatter.count(times.size(), "file"),
               first.equals(last) ? first : first + " - " + last,
-              TIME.format(times.getFirst().now().modified())));
+              TIME.format(times.getFirst().now().modifiedTime())));
     }
     List<Pair> modes = different(kept, ZipMember::unixMode);
     if (!modes.isEmpty()) {
@@ -145,11 +145,11 @@ final class CanonicalizationDiff {
               + now);
     }
     List<String> dropped = new ArrayList<>();
-    int extras = different(kept, ZipMember::extras).size();
+    int extras = different(kept, ZipMember::hasExtraFields).size();
     if (extras > 0) {
       dropped.add("the extra fields of " + ProblemFormatter.count(extras, "file"));
     }
-    int descriptors = different(kept, ZipMember::descriptor).size();
+    int descriptors = different(kept, ZipMember::hasDataDescriptor).size();
     if (descriptors > 0) {
       dropped.add("the data descriptors of " + ProblemFormatter.count(descriptors, "file"));
     }

@@ -82,7 +82,7 @@ public final class ValidatedWheel implements AutoCloseable {
     this.distInfo = new WheelLayout(name, archive.members(), faults).check();
     this.byPath =
         archive.members().stream()
-            .filter(ZipMember::regular)
+            .filter(ZipMember::isRegularFile)
             .collect(Collectors.toMap(ZipMember::name, Function.identity()));
     check();
     faults.throwIfAny();

@@ -38,7 +38,7 @@ record WheelLayout(WheelName name, List<ZipMember> members, WheelErrorCollector 
         distInfo,
         "is not the .dist-info of " + name.name() + " " + name.version());
     for (ZipMember member : members) {
-      faults.addIf(member.symlink(), member.name(), "is a symbolic link; a wheel holds none");
+      faults.addIf(member.isSymlink(), member.name(), "is a symbolic link; a wheel holds none");
       List<String> parts = parts(member);
       if (endsWith(parts.getFirst(), DATA)) {
         checkData(member, parts);
@@ -52,7 +52,7 @@ record WheelLayout(WheelName name, List<ZipMember> members, WheelErrorCollector 
       faults.add(member.name(), "lies in a .data folder that is not this wheel's");
     } else if (parts.size() > 1 && !SCHEME_KEYS.contains(parts.get(1))) {
       faults.add(member.name(), "lies in no known part of .data: " + new TreeSet<>(SCHEME_KEYS));
-    } else if (!member.directory() && parts.size() < 3) {
+    } else if (!member.isDirectory() && parts.size() < 3) {
       faults.add(member.name(), "takes the place of a folder of .data");
     } else if (parts.size() > 2
         && parts.get(1).matches("purelib|platlib")

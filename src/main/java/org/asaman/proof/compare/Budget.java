@@ -39,7 +39,7 @@ final class Budget {
 
   ArchiveLimits nestedLimits() {
     long left = Math.max(0, MOST_NESTED_BYTES - nestedBytes);
-    return new ArchiveLimits(left, 20_000, ArchiveLimits.DEFAULT.ratio());
+    return new ArchiveLimits(left, 20_000, ArchiveLimits.DEFAULT.maxCompressionRatio());
   }
 
   void unpacked(long bytes) {

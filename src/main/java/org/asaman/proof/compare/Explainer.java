@@ -116,8 +116,8 @@ record Explainer(Budget budget, boolean functions) {
         return false;
       }
       budget.unpacked(leftContent.length + (long) rightContent.length);
-      String leftHeader = String.join(", ", leftInput.header());
-      String rightHeader = String.join(", ", rightInput.header());
+      String leftHeader = String.join(", ", leftInput.headerFields());
+      String rightHeader = String.join(", ", rightInput.headerFields());
       if (!leftHeader.equals(rightHeader)) {
         budget.add(
             ShortTexts.difference(

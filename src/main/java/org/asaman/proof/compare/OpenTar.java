@@ -44,7 +44,7 @@ final class OpenTar extends OpenArchive implements ArchiveMemberSink {
       }
       if (format.equals("tar.gz")) {
         try (StrictGzipInputStream in = new StrictGzipInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
-          header = in.header();
+          header = in.headerFields();
         }
       }
     } catch (IOException | RuntimeException e) {
@@ -89,7 +89,7 @@ final class OpenTar extends OpenArchive implements ArchiveMemberSink {
   }
 
   @Override
-  public void tarFacts(String path, TarMemberMetadata told) {
+  public void tarMetadata(String path, TarMemberMetadata told) {
     facts = told;
   }
 
@@ -102,10 +102,10 @@ final class OpenTar extends OpenArchive implements ArchiveMemberSink {
             digest,
             executable,
             target,
-            facts.time(),
+            facts.mtime(),
             String.format(Locale.ROOT, "%06o", facts.mode()),
-            facts.user() + ":" + facts.group() + " " + facts.userName() + ":" + facts.groupName(),
-            facts.form(),
+            facts.uid() + ":" + facts.gid() + " " + facts.userName() + ":" + facts.groupName(),
+            facts.headerFormat(),
             ""));
   }
 

@@ -47,13 +47,13 @@ final class OpenZip extends OpenArchive {
 
   private ArchiveMember member(ZipMember entry) throws IOException {
     return new ArchiveMember(
-        entry.directory()
+        entry.isDirectory()
             ? ArchiveMember.Type.FOLDER
-            : entry.symlink() ? ArchiveMember.Type.LINK : ArchiveMember.Type.FILE,
+            : entry.isSymlink() ? ArchiveMember.Type.LINK : ArchiveMember.Type.FILE,
         digest(archive.read(entry)),
-        entry.executable(),
-        entry.symlink() ? new String(bytes(entry, MOST_TARGET), StandardCharsets.UTF_8) : "",
-        TIME.format(entry.modified()),
+        entry.isExecutable(),
+        entry.isSymlink() ? new String(bytes(entry, MOST_TARGET), StandardCharsets.UTF_8) : "",
+        TIME.format(entry.modifiedTime()),
         String.format(Locale.ROOT, "%06o", entry.unixMode()),
         "",
         flags(entry),
@@ -75,8 +75,8 @@ final class OpenZip extends OpenArchive {
     int level = entry.flags() & 6;
     String flags =
         Stream.of(
-                entry.extras() ? "extra fields" : "",
-                entry.descriptor() ? "data descriptor" : "",
+                entry.hasExtraFields() ? "extra fields" : "",
+                entry.hasDataDescriptor() ? "data descriptor" : "",
                 (entry.flags() & UTF_8) != 0 ? "UTF-8 flag" : "",
                 level != 0 ? "level bits " + level : "")
             .filter(flag -> !flag.isEmpty())
@@ -91,7 +91,7 @@ final class OpenZip extends OpenArchive {
 
   @Override
   Digest packed(String path) {
-    return digest(archive.readPacked(Objects.requireNonNull(entries.get(path))));
+    return digest(archive.readCompressed(Objects.requireNonNull(entries.get(path))));
   }
 
   @Override

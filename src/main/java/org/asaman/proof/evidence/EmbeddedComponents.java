@@ -210,7 +210,7 @@ final class EmbeddedComponents {
                 .filter(candidate -> candidate.file().equals(member.name()))
                 .findFirst();
 
-        if (!member.regular()) {
+        if (!member.isRegularFile()) {
           continue;
         }
         if (graft.isPresent() || BundledLibrary.at(member.name()).isPresent()) {

@@ -125,7 +125,7 @@ public final class Sides {
   /// judge that.
   boolean isDisguised(String path) {
     return isAdded(path)
-        && (Stream.of(path.split("/")).anyMatch(FileNameNormalizer::mayMeanAnother)
+        && (Stream.of(path.split("/")).anyMatch(FileNameNormalizer::canAliasAnotherName)
             || withFolders(path)
                 .anyMatch(place -> spelledTwice.get().contains(FileNameNormalizer.fold(place))));
   }

@@ -77,9 +77,9 @@ public final class WheelComparison {
   }
 
   private static boolean hasSameMode(ZipMember one, ZipMember other) {
-    return one.executableForPip() == other.executableForPip()
-        && one.executableForUv() == other.executableForUv()
-        && one.executable() == other.executable();
+    return one.isExecutableForPip() == other.isExecutableForPip()
+        && one.isExecutableForUv() == other.isExecutableForUv()
+        && one.isExecutable() == other.isExecutable();
   }
 
   private static Set<String> union(Set<String> one, Set<String> other) {

@@ -32,7 +32,7 @@ public final class WheelTree implements FileTree, AutoCloseable {
 
   /// Files are streamed, so a wheel may be larger than one that is rebuilt.
   private static final ArchiveLimits LIMITS =
-      new ArchiveLimits(16L << 30, ArchiveLimits.DEFAULT.members(), ArchiveLimits.DEFAULT.ratio());
+      new ArchiveLimits(16L << 30, ArchiveLimits.DEFAULT.maxMembers(), ArchiveLimits.DEFAULT.maxCompressionRatio());
 
   private static final Pattern LIBRARY = Pattern.compile("(?s)(purelib|platlib)/([^./].*)");
 
@@ -47,7 +47,7 @@ public final class WheelTree implements FileTree, AutoCloseable {
   public WheelTree(String name, Path wheel) {
     archive = ZipArchive.open(name, wheel, LIMITS);
     archive.members().stream()
-        .filter(member -> !member.directory())
+        .filter(member -> !member.isDirectory())
         .forEach(member -> members.put(member.name(), member));
   }
 
@@ -71,13 +71,13 @@ public final class WheelTree implements FileTree, AutoCloseable {
 
   @Override
   public boolean isExecutable(String path) {
-    return member(path).executableForUv(); // uv asks for less than pip
+    return member(path).isExecutableForUv(); // uv asks for less than pip
   }
 
   @Override
   public SortedSet<String> emptyFolders() {
     return archive.members().stream()
-        .filter(ZipMember::directory)
+        .filter(ZipMember::isDirectory)
         .map(folder -> folder.name() + "/")
         .filter(folder -> !hasFolder(folder))
         .collect(Collectors.toCollection(TreeSet::new));
@@ -86,7 +86,7 @@ public final class WheelTree implements FileTree, AutoCloseable {
   @Override
   public boolean isLink(String path) {
     ZipMember member = members.get(path);
-    return member != null && member.symlink();
+    return member != null && member.isSymlink();
   }
 
   /// The first `.dist-info` folder that is named like the release, or else the usual name.

@@ -56,7 +56,7 @@ final class ChangedWheel {
 
   private static List<Finding> findings(WheelWithBuildRecord wheel, Verdict verdict) {
     List<Finding> files = new ArrayList<>();
-    Set<String> members = Set.copyOf(ZipArchive.names(wheel.wheel()).orElse(List.of()));
+    Set<String> members = Set.copyOf(ZipArchive.listFileNames(wheel.wheel()).orElse(List.of()));
     verdict.causes().stream()
         .flatMap(cause -> cause.differences().stream())
         .distinct()

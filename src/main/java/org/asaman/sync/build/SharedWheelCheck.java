@@ -60,7 +60,7 @@ record SharedWheelCheck(BuildService engine, BuildPlanner planner) {
     if (PythonName.OLDEST_FIRST.compare(python, "3.15") >= 0) {
       return Optional.empty();
     }
-    return ZipArchive.names(wheel.file()).orElse(List.of()).stream()
+    return ZipArchive.listFileNames(wheel.file()).orElse(List.of()).stream()
         .filter(WheelContents::needsPython315)
         .findFirst()
         .map(path ->

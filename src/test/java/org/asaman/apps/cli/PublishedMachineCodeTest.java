@@ -107,7 +107,7 @@ final class PublishedMachineCodeTest {
     ends(
         0,
         world.run("evidence", folder.resolve("app/wheels").toString(), "-o", archive.toString()));
-    assertThat(ZipArchive.names(archive).orElseThrow())
+    assertThat(ZipArchive.listFileNames(archive).orElseThrow())
         .contains("wheels/" + WHEEL, "sources/fast-1.0.tar.gz");
     for (String option : List.of("--strict", "--require=compiled", "--machine-code")) {
       ends(1, verify(option), "cannot install its build tools");

@@ -15,8 +15,8 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.fuzz.Oracle;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Archives are read as Python reads them, and zips also as those do that take one member after the
-/// other; or they are refused.
+/// Fuzz targets for the archive readers. An archive must either be rejected, or yield the same
+/// members as in Python. A ZIP must also yield the same members as in a streaming reader.
 public final class ArchiveFuzz {
   private static final ArchiveLimits LIMITS = new ArchiveLimits(1 << 24, 1000, 1000);
 
@@ -24,47 +24,47 @@ public final class ArchiveFuzz {
 
   public static void tar(byte[] data, Path folder) throws IOException {
     Path file = Files.write(folder.resolve("tool-1.0.tar"), data);
-    Members members = new Members();
-    SourceArchiveReader.readTar(file, LIMITS, members);
-    requireSame(file, members.found);
+    MemberListingSink sink = new MemberListingSink();
+    SourceArchiveReader.readTar(file, LIMITS, sink);
+    assertMatchesPython(file, sink.members);
   }
 
   public static void zip(byte[] data, Path folder) throws IOException {
     Path file = Files.write(folder.resolve("tool-1.0.zip"), data);
-    Members members = new Members();
-    SourceArchiveReader.read(file, LIMITS, members);
-    requireSame(file, members.found);
-    Map<String, String> streamed = streamed(data);
-    members.found.forEach((name, what) -> {
-      if (!what.startsWith("link ") && !what.equals(streamed.get(name))) {
-        throw new AssertionError("a stream has " + streamed + ", asaman reads " + members.found);
+    MemberListingSink sink = new MemberListingSink();
+    SourceArchiveReader.read(file, LIMITS, sink);
+    assertMatchesPython(file, sink.members);
+    Map<String, String> streamedMembers = readWithZipInputStream(data);
+    sink.members.forEach((name, description) -> {
+      if (!description.startsWith("link ") && !description.equals(streamedMembers.get(name))) {
+        throw new AssertionError("a stream has " + streamedMembers + ", asaman reads " + sink.members);
       }
     });
   }
 
-  private static void requireSame(Path file, Map<String, String> found) throws IOException {
-    for (String path : found.keySet()) {
+  private static void assertMatchesPython(Path file, Map<String, String> members) throws IOException {
+    for (String path : members.keySet()) {
       if (path.startsWith("/") || ("/" + path + "/").matches("(?s).*/(\\.{0,2})/.*")) {
         throw new AssertionError("a path that leads outside: " + path);
       }
     }
-    var python = Oracle.ask("archive", file.toString());
-    if (!JsonMapper.shared().valueToTree(found).equals(python)) {
-      throw new AssertionError("Python reads " + python + ", asaman " + found);
+    var pythonMembers = Oracle.ask("archive", file.toString());
+    if (!JsonMapper.shared().valueToTree(members).equals(pythonMembers)) {
+      throw new AssertionError("Python reads " + pythonMembers + ", asaman " + members);
     }
   }
 
-  private static Map<String, String> streamed(byte[] data) throws IOException {
-    Map<String, String> found = new TreeMap<>();
+  private static Map<String, String> readWithZipInputStream(byte[] data) throws IOException {
+    Map<String, String> members = new TreeMap<>();
     try (ZipInputStream in = new ZipInputStream(new ByteArrayInputStream(data), UTF_8)) {
       for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
-        found.put(
+        members.put(
             entry.getName().replaceFirst("/$", ""),
             entry.isDirectory() ? "folder" : Digest.of(in.readAllBytes()).hash());
       }
     } catch (ZipException e) {
       throw new AssertionError("cannot be read as a stream", e);
     }
-    return found;
+    return members;
   }
 }

@@ -22,31 +22,32 @@ final class BufferedHeaderReaderTest {
   @TempDir Path folder;
 
   @Test
-  void fieldsAreWholeWhereverTheBufferEnds() throws IOException {
+  void readsFieldsAcrossBufferBoundaries() throws IOException {
     Random random = new Random(1);
     byte[] bytes = new byte[300];
     random.nextBytes(bytes);
     int end = 290;
     try (FileChannel channel = FileChannel.open(Files.write(folder.resolve("file"), bytes))) {
-      for (int ahead = 1; ahead < 40; ahead++) {
-        BufferedHeaderReader input = new BufferedHeaderReader(channel, 7, end, ahead);
-        int at = 7;
-        while (at < end) {
-          int wanted = random.nextInt(30);
-          int next = Math.min(end, at + wanted);
-          assertThat(input.take(wanted)).isEqualTo(Arrays.copyOfRange(bytes, at, next));
-          assertThat(input.position()).isEqualTo(next);
-          at = next;
+      for (int readAheadBytes = 1; readAheadBytes < 40; readAheadBytes++) {
+        BufferedHeaderReader reader = new BufferedHeaderReader(channel, 7, end, readAheadBytes);
+        int position = 7;
+        while (position < end) {
+          int length = random.nextInt(30);
+          int nextPosition = Math.min(end, position + length);
+          assertThat(reader.read(length)).isEqualTo(Arrays.copyOfRange(bytes, position, nextPosition));
+          assertThat(reader.position()).isEqualTo(nextPosition);
+          position = nextPosition;
         }
-        assertThat(input.take(1)).isEmpty();
+        assertThat(reader.read(1)).isEmpty();
       }
-      assertThat(new BufferedHeaderReader(channel, 9, 5, 16).take(1)).isEmpty();
+      assertThat(new BufferedHeaderReader(channel, 9, 5, 16).read(1)).isEmpty();
     }
   }
 
-  /// Local headers end on both sides of 256 bytes, and the central directory has over 128 KiB.
+  /// The names are sized so that some local headers exceed their 256-byte read buffer, and the
+  /// central directory exceeds two 64 KiB buffers.
   @Test
-  void zipHeadersMayCrossTheEndOfTheBuffer() throws IOException {
+  void readsZipHeadersAcrossBufferBoundaries() throws IOException {
     List<String> names =
         IntStream.range(100, 700).mapToObj(i -> i + "/" + "n".repeat(200 + i % 50)).toList();
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();

@@ -18,53 +18,55 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Every archive of the corpus is refused for its own reason.
+/// Checks that each malicious or malformed archive in the corpus is rejected with the expected
+/// error.
 class HostileArchivesTest {
-  /// What refusing an archive may cost, bombs included.
-  private static final long ALLOCATED = 32L << 20;
+  /// The memory that the reader may allocate before it rejects an archive, even a decompression
+  /// bomb.
+  private static final long MAX_ALLOCATED_BYTES = 32L << 20;
 
-  private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+  private static final ThreadMXBean THREAD_BEAN = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
   @TempDir Path folder;
 
-  private static final List<Hostile> CORPUS =
-      Stream.of(HostileTars.all(), HostileZips.all(), HostileFiles.all()).flatMap(s -> s).toList();
+  private static final List<HostileArchive> CORPUS =
+      Stream.of(HostileTars.all(), HostileZips.all(), HostileCompressedFiles.all()).flatMap(archives -> archives).toList();
 
-  static List<Hostile> corpus() {
+  static List<HostileArchive> corpus() {
     return CORPUS;
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("corpus")
-  void isRefused(Hostile hostile) throws IOException {
-    Path file = Files.write(folder.resolve(hostile.fileName()), hostile.bytes());
+  void rejectsArchiveWithExpectedError(HostileArchive archive) throws IOException {
+    Path file = Files.write(folder.resolve(archive.fileName()), archive.bytes());
 
-    long before = THREADS.getCurrentThreadAllocatedBytes();
+    long allocatedBefore = THREAD_BEAN.getCurrentThreadAllocatedBytes();
 
     Throwable thrown =
-        catchThrowable(() -> SourceArchiveReader.read(file, hostile.limits(), new IgnoringSink()));
+        catchThrowable(() -> SourceArchiveReader.read(file, archive.limits(), new IgnoringSink()));
 
-    assertThat(THREADS.getCurrentThreadAllocatedBytes() - before).isLessThan(ALLOCATED);
+    assertThat(THREAD_BEAN.getCurrentThreadAllocatedBytes() - allocatedBefore).isLessThan(MAX_ALLOCATED_BYTES);
     assertThat(thrown).isInstanceOf(AsamanException.class);
     assertThat(((AsamanException) thrown).problem())
         .isInstanceOfSatisfying(
             Problem.BadArchive.class,
             problem -> {
-              assertThat(problem.what()).contains(hostile.what());
-              assertThat(problem.member()).isEqualTo(hostile.member());
+              assertThat(problem.what()).contains(archive.expectedMessage());
+              assertThat(problem.member()).isEqualTo(archive.expectedMember());
               assertThat(problem.archive()).isEqualTo(file.toString());
             });
     assertThat(thrown.getMessage()).doesNotContain("\n");
   }
 
   @Test
-  void everyAttackHasANameOfItsOwn() {
-    assertThat(CORPUS.stream().map(h -> h.fileName() + " " + h.attack()))
+  void attackNamesAreUnique() {
+    assertThat(CORPUS.stream().map(archive -> archive.fileName() + " " + archive.attack()))
         .doesNotHaveDuplicates()
         .hasSizeGreaterThan(440);
   }
 
-  /// Leaves most of every content unread.
+  /// A sink that leaves most of each file unread, so the reader has to validate the rest itself.
   private static final class IgnoringSink implements ArchiveMemberSink {
     @Override
     public void directory(String path) {}
@@ -78,6 +80,6 @@ class HostileArchivesTest {
     public void symlink(String path, String target) {}
 
     @Override
-    public void hardLink(String path, String existing) {}
+    public void hardLink(String path, String target) {}
   }
 }

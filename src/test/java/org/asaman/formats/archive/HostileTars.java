@@ -1,337 +1,337 @@
 package org.asaman.formats.archive;
 
-import static org.asaman.formats.archive.Hostile.tar;
-import static org.asaman.formats.archive.TarBuilder.records;
+import static org.asaman.formats.archive.HostileArchive.tar;
+import static org.asaman.formats.archive.TarBuilder.paxRecords;
 import static org.asaman.formats.archive.TarBuilder.tar;
-import static org.asaman.formats.archive.TarBuilder.with;
+import static org.asaman.formats.archive.TarBuilder.patchAt;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Tar archives that must be refused, one for each attack.
+/// Malicious or malformed tar archives that the reader must reject, one for each attack.
 final class HostileTars {
-  private static final String A = "p-1/a";
+  private static final String PATH = "p-1/a";
 
   private HostileTars() {}
 
-  static Stream<Hostile> all() {
-    return Stream.of(names(), duplicates(), links(), types(), numbers(), pax(), gnu(), frames())
+  static Stream<HostileArchive> all() {
+    return Stream.of(pathCases(), duplicateCases(), linkCases(), memberTypeCases(), numericFieldCases(), paxCases(), gnuLongNameCases(), layoutAndLimitCases())
         .flatMap(List::stream);
   }
 
-  private static List<Hostile> names() {
-    String climbs = "climbs out";
-    String absolute = "is an absolute path";
-    String control = "has a backslash, NUL or control character";
-    String deep = "d/".repeat(101) + "a";
+  private static List<HostileArchive> pathCases() {
+    String traversalError = "climbs out";
+    String absolutePathError = "is an absolute path";
+    String badCharacterError = "has a backslash, NUL or control character";
+    String deepPath = "d/".repeat(101) + "a";
     return List.of(
-        tar("absolute name", tar().file("/etc/passwd"), "/etc/passwd", absolute),
-        tar("two leading slashes", tar().file("//etc/passwd"), "//etc/passwd", absolute),
-        tar("climbing name", tar().file("../a"), "../a", climbs),
-        tar("climbing name in the middle", tar().file("p-1/../../a"), "p-1/../../a", climbs),
-        tar("climbing that comes back", tar().file("p-1/../p-1/a"), "p-1/../p-1/a", climbs),
-        tar("folder that is its parent", tar().folder("p-1/.."), "p-1/..", climbs),
-        tar("the parent alone", tar().folder(".."), "..", climbs),
-        tar("climbing behind a dot", tar().file("./../a"), "../a", climbs),
+        tar("absolute name", tar().file("/etc/passwd"), "/etc/passwd", absolutePathError),
+        tar("two leading slashes", tar().file("//etc/passwd"), "//etc/passwd", absolutePathError),
+        tar("climbing name", tar().file("../a"), "../a", traversalError),
+        tar("climbing name in the middle", tar().file("p-1/../../a"), "p-1/../../a", traversalError),
+        tar("climbing that comes back", tar().file("p-1/../p-1/a"), "p-1/../p-1/a", traversalError),
+        tar("folder that is its parent", tar().folder("p-1/.."), "p-1/..", traversalError),
+        tar("the parent alone", tar().folder(".."), "..", traversalError),
+        tar("climbing behind a dot", tar().file("./../a"), "../a", traversalError),
         tar("dot part", tar().file("p-1/./a"), "p-1/./a", "has a part '.'"),
         tar("empty part", tar().file("p-1//a"), "p-1//a", "has an empty part"),
-        tar("empty part behind a dot", tar().file(".//a"), "/a", absolute),
+        tar("empty part behind a dot", tar().file(".//a"), "/a", absolutePathError),
         tar("folder with two slashes", tar().folder("p-1//"), "p-1/", "has an empty part"),
         tar("empty name", tar().file(""), "", "has no name"),
         tar("folder named slash", tar().folder("/"), "", "has no name"),
-        tar("backslash", tar().file("p-1\\a"), "p-1\\a", control),
-        tar("climbing with backslashes", tar().file("..\\..\\a"), "..\\..\\a", control),
+        tar("backslash", tar().file("p-1\\a"), "p-1\\a", badCharacterError),
+        tar("climbing with backslashes", tar().file("..\\..\\a"), "..\\..\\a", badCharacterError),
         tar("drive letter", tar().file("C:/a"), "C:/a", "drive letter"),
         tar("drive letter without a slash", tar().file("c:a"), "c:a", "drive letter"),
-        tar("control character", tar().file("p-1/\u0001"), "p-1/\u0001", control),
-        tar("line feed", tar().file("p-1/a\nb"), "p-1/a\nb", control),
-        tar("terminal escape", tar().file("p-1/\u001b[2J"), "p-1/\u001b[2J", control),
-        tar("delete character", tar().file("p-1/\u007f"), "p-1/\u007f", control),
-        tar("C1 control character", tar().file("p-1/\u009b"), "p-1/\u009b", control),
-        tar("line separator", tar().file("p-1/\u2028"), "p-1/\u2028", control),
-        tar("name that is not UTF-8", tar().file(A, with(4, 0xff)), "p-1/\ufffd", "not UTF-8"),
-        tar("overlong slash", tar().file(A, with(4, 0xc0, 0xaf)), "p-1/\ufffd\ufffd", "not UTF-8"),
+        tar("control character", tar().file("p-1/\u0001"), "p-1/\u0001", badCharacterError),
+        tar("line feed", tar().file("p-1/a\nb"), "p-1/a\nb", badCharacterError),
+        tar("terminal escape", tar().file("p-1/\u001b[2J"), "p-1/\u001b[2J", badCharacterError),
+        tar("delete character", tar().file("p-1/\u007f"), "p-1/\u007f", badCharacterError),
+        tar("C1 control character", tar().file("p-1/\u009b"), "p-1/\u009b", badCharacterError),
+        tar("line separator", tar().file("p-1/\u2028"), "p-1/\u2028", badCharacterError),
+        tar("name that is not UTF-8", tar().file(PATH, patchAt(4, 0xff)), "p-1/\ufffd", "not UTF-8"),
+        tar("overlong slash", tar().file(PATH, patchAt(4, 0xc0, 0xaf)), "p-1/\ufffd\ufffd", "not UTF-8"),
         tar(
             "surrogate in UTF-8",
-            tar().file(A, with(4, 0xed, 0xa0, 0x80)),
+            tar().file(PATH, patchAt(4, 0xed, 0xa0, 0x80)),
             "p-1/\ufffd\ufffd\ufffd",
             "not UTF-8"),
-        tar("bytes after the name", tar().file(A, with(7, 'x')), A + "\0\0x", "after its NUL"),
+        tar("bytes after the name", tar().file(PATH, patchAt(7, 'x')), PATH + "\0\0x", "after its NUL"),
         tar(
             "long part",
-            tar().pax("path", "p-1/" + "x".repeat(256)).file(A),
+            tar().pax("path", "p-1/" + "x".repeat(256)).file(PATH),
             "p-1/" + "x".repeat(256),
             "has a part longer than 255"),
         tar(
             "long part in UTF-8",
-            tar().pax("path", "p-1/" + "\u00fc".repeat(128)).file(A),
+            tar().pax("path", "p-1/" + "\u00fc".repeat(128)).file(PATH),
             "p-1/" + "\u00fc".repeat(128),
             "has a part longer than 255"),
         tar(
             "long path",
-            tar().pax("path", ("x".repeat(200) + "/").repeat(21) + "a").file(A),
+            tar().pax("path", ("x".repeat(200) + "/").repeat(21) + "a").file(PATH),
             "x".repeat(60) + "...",
             "has a name longer than 4096"),
-        tar("deep path", tar().pax("path", deep).file(A), deep, "nested more than 100"),
-        tar("absolute in PAX", tar().pax("path", "/etc/passwd").file(A), "/etc/passwd", absolute),
-        tar("climbing in PAX", tar().pax("path", "p-1/../../a").file(A), "p-1/../../a", climbs),
-        tar("climbing in a GNU long name", tar().extension('L', "../a\0").file(A), "../a", climbs),
+        tar("deep path", tar().pax("path", deepPath).file(PATH), deepPath, "nested more than 100"),
+        tar("absolute in PAX", tar().pax("path", "/etc/passwd").file(PATH), "/etc/passwd", absolutePathError),
+        tar("climbing in PAX", tar().pax("path", "p-1/../../a").file(PATH), "p-1/../../a", traversalError),
+        tar("climbing in a GNU long name", tar().extendedHeader('L', "../a\0").file(PATH), "../a", traversalError),
         tar(
             "absolute in the prefix",
-            tar().file("passwd", with(345, "/etc")),
+            tar().file("passwd", patchAt(345, "/etc")),
             "/etc/passwd",
-            absolute),
-        tar("climbing in the prefix", tar().file("a", with(345, "..")), "../a", climbs),
-        tar("bytes after the prefix", tar().file("a", with(345, "p\0q")), "p\0q", "after its NUL"));
+            absolutePathError),
+        tar("climbing in the prefix", tar().file("a", patchAt(345, "..")), "../a", traversalError),
+        tar("bytes after the prefix", tar().file("a", patchAt(345, "p\0q")), "p\0q", "after its NUL"));
   }
 
-  private static List<Hostile> duplicates() {
-    String twice = "appears more than once";
-    String alike = "only in case or Unicode form";
+  private static List<HostileArchive> duplicateCases() {
+    String duplicateError = "appears more than once";
+    String collisionError = "only in case or Unicode form";
     return List.of(
-        tar("other bytes", tar().file(A, "1").file(A, "2"), A, twice),
-        tar("other bytes in the last copy", tar().file(A, "1").file(A, "1").file(A, "2"), A, twice),
-        tar("another mode", tar().file(A).file(A, header -> header[106] = '1'), A, twice),
-        tar("same file with a dot", tar().file(A, "1").file("./" + A), A, twice),
-        tar("same folder twice", tar().folder("p-1/").folder("p-1"), "p-1", twice),
-        tar("file, then folder", tar().file(A).folder(A), A, twice),
-        tar("folder, then file", tar().folder(A).file(A), A, twice),
-        tar("file, then link", tar().file(A).symlink(A, "b"), A, twice),
-        tar("link, then file", tar().symlink(A, "b").file(A), A, twice),
-        tar("link, then folder", tar().symlink(A, "b").folder(A), A, twice),
+        tar("other bytes", tar().file(PATH, "1").file(PATH, "2"), PATH, duplicateError),
+        tar("other bytes in the last copy", tar().file(PATH, "1").file(PATH, "1").file(PATH, "2"), PATH, duplicateError),
+        tar("another mode", tar().file(PATH).file(PATH, header -> header[106] = '1'), PATH, duplicateError),
+        tar("same file with a dot", tar().file(PATH, "1").file("./" + PATH), PATH, duplicateError),
+        tar("same folder twice", tar().folder("p-1/").folder("p-1"), "p-1", duplicateError),
+        tar("file, then folder", tar().file(PATH).folder(PATH), PATH, duplicateError),
+        tar("folder, then file", tar().folder(PATH).file(PATH), PATH, duplicateError),
+        tar("file, then link", tar().file(PATH).symlink(PATH, "b"), PATH, duplicateError),
+        tar("link, then file", tar().symlink(PATH, "b").file(PATH), PATH, duplicateError),
+        tar("link, then folder", tar().symlink(PATH, "b").folder(PATH), PATH, duplicateError),
         tar(
             "hard link over a file",
-            tar().file(A).file("p-1/b").hardLink("p-1/b", A),
+            tar().file(PATH).file("p-1/b").hardLink("p-1/b", PATH),
             "p-1/b",
-            twice),
-        tar("hard link to itself", tar().file(A).hardLink(A, A), A, twice),
-        tar("implied folder, then file", tar().file("p-1/a/b").file(A), A, twice),
-        tar("implied folder, then link", tar().file("p-1/a/b").symlink(A, "c"), A, twice),
-        tar("same by PAX", tar().file(A, "1").pax("path", A).file("x"), A, twice),
-        tar("same by prefix", tar().file(A, "1").file("a", with(345, "p-1")), A, twice),
-        tar("same but for case", tar().file(A).file("p-1/A"), "p-1/A", alike),
-        tar("folder same but for case", tar().file("p-1/d/x").file("p-1/D/y"), "p-1/D/y", alike),
+            duplicateError),
+        tar("hard link to itself", tar().file(PATH).hardLink(PATH, PATH), PATH, duplicateError),
+        tar("implied folder, then file", tar().file("p-1/a/b").file(PATH), PATH, duplicateError),
+        tar("implied folder, then link", tar().file("p-1/a/b").symlink(PATH, "c"), PATH, duplicateError),
+        tar("same by PAX", tar().file(PATH, "1").pax("path", PATH).file("x"), PATH, duplicateError),
+        tar("same by prefix", tar().file(PATH, "1").file("a", patchAt(345, "p-1")), PATH, duplicateError),
+        tar("same but for case", tar().file(PATH).file("p-1/A"), "p-1/A", collisionError),
+        tar("folder same but for case", tar().file("p-1/d/x").file("p-1/D/y"), "p-1/D/y", collisionError),
         tar(
             "same but for folding",
             tar().file("p-1/stra\u00dfe").file("p-1/STRASSE"),
             "p-1/STRASSE",
-            alike),
+            collisionError),
         tar(
             "same but for composition",
             tar().file("p-1/\u00fc").file("p-1/u\u0308"),
             "p-1/u\u0308",
-            alike),
+            collisionError),
         tar(
             "same but for the Kelvin sign",
             tar().file("p-1/k").file("p-1/\u212a"),
             "p-1/\u212a",
-            alike),
+            collisionError),
         tar(
             "same but for the long s",
             tar().file("p-1/s").file("p-1/\u017f"),
             "p-1/\u017f",
-            alike));
+            collisionError));
   }
 
-  private static List<Hostile> links() {
-    String leaves = "may leave its tree";
-    String under = "lies under a link";
-    String none = "which is not a regular file before it";
-    String content = "is a folder or link with content";
-    String far = "../".repeat(1500);
+  private static List<HostileArchive> linkCases() {
+    String escapeError = "may leave its tree";
+    String underSymlinkError = "lies under a link";
+    String badTargetError = "which is not a regular file before it";
+    String hasContentError = "is a folder or link with content";
+    String longTarget = "../".repeat(1500);
     return List.of(
-        tar("absolute link", tar().symlink(A, "/etc"), A, "absolute path '/etc'"),
-        tar("climbing link", tar().symlink(A, "../../etc"), A, leaves),
-        tar("link to the parent of the tree", tar().symlink(A, ".."), A, leaves),
-        tar("link out and back in", tar().symlink(A, "../p-1/b"), A, leaves),
-        tar("link that climbs late", tar().symlink("p-1/d/a", "b/../../../etc"), "p-1/d/a", leaves),
+        tar("absolute link", tar().symlink(PATH, "/etc"), PATH, "absolute path '/etc'"),
+        tar("climbing link", tar().symlink(PATH, "../../etc"), PATH, escapeError),
+        tar("link to the parent of the tree", tar().symlink(PATH, ".."), PATH, escapeError),
+        tar("link out and back in", tar().symlink(PATH, "../p-1/b"), PATH, escapeError),
+        tar("link that climbs late", tar().symlink("p-1/d/a", "b/../../../etc"), "p-1/d/a", escapeError),
         tar(
             "link that climbs through a link",
-            tar().symlink("p-1/d", ".").symlink(A, "d/.."),
-            A,
-            leaves),
-        tar("link that climbs behind dots", tar().symlink(A, "./.././../etc"), A, leaves),
-        tar("link of the top folder", tar().symlink("p-1", ".."), "p-1", leaves),
-        tar("empty link", tar().symlink(A, ""), A, "empty or malformed target"),
-        tar("link with a backslash", tar().symlink(A, "..\\b"), A, "empty or malformed target"),
-        tar("link with a line feed", tar().symlink(A, "b\nc"), A, "empty or malformed target"),
-        tar("bytes after the link", tar().symlink(A, "b\0c"), "b\0c", "after its NUL"),
+            tar().symlink("p-1/d", ".").symlink(PATH, "d/.."),
+            PATH,
+            escapeError),
+        tar("link that climbs behind dots", tar().symlink(PATH, "./.././../etc"), PATH, escapeError),
+        tar("link of the top folder", tar().symlink("p-1", ".."), "p-1", escapeError),
+        tar("empty link", tar().symlink(PATH, ""), PATH, "empty or malformed target"),
+        tar("link with a backslash", tar().symlink(PATH, "..\\b"), PATH, "empty or malformed target"),
+        tar("link with a line feed", tar().symlink(PATH, "b\nc"), PATH, "empty or malformed target"),
+        tar("bytes after the link", tar().symlink(PATH, "b\0c"), "b\0c", "after its NUL"),
         tar(
             "absolute link in PAX",
-            tar().pax("linkpath", "/etc").symlink(A, "b"),
-            A,
+            tar().pax("linkpath", "/etc").symlink(PATH, "b"),
+            PATH,
             "absolute path"),
-        tar("climbing link in PAX", tar().pax("linkpath", "../..").symlink(A, "b"), A, leaves),
+        tar("climbing link in PAX", tar().pax("linkpath", "../..").symlink(PATH, "b"), PATH, escapeError),
         tar(
             "absolute GNU long link",
-            tar().extension('K', "/etc\0").symlink(A, "b"),
-            A,
+            tar().extendedHeader('K', "/etc\0").symlink(PATH, "b"),
+            PATH,
             "absolute path"),
-        tar("very long link", tar().pax("linkpath", far).symlink(A, "b"), A, "too long"),
-        tar("file through a link", tar().symlink("p-1/d", "e").file("p-1/d/a"), "p-1/d/a", under),
+        tar("very long link", tar().pax("linkpath", longTarget).symlink(PATH, "b"), PATH, "too long"),
+        tar("file through a link", tar().symlink("p-1/d", "e").file("p-1/d/a"), "p-1/d/a", underSymlinkError),
         tar(
             "folder through a link",
             tar().symlink("p-1/d", "e").folder("p-1/d/a"),
             "p-1/d/a",
-            under),
+            underSymlinkError),
         tar(
             "link through a link",
             tar().symlink("p-1/d", "e").symlink("p-1/d/a", "b"),
             "p-1/d/a",
-            under),
+            underSymlinkError),
         tar(
             "hard link through a link",
-            tar().file(A).symlink("p-1/d", "e").hardLink("p-1/d/b", A),
+            tar().file(PATH).symlink("p-1/d", "e").hardLink("p-1/d/b", PATH),
             "p-1/d/b",
-            under),
+            underSymlinkError),
         tar(
             "file through a link in other case",
             tar().symlink("p-1/d", "e").file("p-1/D/a"),
             "p-1/D/a",
             "only in case or Unicode form"),
-        tar("file under a file", tar().file(A).file("p-1/a/b"), "p-1/a/b", "lies under a file"),
+        tar("file under a file", tar().file(PATH).file("p-1/a/b"), "p-1/a/b", "lies under a file"),
         tar(
             "file under a hard link",
-            tar().file(A).hardLink("p-1/b", A).file("p-1/b/c"),
+            tar().file(PATH).hardLink("p-1/b", PATH).file("p-1/b/c"),
             "p-1/b/c",
             "lies under a file"),
-        tar("hard link to nothing", tar().hardLink(A, "p-1/b"), A, none),
-        tar("hard link to what comes later", tar().hardLink(A, "p-1/b").file("p-1/b"), A, none),
+        tar("hard link to nothing", tar().hardLink(PATH, "p-1/b"), PATH, badTargetError),
+        tar("hard link to what comes later", tar().hardLink(PATH, "p-1/b").file("p-1/b"), PATH, badTargetError),
         tar(
             "hard link to a symbolic link",
-            tar().symlink("p-1/b", "c").hardLink(A, "p-1/b"),
-            A,
-            none),
-        tar("hard link to a folder", tar().folder("p-1/b").hardLink(A, "p-1/b"), A, none),
-        tar("hard link to an implied folder", tar().file("p-1/b/c").hardLink(A, "p-1/b"), A, none),
-        tar("hard link in other case", tar().file("p-1/b").hardLink(A, "p-1/B"), A, none),
-        tar("hard link to an absolute path", tar().hardLink(A, "/etc/passwd"), A, none),
-        tar("hard link that climbs", tar().hardLink(A, "../../etc/passwd"), A, none),
+            tar().symlink("p-1/b", "c").hardLink(PATH, "p-1/b"),
+            PATH,
+            badTargetError),
+        tar("hard link to a folder", tar().folder("p-1/b").hardLink(PATH, "p-1/b"), PATH, badTargetError),
+        tar("hard link to an implied folder", tar().file("p-1/b/c").hardLink(PATH, "p-1/b"), PATH, badTargetError),
+        tar("hard link in other case", tar().file("p-1/b").hardLink(PATH, "p-1/B"), PATH, badTargetError),
+        tar("hard link to an absolute path", tar().hardLink(PATH, "/etc/passwd"), PATH, badTargetError),
+        tar("hard link that climbs", tar().hardLink(PATH, "../../etc/passwd"), PATH, badTargetError),
         tar(
             "hard link through a link's name",
-            tar().symlink("p-1/d", "e").hardLink(A, "p-1/d/f"),
-            A,
-            none),
-        tar("hard link without a target", tar().hardLink(A, ""), A, none),
+            tar().symlink("p-1/d", "e").hardLink(PATH, "p-1/d/f"),
+            PATH,
+            badTargetError),
+        tar("hard link without a target", tar().hardLink(PATH, ""), PATH, badTargetError),
         tar(
             "hard link with content",
-            tar().file("p-1/b").member(A, '1', "p-1/b", "x", _ -> {}),
-            A,
-            content),
-        tar("link with content", tar().member(A, '2', "b", "x", _ -> {}), A, content),
-        tar("folder with content", tar().member(A, '5', "", "x", _ -> {}), A, content));
+            tar().file("p-1/b").member(PATH, '1', "p-1/b", "x", _ -> {}),
+            PATH,
+            hasContentError),
+        tar("link with content", tar().member(PATH, '2', "b", "x", _ -> {}), PATH, hasContentError),
+        tar("folder with content", tar().member(PATH, '5', "", "x", _ -> {}), PATH, hasContentError));
   }
 
-  private static List<Hostile> types() {
-    String device = "is a device or FIFO";
-    String unknown = "unknown type";
-    String slash = "is a file with the name of a folder";
+  private static List<HostileArchive> memberTypeCases() {
+    String deviceError = "is a device or FIFO";
+    String unknownTypeError = "unknown type";
+    String trailingSlashError = "is a file with the name of a folder";
     return List.of(
-        tar("character device", tar().type('3', A), A, device),
-        tar("block device", tar().type('4', A), A, device),
-        tar("FIFO", tar().type('6', A), A, device),
-        tar("GNU sparse file", tar().type('S', A), A, "is a sparse file"),
-        tar("PAX sparse file, 0.0", tar().pax("GNU.sparse.numblocks", "1").file(A), "", "sparse"),
-        tar("PAX sparse file, 0.1", tar().pax("GNU.sparse.map", "0,1").file(A), "", "sparse"),
-        tar("PAX sparse file, 1.0", tar().pax("GNU.sparse.major", "1").file(A), "", "sparse"),
-        tar("PAX sparse name", tar().pax("GNU.sparse.name", "../a").file(A), "", "sparse"),
-        tar("star's sparse file", tar().pax("SCHILY.realsize", "9").file(A), "", "sparse"),
-        tar("GNU dump folder", tar().type('D', A), A, unknown),
-        tar("GNU continued file", tar().type('M', A), A, unknown),
-        tar("GNU old long name", tar().type('N', A), A, unknown),
-        tar("GNU volume label", tar().type('V', A), A, unknown),
-        tar("Solaris ACL", tar().type('A', A), A, unknown),
-        tar("Solaris extended header", tar().type('X', A), A, unknown),
-        tar("inode only", tar().type('I', A), A, unknown),
-        tar("unknown type", tar().type('z', A), A, unknown),
-        tar("type with the high bit", tar().type('\u00ff', A), A, unknown),
-        tar("file named as a folder", tar().file("p-1/a/"), "p-1/a/", slash),
-        tar("contiguous file named as a folder", tar().type('7', "p-1/a/"), "p-1/a/", slash),
-        tar("typeless file named as a folder", tar().type('\0', "p-1/a/"), "p-1/a/", slash),
+        tar("character device", tar().emptyMember('3', PATH), PATH, deviceError),
+        tar("block device", tar().emptyMember('4', PATH), PATH, deviceError),
+        tar("FIFO", tar().emptyMember('6', PATH), PATH, deviceError),
+        tar("GNU sparse file", tar().emptyMember('S', PATH), PATH, "is a sparse file"),
+        tar("PAX sparse file, 0.0", tar().pax("GNU.sparse.numblocks", "1").file(PATH), "", "sparse"),
+        tar("PAX sparse file, 0.1", tar().pax("GNU.sparse.map", "0,1").file(PATH), "", "sparse"),
+        tar("PAX sparse file, 1.0", tar().pax("GNU.sparse.major", "1").file(PATH), "", "sparse"),
+        tar("PAX sparse name", tar().pax("GNU.sparse.name", "../a").file(PATH), "", "sparse"),
+        tar("star's sparse file", tar().pax("SCHILY.realsize", "9").file(PATH), "", "sparse"),
+        tar("GNU dump folder", tar().emptyMember('D', PATH), PATH, unknownTypeError),
+        tar("GNU continued file", tar().emptyMember('M', PATH), PATH, unknownTypeError),
+        tar("GNU old long name", tar().emptyMember('N', PATH), PATH, unknownTypeError),
+        tar("GNU volume label", tar().emptyMember('V', PATH), PATH, unknownTypeError),
+        tar("Solaris ACL", tar().emptyMember('A', PATH), PATH, unknownTypeError),
+        tar("Solaris extended header", tar().emptyMember('X', PATH), PATH, unknownTypeError),
+        tar("inode only", tar().emptyMember('I', PATH), PATH, unknownTypeError),
+        tar("unknown type", tar().emptyMember('z', PATH), PATH, unknownTypeError),
+        tar("type with the high bit", tar().emptyMember('\u00ff', PATH), PATH, unknownTypeError),
+        tar("file named as a folder", tar().file("p-1/a/"), "p-1/a/", trailingSlashError),
+        tar("contiguous file named as a folder", tar().emptyMember('7', "p-1/a/"), "p-1/a/", trailingSlashError),
+        tar("typeless file named as a folder", tar().emptyMember('\0', "p-1/a/"), "p-1/a/", trailingSlashError),
         tar(
             "old folder with content",
-            tar().member("p-1/a/", '\0', "", "x", with(257, new int[8])),
+            tar().member("p-1/a/", '\0', "", "x", patchAt(257, new int[8])),
             "p-1/a/",
             "with content"),
         tar(
             "typeless file made a folder by PAX",
-            tar().pax("path", "p-1/a/").type('\0', A),
+            tar().pax("path", "p-1/a/").emptyMember('\0', PATH),
             "p-1/a/",
-            slash),
+            trailingSlashError),
         tar(
             "file made a folder by a long name",
-            tar().extension('L', "p-1/a/\0").file(A),
+            tar().extendedHeader('L', "p-1/a/\0").file(PATH),
             "p-1/a/",
-            slash));
+            trailingSlashError));
   }
 
-  private static List<Hostile> numbers() {
-    String size = "malformed or negative size";
-    String sum = "wrong checksum";
-    byte[] wrong = tar().file(A).unfinished();
-    wrong[0] ^= 1;
-    byte[] letters = tar().file(A).unfinished();
-    letters[150] = 'x';
-    byte[] blank = tar().file(A).unfinished();
-    Arrays.fill(blank, 148, 156, (byte) ' ');
+  private static List<HostileArchive> numericFieldCases() {
+    String sizeError = "malformed or negative size";
+    String checksumError = "wrong checksum";
+    byte[] wrongChecksum = tar().file(PATH).buildUnterminated();
+    wrongChecksum[0] ^= 1;
+    byte[] nonOctalChecksum = tar().file(PATH).buildUnterminated();
+    nonOctalChecksum[150] = 'x';
+    byte[] blankChecksum = tar().file(PATH).buildUnterminated();
+    Arrays.fill(blankChecksum, 148, 156, (byte) ' ');
     return List.of(
-        tar("wrong checksum", wrong, "", sum),
-        tar("checksum of letters", letters, "", sum),
-        tar("checksum of spaces", blank, "", sum),
-        tar("checksum of signed bytes", signedChecksum(), "", sum),
+        tar("wrong checksum", wrongChecksum, "", checksumError),
+        tar("checksum of letters", nonOctalChecksum, "", checksumError),
+        tar("checksum of spaces", blankChecksum, "", checksumError),
+        tar("checksum of signed bytes", tarWithSignedChecksum(), "", checksumError),
         tar(
             "negative size in base 256",
-            tar().file(A, with(124, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255)),
-            A,
-            size),
+            tar().file(PATH, patchAt(124, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255)),
+            PATH,
+            sizeError),
         tar(
             "huge size in base 256",
-            tar().file(A, with(124, 0x80, 0xff, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0)),
-            A,
-            size),
+            tar().file(PATH, patchAt(124, 0x80, 0xff, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0)),
+            PATH,
+            sizeError),
         tar(
             "size past 63 bits",
-            tar().file(A, with(124, 0x80, 0, 0, 0, 0x80, 0, 0, 0, 0, 0, 0, 0)),
-            A,
-            size),
+            tar().file(PATH, patchAt(124, 0x80, 0, 0, 0, 0x80, 0, 0, 0, 0, 0, 0, 0)),
+            PATH,
+            sizeError),
         tar(
             "largest size in base 256",
-            tar().file(A, with(124, 0x80, 0, 0, 0, 0x7f, 255, 255, 255, 255, 255, 255, 255)),
-            A,
+            tar().file(PATH, patchAt(124, 0x80, 0, 0, 0, 0x7f, 255, 255, 255, 255, 255, 255, 255)),
+            PATH,
             "is cut short"),
-        tar("size with a minus", tar().file(A, with(124, "-0000000007\0")), A, size),
-        tar("size with a plus", tar().file(A, with(124, "+0000000007\0")), A, size),
-        tar("size with a decimal digit", tar().file(A, with(124, "00000000008\0")), A, size),
-        tar("size in hex", tar().file(A, with(124, "0x000000007\0")), A, size),
-        tar("size with a space inside", tar().file(A, with(124, "0000 000007\0")), A, size),
-        tar("size with digits after its NUL", tar().file(A, with(124, "00007\000000007")), A, size),
-        tar("size past the end", tar().file(A, with(124, "00000777777\0")), A, "is cut short"),
+        tar("size with a minus", tar().file(PATH, patchAt(124, "-0000000007\0")), PATH, sizeError),
+        tar("size with a plus", tar().file(PATH, patchAt(124, "+0000000007\0")), PATH, sizeError),
+        tar("size with a decimal digit", tar().file(PATH, patchAt(124, "00000000008\0")), PATH, sizeError),
+        tar("size in hex", tar().file(PATH, patchAt(124, "0x000000007\0")), PATH, sizeError),
+        tar("size with a space inside", tar().file(PATH, patchAt(124, "0000 000007\0")), PATH, sizeError),
+        tar("size with digits after its NUL", tar().file(PATH, patchAt(124, "00007\000000007")), PATH, sizeError),
+        tar("size past the end", tar().file(PATH, patchAt(124, "00000777777\0")), PATH, "is cut short"),
         tar(
             "mode of letters",
-            tar().file(A, with(100, "rw-r--r-")),
-            A,
+            tar().file(PATH, patchAt(100, "rw-r--r-")),
+            PATH,
             "malformed or negative mode"),
         tar(
             "negative mode",
-            tar().file(A, with(100, 255, 255, 255, 255, 255, 255, 255, 255)),
-            A,
+            tar().file(PATH, patchAt(100, 255, 255, 255, 255, 255, 255, 255, 255)),
+            PATH,
             "malformed or negative mode"),
-        tar("user of letters", tar().file(A, with(108, "root")), A, "malformed or negative user"),
-        tar("group of letters", tar().file(A, with(116, "root")), A, "malformed or negative group"),
-        tar("time of letters", tar().file(A, with(136, "now")), A, "malformed or negative time"),
+        tar("user of letters", tar().file(PATH, patchAt(108, "root")), PATH, "malformed or negative user"),
+        tar("group of letters", tar().file(PATH, patchAt(116, "root")), PATH, "malformed or negative group"),
+        tar("time of letters", tar().file(PATH, patchAt(136, "now")), PATH, "malformed or negative time"),
         tar(
             "device of letters",
-            tar().file(A, with(329, "tty")),
-            A,
+            tar().file(PATH, patchAt(329, "tty")),
+            PATH,
             "malformed or negative device"),
-        tar("unknown form", tar().file(A, with(257, "USTAR\00000")), "", "unknown form"),
-        tar("unknown ustar version", tar().file(A, with(263, "99")), "", "unknown form"));
+        tar("unknown form", tar().file(PATH, patchAt(257, "USTAR\00000")), "", "unknown form"),
+        tar("unknown ustar version", tar().file(PATH, patchAt(263, "99")), "", "unknown form"));
   }
 
-  private static byte[] signedChecksum() {
-    byte[] tar = tar().file("p-1/\u00fc").unfinished();
+  private static byte[] tarWithSignedChecksum() {
+    byte[] tar = tar().file("p-1/\u00fc").buildUnterminated();
     int sum = 8 * ' ';
     for (int i = 0; i < 512; i++) {
       sum += i >= 148 && i < 156 ? 0 : tar[i];
@@ -341,223 +341,223 @@ final class HostileTars {
     return tar;
   }
 
-  private static List<Hostile> pax() {
-    String bad = "malformed PAX header";
-    String differs = "PAX size that differs";
-    String global = "global PAX header";
-    byte[] big = records("comment", "x".repeat(1 << 20));
-    byte[] half = records("comment", "x".repeat(1 << 19));
+  private static List<HostileArchive> paxCases() {
+    String malformedError = "malformed PAX header";
+    String sizeMismatchError = "PAX size that differs";
+    String globalHeaderError = "global PAX header";
+    byte[] oversizedRecords = paxRecords("comment", "x".repeat(1 << 20));
+    byte[] halfLimitRecords = paxRecords("comment", "x".repeat(1 << 19));
     return List.of(
         tar(
                 "many large records",
-                tar().extension('x', half).file(A).extension('x', half).file("p-1/b"),
+                tar().extendedHeader('x', halfLimitRecords).file(PATH).extendedHeader('x', halfLimitRecords).file("p-1/b"),
                 "",
                 "has PAX headers of more than 1048576 bytes together")
-            .within(limits(1 << 30, 100)),
-        tar("record of no length", tar().extension('x', " path=b\n").file(A), "", bad),
-        tar("record of length 0", tar().extension('x', "0 path=b\n").file(A), "", bad),
-        tar("record too long", tar().extension('x', "99 path=b\n").file(A), "", bad),
-        tar("record too short", tar().extension('x', "5 path=b\n").file(A), "", bad),
-        tar("record that ends in its key", tar().extension('x', "4 p\n").file(A), "", bad),
-        tar("record of negative length", tar().extension('x', "-9 path=b\n").file(A), "", bad),
+            .withLimits(limits(1 << 30, 100)),
+        tar("record of no length", tar().extendedHeader('x', " path=b\n").file(PATH), "", malformedError),
+        tar("record of length 0", tar().extendedHeader('x', "0 path=b\n").file(PATH), "", malformedError),
+        tar("record too long", tar().extendedHeader('x', "99 path=b\n").file(PATH), "", malformedError),
+        tar("record too short", tar().extendedHeader('x', "5 path=b\n").file(PATH), "", malformedError),
+        tar("record that ends in its key", tar().extendedHeader('x', "4 p\n").file(PATH), "", malformedError),
+        tar("record of negative length", tar().extendedHeader('x', "-9 path=b\n").file(PATH), "", malformedError),
         tar(
             "record length of many digits",
-            tar().extension('x', "00000010 path=b\n").file(A),
+            tar().extendedHeader('x', "00000010 path=b\n").file(PATH),
             "",
-            bad),
+            malformedError),
         tar(
             "record length past 32 bits",
-            tar().extension('x', "4294967306 path=b\n").file(A),
+            tar().extendedHeader('x', "4294967306 path=b\n").file(PATH),
             "",
-            bad),
-        tar("record without a line feed", tar().extension('x', "10 path=bc").file(A), "", bad),
-        tar("record without an equals sign", tar().extension('x', "9 path b\n").file(A), "", bad),
-        tar("record without a key", tar().extension('x', "5 =b\n").file(A), "", bad),
-        tar("record without a space", tar().extension('x', "9\tpath=b\n").file(A), "", bad),
-        tar("record, then rubbish", tar().extension('x', "9 path=b\nrubbish").file(A), "", bad),
-        tar("record, then NULs", tar().extension('x', "9 path=b\n\0\0").file(A), "", bad),
+            malformedError),
+        tar("record without a line feed", tar().extendedHeader('x', "10 path=bc").file(PATH), "", malformedError),
+        tar("record without an equals sign", tar().extendedHeader('x', "9 path b\n").file(PATH), "", malformedError),
+        tar("record without a key", tar().extendedHeader('x', "5 =b\n").file(PATH), "", malformedError),
+        tar("record without a space", tar().extendedHeader('x', "9\tpath=b\n").file(PATH), "", malformedError),
+        tar("record, then rubbish", tar().extendedHeader('x', "9 path=b\nrubbish").file(PATH), "", malformedError),
+        tar("record, then NULs", tar().extendedHeader('x', "9 path=b\n\0\0").file(PATH), "", malformedError),
         tar(
             "key that is not UTF-8",
-            tar().extension('x', new byte[] {'6', ' ', (byte) 0xff, '=', 'b', '\n'}).file(A),
+            tar().extendedHeader('x', new byte[] {'6', ' ', (byte) 0xff, '=', 'b', '\n'}).file(PATH),
             "",
-            bad),
+            malformedError),
         tar(
             "path that is not UTF-8",
             tar()
-                .extension('x', new byte[] {'9', ' ', 'p', 'a', 't', 'h', '=', (byte) 0xff, '\n'})
-                .file(A),
+                .extendedHeader('x', new byte[] {'9', ' ', 'p', 'a', 't', 'h', '=', (byte) 0xff, '\n'})
+                .file(PATH),
             "",
             "malformed path"),
-        tar("path with a NUL", tar().pax("path", "p-1/a\0.py").file(A), "", "malformed path"),
-        tar("path of nothing", tar().pax("path", "").file(A), "", "malformed path"),
-        tar("link of nothing", tar().pax("linkpath", "").symlink(A, "b"), "", "malformed linkpath"),
+        tar("path with a NUL", tar().pax("path", "p-1/a\0.py").file(PATH), "", "malformed path"),
+        tar("path of nothing", tar().pax("path", "").file(PATH), "", "malformed path"),
+        tar("link of nothing", tar().pax("linkpath", "").symlink(PATH, "b"), "", "malformed linkpath"),
         tar(
             "link with a NUL",
-            tar().pax("linkpath", "b\0c").symlink(A, "b"),
+            tar().pax("linkpath", "b\0c").symlink(PATH, "b"),
             "",
             "malformed linkpath"),
-        tar("two paths", tar().pax("path", "b", "path", "c").file(A), "", "two values for path"),
-        tar("two sizes", tar().pax("size", "7", "size", "8").file(A), "", "two values for size"),
+        tar("two paths", tar().pax("path", "b", "path", "c").file(PATH), "", "two values for path"),
+        tar("two sizes", tar().pax("size", "7", "size", "8").file(PATH), "", "two values for size"),
         tar(
             "two comments",
-            tar().pax("comment", "b", "comment", "c").file(A),
+            tar().pax("comment", "b", "comment", "c").file(PATH),
             "",
             "two values for comment"),
         tar(
             "two PAX headers",
-            tar().pax("path", "b").pax("path", "c").file(A),
+            tar().pax("path", "b").pax("path", "c").file(PATH),
             "",
             "two extended headers"),
-        tar("PAX header at the end", tar().file(A).pax("path", "b"), "", "belongs to no member"),
-        tar("very large PAX header", tar().extension('x', big).file(A), "extension", "longer than"),
+        tar("PAX header at the end", tar().file(PATH).pax("path", "b"), "", "belongs to no member"),
+        tar("very large PAX header", tar().extendedHeader('x', oversizedRecords).file(PATH), "extension", "longer than"),
         tar(
             "PAX header of 8 GiB",
-            tar().member("extension", 'x', "", "9 path=b\n", with(124, "77777777777\0")),
+            tar().member("extension", 'x', "", "9 path=b\n", patchAt(124, "77777777777\0")),
             "extension",
             "longer than"),
-        tar("headers smuggled in content", tar().pax("size", "512").file("p-1/a", ""), A, differs),
+        tar("headers smuggled in content", tar().pax("size", "512").file("p-1/a", ""), PATH, sizeMismatchError),
         tar(
             "content smuggled as headers",
-            tar().pax("size", "0").file(A, "x".repeat(512)),
-            A,
-            differs),
-        tar("two sizes that both have room", tar().pax("size", "8").file(A), A, differs),
+            tar().pax("size", "0").file(PATH, "x".repeat(512)),
+            PATH,
+            sizeMismatchError),
+        tar("two sizes that both have room", tar().pax("size", "8").file(PATH), PATH, sizeMismatchError),
         tar(
             "size past its header's room but not zero",
-            tar().pax("size", "8589934592").file(A),
-            A,
-            differs),
-        tar("size with a sign", tar().pax("size", "-7").file(A), A, "malformed PAX size"),
-        tar("size with a fraction", tar().pax("size", "7.0").file(A), A, "malformed PAX size"),
+            tar().pax("size", "8589934592").file(PATH),
+            PATH,
+            sizeMismatchError),
+        tar("size with a sign", tar().pax("size", "-7").file(PATH), PATH, "malformed PAX size"),
+        tar("size with a fraction", tar().pax("size", "7.0").file(PATH), PATH, "malformed PAX size"),
         tar(
             "size with an exponent",
-            tar().pax("size", "9e9999999").file(A),
-            A,
+            tar().pax("size", "9e9999999").file(PATH),
+            PATH,
             "malformed PAX size"),
         tar(
             "size with very many digits",
-            tar().pax("size", "9".repeat(300_000)).file(A),
-            A,
+            tar().pax("size", "9".repeat(300_000)).file(PATH),
+            PATH,
             "malformed PAX size"),
-        tar("size in other digits", tar().pax("size", "\u0667").file(A), A, "malformed PAX size"),
-        tar("size for a folder", tar().pax("size", "8589934592").folder(A), A, "with content"),
+        tar("size in other digits", tar().pax("size", "\u0667").file(PATH), PATH, "malformed PAX size"),
+        tar("size for a folder", tar().pax("size", "8589934592").folder(PATH), PATH, "with content"),
         tar(
             "PAX size past the end",
-            tar().pax("size", "8589934592").file(A, ""),
-            A,
+            tar().pax("size", "8589934592").file(PATH, ""),
+            PATH,
             "is cut short"),
-        tar("global path", tar().extension('g', records("path", "b")).file(A), "", global),
-        tar("global link", tar().extension('g', records("linkpath", "b")).file(A), "", global),
-        tar("global size", tar().extension('g', records("size", "7")).file(A), "", global),
+        tar("global path", tar().extendedHeader('g', paxRecords("path", "b")).file(PATH), "", globalHeaderError),
+        tar("global link", tar().extendedHeader('g', paxRecords("linkpath", "b")).file(PATH), "", globalHeaderError),
+        tar("global size", tar().extendedHeader('g', paxRecords("size", "7")).file(PATH), "", globalHeaderError),
         tar(
             "global sparse map",
-            tar().extension('g', records("GNU.sparse.map", "0,1")).file(A),
+            tar().extendedHeader('g', paxRecords("GNU.sparse.map", "0,1")).file(PATH),
             "",
             "sparse"),
-        tar("malformed global header", tar().extension('g', "rubbish").file(A), "", bad));
+        tar("malformed global header", tar().extendedHeader('g', "rubbish").file(PATH), "", malformedError));
   }
 
-  private static List<Hostile> gnu() {
-    String two = "two extended headers";
-    String bad = "malformed long name";
+  private static List<HostileArchive> gnuLongNameCases() {
+    String duplicateHeaderError = "two extended headers";
+    String malformedError = "malformed long name";
     return List.of(
-        tar("two long names", tar().extension('L', "b").extension('L', "c").file(A), "", two),
+        tar("two long names", tar().extendedHeader('L', "b").extendedHeader('L', "c").file(PATH), "", duplicateHeaderError),
         tar(
             "two long links",
-            tar().extension('K', "b").extension('K', "c").symlink(A, "d"),
+            tar().extendedHeader('K', "b").extendedHeader('K', "c").symlink(PATH, "d"),
             "",
-            two),
-        tar("long name at the end", tar().file(A).extension('L', "b"), "", "belongs to no member"),
-        tar("long link at the end", tar().file(A).extension('K', "b"), "", "belongs to no member"),
-        tar("long name with a NUL inside", tar().extension('L', "p-1/a\0.py\0").file(A), "", bad),
-        tar("long name with two NULs", tar().extension('L', "p-1/a\0\0").file(A), "", bad),
-        tar("long name of nothing", tar().extension('L', "").file(A), "", bad),
-        tar("long name of a NUL", tar().extension('L', "\0").file(A), "", bad),
+            duplicateHeaderError),
+        tar("long name at the end", tar().file(PATH).extendedHeader('L', "b"), "", "belongs to no member"),
+        tar("long link at the end", tar().file(PATH).extendedHeader('K', "b"), "", "belongs to no member"),
+        tar("long name with a NUL inside", tar().extendedHeader('L', "p-1/a\0.py\0").file(PATH), "", malformedError),
+        tar("long name with two NULs", tar().extendedHeader('L', "p-1/a\0\0").file(PATH), "", malformedError),
+        tar("long name of nothing", tar().extendedHeader('L', "").file(PATH), "", malformedError),
+        tar("long name of a NUL", tar().extendedHeader('L', "\0").file(PATH), "", malformedError),
         tar(
             "long name that is not UTF-8",
-            tar().extension('L', new byte[] {(byte) 0xff}).file(A),
+            tar().extendedHeader('L', new byte[] {(byte) 0xff}).file(PATH),
             "",
-            bad),
+            malformedError),
         tar(
             "long name past the limit",
-            tar().extension('L', "x".repeat(4098)).file(A),
+            tar().extendedHeader('L', "x".repeat(4098)).file(PATH),
             "extension",
             "longer than"),
         tar(
             "long name of 8 GiB",
-            tar().member("extension", 'L', "", "b", with(124, "77777777777\0")),
+            tar().member("extension", 'L', "", "b", patchAt(124, "77777777777\0")),
             "extension",
             "longer than"),
         tar(
             "long name and PAX path",
-            tar().extension('L', "p-1/b\0").pax("path", "p-1/c").file(A),
+            tar().extendedHeader('L', "p-1/b\0").pax("path", "p-1/c").file(PATH),
             "",
             "two long names"),
         tar(
             "PAX path and long name",
-            tar().pax("path", "p-1/c").extension('L', "p-1/b\0").file(A),
+            tar().pax("path", "p-1/c").extendedHeader('L', "p-1/b\0").file(PATH),
             "",
             "two long names"),
         tar(
             "long link and PAX link",
-            tar().extension('K', "b\0").pax("linkpath", "c").symlink(A, "d"),
+            tar().extendedHeader('K', "b\0").pax("linkpath", "c").symlink(PATH, "d"),
             "",
             "two long names"),
         tar(
             "long name that is a member's header",
-            tar().extension('L', tar().file("../a").unfinished()).file(A),
+            tar().extendedHeader('L', tar().file("../a").buildUnterminated()).file(PATH),
             "",
-            bad));
+            malformedError));
   }
 
-  private static List<Hostile> frames() {
-    String cut = "is cut short";
-    String after = "bytes after the end";
-    byte[] whole = tar().file(A, "x".repeat(1000)).end();
-    byte[] padded = whole.clone();
-    padded[512 + 1000] = 'x';
-    TarBuilder many = tar();
+  private static List<HostileArchive> layoutAndLimitCases() {
+    String truncatedError = "is cut short";
+    String trailingBytesError = "bytes after the end";
+    byte[] validTar = tar().file(PATH, "x".repeat(1000)).build();
+    byte[] nonZeroPadding = validTar.clone();
+    nonZeroPadding[512 + 1000] = 'x';
+    TarBuilder manyFiles = tar();
     for (int i = 0; i < 20; i++) {
-      many.file("p-1/" + i);
+      manyFiles.file("p-1/" + i);
     }
-    TarBuilder globals = tar();
+    TarBuilder manyGlobalHeaders = tar();
     for (int i = 0; i < 20; i++) {
-      globals.extension('g', records("comment", "x"));
+      manyGlobalHeaders.extendedHeader('g', paxRecords("comment", "x"));
     }
     return List.of(
-        tar("nothing", new byte[0], "", cut),
-        tar("no end", tar().file(A).unfinished(), "", cut),
-        tar("one zero block", tar().file(A).bytes(new byte[512]).unfinished(), "", cut),
-        tar("part of a zero block", tar().file(A).bytes(new byte[700]).unfinished(), "", cut),
-        tar("cut in a header", Arrays.copyOf(whole, 300), "", cut),
-        tar("cut before the content", Arrays.copyOf(whole, 512), A, cut),
-        tar("cut in the content", Arrays.copyOf(whole, 1200), A, cut),
-        tar("cut in the padding", Arrays.copyOf(whole, 1530), "", cut),
-        tar("cut in an extension", Arrays.copyOf(tar().pax("path", "b").end(), 515), "", cut),
-        tar("bytes in the padding", padded, A, "hidden bytes after its content"),
+        tar("nothing", new byte[0], "", truncatedError),
+        tar("no end", tar().file(PATH).buildUnterminated(), "", truncatedError),
+        tar("one zero block", tar().file(PATH).rawBytes(new byte[512]).buildUnterminated(), "", truncatedError),
+        tar("part of a zero block", tar().file(PATH).rawBytes(new byte[700]).buildUnterminated(), "", truncatedError),
+        tar("cut in a header", Arrays.copyOf(validTar, 300), "", truncatedError),
+        tar("cut before the content", Arrays.copyOf(validTar, 512), PATH, truncatedError),
+        tar("cut in the content", Arrays.copyOf(validTar, 1200), PATH, truncatedError),
+        tar("cut in the padding", Arrays.copyOf(validTar, 1530), "", truncatedError),
+        tar("cut in an extension", Arrays.copyOf(tar().pax("path", "b").build(), 515), "", truncatedError),
+        tar("bytes in the padding", nonZeroPadding, PATH, "hidden bytes after its content"),
         tar(
             "one zero block, then a member",
-            tar().file(A).bytes(new byte[512]).file("p-1/b"),
+            tar().file(PATH).rawBytes(new byte[512]).file("p-1/b"),
             "",
-            after),
+            trailingBytesError),
         tar(
             "bytes after the end",
-            tar().file(A).bytes(new byte[1024]).bytes(new byte[] {1}),
+            tar().file(PATH).rawBytes(new byte[1024]).rawBytes(new byte[] {1}),
             "",
-            after),
+            trailingBytesError),
         tar(
             "a second archive after the end",
-            tar().file(A).bytes(new byte[1024]).file("p-1/b"),
+            tar().file(PATH).rawBytes(new byte[1024]).file("p-1/b"),
             "",
-            after),
+            trailingBytesError),
         tar(
             "bytes long after the end",
-            tar().file(A).bytes(new byte[50_000]).bytes(new byte[] {1}),
+            tar().file(PATH).rawBytes(new byte[50_000]).rawBytes(new byte[] {1}),
             "",
-            after),
+            trailingBytesError),
         tar(
             "bytes between members",
-            tar().file(A).bytes("x".repeat(512).getBytes(StandardCharsets.US_ASCII)).file("p-1/b"),
+            tar().file(PATH).rawBytes("x".repeat(512).getBytes(StandardCharsets.US_ASCII)).file("p-1/b"),
             "",
             "wrong checksum"),
         tar(
@@ -565,19 +565,19 @@ final class HostileTars {
             "x".repeat(2000).getBytes(StandardCharsets.US_ASCII),
             "",
             "wrong checksum"),
-        tar("too many members", many, "p-1/9", "limit of 10 members").within(limits(1 << 30, 10)),
+        tar("too many members", manyFiles, "p-1/9", "limit of 10 members").withLimits(limits(1 << 30, 10)),
         tar(
                 "too many folders",
                 tar().file("p-1/" + "d/".repeat(12) + "a"),
                 "p-1/" + "d/".repeat(12) + "a",
                 "limit of 10 members")
-            .within(limits(1 << 30, 10)),
-        tar("too many global headers", globals, "", "limit of 10 members")
-            .within(limits(1 << 30, 10)),
-        tar("too many bytes", many, "", "expands past the limit").within(limits(5000, 100)));
+            .withLimits(limits(1 << 30, 10)),
+        tar("too many global headers", manyGlobalHeaders, "", "limit of 10 members")
+            .withLimits(limits(1 << 30, 10)),
+        tar("too many bytes", manyFiles, "", "expands past the limit").withLimits(limits(5000, 100)));
   }
 
-  static ArchiveLimits limits(long bytes, int members) {
-    return new ArchiveLimits(bytes, members, ArchiveLimits.DEFAULT.ratio());
+  static ArchiveLimits limits(long maxBytes, int maxMembers) {
+    return new ArchiveLimits(maxBytes, maxMembers, ArchiveLimits.DEFAULT.maxCompressionRatio());
   }
 }

@@ -1,14 +1,14 @@
 package org.asaman.formats.archive;
 
-import static org.asaman.formats.archive.Hostile.zip;
+import static org.asaman.formats.archive.HostileArchive.zip;
 import static org.asaman.formats.archive.HostileTars.limits;
 import static org.asaman.formats.archive.ZipBuilder.entry;
-import static org.asaman.formats.archive.ZipBuilder.extra;
+import static org.asaman.formats.archive.ZipBuilder.extraField;
 import static org.asaman.formats.archive.ZipBuilder.folder;
-import static org.asaman.formats.archive.ZipBuilder.little;
+import static org.asaman.formats.archive.ZipBuilder.allocateLittleEndian;
 import static org.asaman.formats.archive.ZipBuilder.symlink;
 import static org.asaman.formats.archive.ZipBuilder.zip;
-import static org.asaman.formats.archive.ZipBuilder.zip64;
+import static org.asaman.formats.archive.ZipBuilder.zip64Field;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -19,60 +19,60 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.asaman.formats.archive.ZipBuilder.Entry;
 
-/// Zip archives that must be refused, one for each attack.
+/// Malicious or malformed ZIP archives that the reader must reject, one for each attack.
 final class HostileZips {
-  private static final String A = "p-1/a";
-  private static final String B = "p-1/b";
-  private static final String DIFFERS = "local header that differs";
+  private static final String PATH_A = "p-1/a";
+  private static final String PATH_B = "p-1/b";
+  private static final String HEADER_MISMATCH_ERROR = "local header that differs";
 
   private HostileZips() {}
 
-  static Stream<Hostile> all() {
+  static Stream<HostileArchive> all() {
     return Stream.of(
-            names(),
-            duplicates(),
-            links(),
-            kinds(),
-            disagreements(),
-            layouts(),
-            extras(),
-            big(),
-            contents(),
-            descriptors(),
-            limited())
+            pathCases(),
+            duplicateCases(),
+            symlinkCases(),
+            memberTypeCases(),
+            headerMismatchCases(),
+            layoutCases(),
+            extraFieldCases(),
+            zip64Cases(),
+            contentCases(),
+            dataDescriptorCases(),
+            limitCases())
         .flatMap(List::stream);
   }
 
-  private static List<Hostile> names() {
-    String climbs = "climbs out";
-    String absolute = "is an absolute path";
-    String control = "has a backslash, NUL or control character";
-    Entry flagged = entry(A).utf8();
-    flagged.name[4] = (byte) 0xff;
-    Entry plain = entry(A);
-    plain.name[4] = (byte) 0xfc;
-    Entry overlong = entry("p-1/abc").utf8();
-    overlong.name[4] = (byte) 0xc0;
-    overlong.name[5] = (byte) 0xaf;
-    String deep = "d/".repeat(101) + "a";
+  private static List<HostileArchive> pathCases() {
+    String traversalError = "climbs out";
+    String absolutePathError = "is an absolute path";
+    String badCharacterError = "has a backslash, NUL or control character";
+    Entry invalidUtf8 = entry(PATH_A).utf8();
+    invalidUtf8.name[4] = (byte) 0xff;
+    Entry missingUtf8Flag = entry(PATH_A);
+    missingUtf8Flag.name[4] = (byte) 0xfc;
+    Entry overlongUtf8 = entry("p-1/abc").utf8();
+    overlongUtf8.name[4] = (byte) 0xc0;
+    overlongUtf8.name[5] = (byte) 0xaf;
+    String deepPath = "d/".repeat(101) + "a";
     return List.of(
-        zip("absolute name", zip().file("/etc/passwd"), "/etc/passwd", absolute),
-        zip("climbing name", zip().file("../a"), "../a", climbs),
-        zip("climbing name in the middle", zip().file("p-1/../../a"), "p-1/../../a", climbs),
-        zip("climbing folder", zip().add(folder("p-1/../")), "p-1/..", climbs),
+        zip("absolute name", zip().file("/etc/passwd"), "/etc/passwd", absolutePathError),
+        zip("climbing name", zip().file("../a"), "../a", traversalError),
+        zip("climbing name in the middle", zip().file("p-1/../../a"), "p-1/../../a", traversalError),
+        zip("climbing folder", zip().add(folder("p-1/../")), "p-1/..", traversalError),
         zip("dot at the start", zip().file("./p-1/a"), "./p-1/a", "has a part '.'"),
         zip("empty part", zip().file("p-1//a"), "p-1//a", "has an empty part"),
         zip("empty name", zip().file(""), "", "has no name"),
         zip("folder named slash", zip().add(folder("/")), "", "has no name"),
-        zip("backslash", zip().file("p-1\\a"), "p-1\\a", control),
-        zip("climbing with backslashes", zip().file("..\\..\\a"), "..\\..\\a", control),
+        zip("backslash", zip().file("p-1\\a"), "p-1\\a", badCharacterError),
+        zip("climbing with backslashes", zip().file("..\\..\\a"), "..\\..\\a", badCharacterError),
         zip("drive letter", zip().file("C:/a"), "C:/a", "drive letter"),
-        zip("NUL in the name", zip().file("p-1/a.py\0.txt"), "p-1/a.py\0.txt", control),
-        zip("line feed in the name", zip().file("p-1/a\n"), "p-1/a\n", control),
-        zip("terminal escape", zip().file("p-1/\u001b[2J"), "p-1/\u001b[2J", control),
-        zip("name that is not UTF-8", zip().add(flagged), "p-1/\ufffd", "that is not UTF-8"),
-        zip("name of an unnamed charset", zip().add(plain), "p-1/\ufffd", "not said to be UTF-8"),
-        zip("overlong slash", zip().add(overlong), "p-1/\ufffd\ufffdc", "that is not UTF-8"),
+        zip("NUL in the name", zip().file("p-1/a.py\0.txt"), "p-1/a.py\0.txt", badCharacterError),
+        zip("line feed in the name", zip().file("p-1/a\n"), "p-1/a\n", badCharacterError),
+        zip("terminal escape", zip().file("p-1/\u001b[2J"), "p-1/\u001b[2J", badCharacterError),
+        zip("name that is not UTF-8", zip().add(invalidUtf8), "p-1/\ufffd", "that is not UTF-8"),
+        zip("name of an unnamed charset", zip().add(missingUtf8Flag), "p-1/\ufffd", "not said to be UTF-8"),
+        zip("overlong slash", zip().add(overlongUtf8), "p-1/\ufffd\ufffdc", "that is not UTF-8"),
         zip(
             "long part",
             zip().file("p-1/" + "x".repeat(256)),
@@ -83,50 +83,50 @@ final class HostileZips {
             zip().file(("x".repeat(200) + "/").repeat(21) + "a"),
             "x".repeat(60) + "...",
             "longer than 4096"),
-        zip("deep path", zip().file(deep), deep, "nested more than 100"));
+        zip("deep path", zip().file(deepPath), deepPath, "nested more than 100"));
   }
 
-  private static List<Hostile> duplicates() {
-    String twice = "appears more than once";
-    String alike = "only in case or Unicode form";
+  private static List<HostileArchive> duplicateCases() {
+    String duplicateError = "appears more than once";
+    String collisionError = "only in case or Unicode form";
     return List.of(
-        zip("other content in the last copy", zip().file(A).file(A).add(entry(A, "x")), A, twice),
-        zip("same file twice with other content", zip().file(A).add(entry(A, "x")), A, twice),
-        zip("same folder twice", zip().add(folder("p-1/"), folder("p-1/")), "p-1", twice),
-        zip("file, then folder", zip().file(A).add(folder("p-1/a/")), A, twice),
-        zip("folder, then file", zip().add(folder("p-1/a/")).file(A), A, twice),
-        zip("file under a file", zip().file(A).file("p-1/a/b"), "p-1/a/b", "lies under a file"),
-        zip("implied folder, then file", zip().file("p-1/a/b").file(A), A, twice),
-        zip("same but for case", zip().file(A).file("P-1/a"), "P-1/a", alike),
+        zip("other content in the last copy", zip().file(PATH_A).file(PATH_A).add(entry(PATH_A, "x")), PATH_A, duplicateError),
+        zip("same file twice with other content", zip().file(PATH_A).add(entry(PATH_A, "x")), PATH_A, duplicateError),
+        zip("same folder twice", zip().add(folder("p-1/"), folder("p-1/")), "p-1", duplicateError),
+        zip("file, then folder", zip().file(PATH_A).add(folder("p-1/a/")), PATH_A, duplicateError),
+        zip("folder, then file", zip().add(folder("p-1/a/")).file(PATH_A), PATH_A, duplicateError),
+        zip("file under a file", zip().file(PATH_A).file("p-1/a/b"), "p-1/a/b", "lies under a file"),
+        zip("implied folder, then file", zip().file("p-1/a/b").file(PATH_A), PATH_A, duplicateError),
+        zip("same but for case", zip().file(PATH_A).file("P-1/a"), "P-1/a", collisionError),
         zip(
             "same but for folding",
             zip().add(entry("p-1/\u00df").utf8()).file("p-1/SS"),
             "p-1/SS",
-            alike),
+            collisionError),
         zip(
             "same but for composition",
             zip().add(entry("p-1/\u00e9").utf8(), entry("p-1/e\u0301").utf8()),
             "p-1/e\u0301",
-            alike));
+            collisionError));
   }
 
-  private static List<Hostile> links() {
-    String leaves = "may leave its tree";
-    Entry binary = symlink(A, "b");
-    binary.content[0] = (byte) 0xff;
+  private static List<HostileArchive> symlinkCases() {
+    String escapeError = "may leave its tree";
+    Entry nonUtf8Symlink = symlink(PATH_A, "b");
+    nonUtf8Symlink.content[0] = (byte) 0xff;
     return List.of(
-        zip("absolute link", zip().add(symlink(A, "/etc")), A, "absolute path"),
-        zip("climbing link", zip().add(symlink(A, "../../etc")), A, leaves),
+        zip("absolute link", zip().add(symlink(PATH_A, "/etc")), PATH_A, "absolute path"),
+        zip("climbing link", zip().add(symlink(PATH_A, "../../etc")), PATH_A, escapeError),
         zip(
             "link that climbs late",
             zip().add(symlink("p-1/d/a", "b/../../../etc")),
             "p-1/d/a",
-            leaves),
-        zip("link of the top folder", zip().add(symlink("p-1", "..")), "p-1", leaves),
-        zip("empty link", zip().add(symlink(A, "")), A, "empty or malformed target"),
-        zip("link with a NUL", zip().add(symlink(A, "b\0c")), A, "empty or malformed target"),
-        zip("link that is not UTF-8", zip().add(binary), A, "malformed target"),
-        zip("very long link", zip().add(symlink(A, "../".repeat(2000))), A, "too long"),
+            escapeError),
+        zip("link of the top folder", zip().add(symlink("p-1", "..")), "p-1", escapeError),
+        zip("empty link", zip().add(symlink(PATH_A, "")), PATH_A, "empty or malformed target"),
+        zip("link with a NUL", zip().add(symlink(PATH_A, "b\0c")), PATH_A, "empty or malformed target"),
+        zip("link that is not UTF-8", zip().add(nonUtf8Symlink), PATH_A, "malformed target"),
+        zip("very long link", zip().add(symlink(PATH_A, "../".repeat(2000))), PATH_A, "too long"),
         zip(
             "file through a link",
             zip().add(symlink("p-1/d", "e")).file("p-1/d/a"),
@@ -139,619 +139,621 @@ final class HostileZips {
             "appears more than once"));
   }
 
-  private static List<Hostile> kinds() {
-    String device = "is a device, FIFO or socket";
-    String type = "has a type that does not fit its name";
+  private static List<HostileArchive> memberTypeCases() {
+    String deviceError = "is a device, FIFO or socket";
+    String typeMismatchError = "has a type that does not fit its name";
     return List.of(
-        zip("character device", zip().add(entry(A).mode(0020644)), A, device),
-        zip("block device", zip().add(entry(A).mode(0060644)), A, device),
-        zip("FIFO", zip().add(entry(A).mode(0010644)), A, device),
-        zip("socket", zip().add(entry(A).mode(0140644)), A, device),
-        zip("type of no file", zip().add(entry(A).mode(0170644)), A, device),
-        zip("file with a folder's mode", zip().add(entry(A).mode(0040755)), A, type),
-        zip("folder with a file's mode", zip().add(folder("p-1/a/").mode(0100644)), A, type),
-        zip("folder with a link's mode", zip().add(folder("p-1/a/").mode(0120777)), A, type),
+        zip("character device", zip().add(entry(PATH_A).mode(0020644)), PATH_A, deviceError),
+        zip("block device", zip().add(entry(PATH_A).mode(0060644)), PATH_A, deviceError),
+        zip("FIFO", zip().add(entry(PATH_A).mode(0010644)), PATH_A, deviceError),
+        zip("socket", zip().add(entry(PATH_A).mode(0140644)), PATH_A, deviceError),
+        zip("type of no file", zip().add(entry(PATH_A).mode(0170644)), PATH_A, deviceError),
+        zip("file with a folder's mode", zip().add(entry(PATH_A).mode(0040755)), PATH_A, typeMismatchError),
+        zip("folder with a file's mode", zip().add(folder("p-1/a/").mode(0100644)), PATH_A, typeMismatchError),
+        zip("folder with a link's mode", zip().add(folder("p-1/a/").mode(0120777)), PATH_A, typeMismatchError),
         zip(
             "folder with content",
             zip().add(entry("p-1/a/").mode(0040755)),
-            A,
+            PATH_A,
             "is a folder with content"));
   }
 
-  private static List<Hostile> disagreements() {
+  private static List<HostileArchive> headerMismatchCases() {
     return List.of(
         zip(
             "other name in the local header",
-            zip().add(entry(A).local(h -> h.put(34, (byte) 'b'))),
-            A,
-            DIFFERS),
+            zip().add(entry(PATH_A).patchLocal(header -> header.put(34, (byte) 'b'))),
+            PATH_A,
+            HEADER_MISMATCH_ERROR),
         zip(
             "shorter name in the local header",
-            zip().add(entry(A).local(h -> h.putShort(26, (short) 4))),
-            A,
-            DIFFERS),
+            zip().add(entry(PATH_A).patchLocal(header -> header.putShort(26, (short) 4))),
+            PATH_A,
+            HEADER_MISMATCH_ERROR),
         zip(
             "longer name in the local header",
-            zip().add(entry(A).local(h -> h.putShort(26, (short) 9))),
-            A,
+            zip().add(entry(PATH_A).patchLocal(header -> header.putShort(26, (short) 9))),
+            PATH_A,
             "overlaps"),
         zip(
             "other size in the local header",
-            zip().add(entry(A).local(h -> h.putInt(22, 1))),
-            A,
-            DIFFERS),
+            zip().add(entry(PATH_A).patchLocal(header -> header.putInt(22, 1))),
+            PATH_A,
+            HEADER_MISMATCH_ERROR),
         zip(
             "other packed size in the local header",
-            zip().add(entry(A).local(h -> h.putInt(18, 1))),
-            A,
-            DIFFERS),
+            zip().add(entry(PATH_A).patchLocal(header -> header.putInt(18, 1))),
+            PATH_A,
+            HEADER_MISMATCH_ERROR),
         zip(
             "no sizes in the local header",
-            zip().add(entry(A).local(h -> h.putInt(18, 0).putInt(22, 0))),
-            A,
-            DIFFERS),
+            zip().add(entry(PATH_A).patchLocal(header -> header.putInt(18, 0).putInt(22, 0))),
+            PATH_A,
+            HEADER_MISMATCH_ERROR),
         zip(
             "other CRC in the local header",
-            zip().add(entry(A).local(h -> h.putInt(14, 1))),
-            A,
-            DIFFERS),
+            zip().add(entry(PATH_A).patchLocal(header -> header.putInt(14, 1))),
+            PATH_A,
+            HEADER_MISMATCH_ERROR),
         zip(
             "other method in the local header",
-            zip().add(entry(A).local(h -> h.putShort(8, (short) 0))),
-            A,
-            DIFFERS),
+            zip().add(entry(PATH_A).patchLocal(header -> header.putShort(8, (short) 0))),
+            PATH_A,
+            HEADER_MISMATCH_ERROR),
         zip(
             "other flags in the local header",
-            zip().add(entry(A).local(h -> h.putShort(6, (short) 2))),
-            A,
-            DIFFERS),
+            zip().add(entry(PATH_A).patchLocal(header -> header.putShort(6, (short) 2))),
+            PATH_A,
+            HEADER_MISMATCH_ERROR),
         zip(
             "encryption in the local header only",
-            zip().add(entry(A).local(h -> h.putShort(6, (short) 1))),
-            A,
-            DIFFERS),
+            zip().add(entry(PATH_A).patchLocal(header -> header.putShort(6, (short) 1))),
+            PATH_A,
+            HEADER_MISMATCH_ERROR),
         zip(
             "descriptor in the local header only",
-            zip().add(entry(A).local(h -> h.putShort(6, (short) 8))),
-            A,
-            DIFFERS),
+            zip().add(entry(PATH_A).patchLocal(header -> header.putShort(6, (short) 8))),
+            PATH_A,
+            HEADER_MISMATCH_ERROR),
         zip(
             "other time in the local header",
-            zip().add(entry(A).local(h -> h.putShort(10, (short) 9))),
-            A,
-            DIFFERS),
+            zip().add(entry(PATH_A).patchLocal(header -> header.putShort(10, (short) 9))),
+            PATH_A,
+            HEADER_MISMATCH_ERROR),
         zip(
             "other date in the local header",
-            zip().add(entry(A).local(h -> h.putShort(12, (short) 33))),
-            A,
-            DIFFERS),
+            zip().add(entry(PATH_A).patchLocal(header -> header.putShort(12, (short) 33))),
+            PATH_A,
+            HEADER_MISMATCH_ERROR),
         zip(
             "no signature of the local header",
-            zip().file(A).add(entry(B).local(h -> h.putInt(0, 0))),
-            B,
+            zip().file(PATH_A).add(entry(PATH_B).patchLocal(header -> header.putInt(0, 0))),
+            PATH_B,
             "has no local header"),
         zip(
             "central entry without a local header",
-            zip().file(A).add(without(entry(B), e -> e.hasLocal = false)),
-            B,
+            zip().file(PATH_A).add(modify(entry(PATH_B), entry -> entry.hasLocalHeader = false)),
+            PATH_B,
             "overlaps"),
         zip(
             "two central entries of one local header",
             zip()
-                .file(A)
-                .add(without(entry(B).central(h -> h.putInt(42, 0)), e -> e.hasLocal = false)),
-            A,
+                .file(PATH_A)
+                .add(modify(entry(PATH_B).patchCentral(header -> header.putInt(42, 0)), entry -> entry.hasLocalHeader = false)),
+            PATH_A,
             "overlaps"),
         zip(
             "local header without a central entry",
-            zip().file(A).add(without(entry(B), e -> e.hasCentral = false)),
+            zip().file(PATH_A).add(modify(entry(PATH_B), entry -> entry.hasCentralHeader = false)),
             "",
             "hidden bytes before its central directory"),
         zip(
             "local header in the middle without a central entry",
-            zip().file(A).add(without(entry(B), e -> e.hasCentral = false)).file("p-1/c"),
+            zip().file(PATH_A).add(modify(entry(PATH_B), entry -> entry.hasCentralHeader = false)).file("p-1/c"),
             "p-1/c",
             "hidden bytes before it"),
         zip(
             "first local header without a central entry",
-            zip().add(without(entry(B), e -> e.hasCentral = false)).file(A),
-            A,
+            zip().add(modify(entry(PATH_B), entry -> entry.hasCentralHeader = false)).file(PATH_A),
+            PATH_A,
             "hidden bytes before it"));
   }
 
-  private static Entry without(Entry entry, Consumer<Entry> change) {
+  private static Entry modify(Entry entry, Consumer<Entry> change) {
     change.accept(entry);
     return entry;
   }
 
-  private static List<Hostile> layouts() {
-    String hidden = "hidden bytes before it";
-    String parts = "bytes between, before or after its parts";
-    String trailing = "comment or other bytes after the end";
-    String several = "one part of a zip archive in several files";
-    byte[] x = "hidden".getBytes(StandardCharsets.US_ASCII);
-    byte[] whole = zip().file(A).build();
-    byte[] twice = concat(whole, whole);
-    byte[] shifted =
-        concat(whole, zip().file(B).end(e -> e.putInt(16, e.getInt(16) + whole.length)).build());
+  private static List<HostileArchive> layoutCases() {
+    String hiddenBytesError = "hidden bytes before it";
+    String layoutError = "bytes between, before or after its parts";
+    String trailingBytesError = "comment or other bytes after the end";
+    String multiDiskError = "one part of a zip archive in several files";
+    byte[] junk = "hidden".getBytes(StandardCharsets.US_ASCII);
+    byte[] validZip = zip().file(PATH_A).build();
+    byte[] concatenatedZips = concat(validZip, validZip);
+    byte[] concatenatedWithOffset =
+        concat(validZip, zip().file(PATH_B).patchEndRecord(endRecord -> endRecord.putInt(16, endRecord.getInt(16) + validZip.length)).build());
     return List.of(
         zip(
             "bytes between members",
-            zip().file(A).add(without(entry(B), e -> e.before = x)),
-            B,
-            hidden),
+            zip().file(PATH_A).add(modify(entry(PATH_B), entry -> entry.leadingBytes = junk)),
+            PATH_B,
+            hiddenBytesError),
         zip(
             "bytes after a member",
-            zip().add(without(entry(A), e -> e.after = x)).file(B),
-            B,
-            hidden),
+            zip().add(modify(entry(PATH_A), entry -> entry.trailingBytes = junk)).file(PATH_B),
+            PATH_B,
+            hiddenBytesError),
         zip(
             "bytes before the central directory",
-            zip().file(A).beforeDirectory(x),
+            zip().file(PATH_A).beforeDirectory(junk),
             "",
             "hidden bytes before its central directory"),
-        zip("bytes after the central directory", zip().file(A).beforeEnd(x), "", parts),
-        zip("bytes after the end", concat(whole, x), "", trailing),
-        zip("NULs after the end", concat(whole, new byte[40]), "", trailing),
-        zip("a second archive after the end", twice, "", parts),
-        zip("a second archive that counts the first", shifted, B, DIFFERS),
-        zip("comment", zip().file(A).comment(x), "", trailing),
-        zip("comment that holds an archive", zip().file(A).comment(whole), "", parts),
+        zip("bytes after the central directory", zip().file(PATH_A).beforeEnd(junk), "", layoutError),
+        zip("bytes after the end", concat(validZip, junk), "", trailingBytesError),
+        zip("NULs after the end", concat(validZip, new byte[40]), "", trailingBytesError),
+        zip("a second archive after the end", concatenatedZips, "", layoutError),
+        zip("a second archive that counts the first", concatenatedWithOffset, PATH_B, HEADER_MISMATCH_ERROR),
+        zip("comment", zip().file(PATH_A).comment(junk), "", trailingBytesError),
+        zip("comment that holds an archive", zip().file(PATH_A).comment(validZip), "", layoutError),
         zip(
             "comment shorter than it says",
-            zip().file(A).end(e -> e.putShort(20, (short) 9)),
+            zip().file(PATH_A).patchEndRecord(endRecord -> endRecord.putShort(20, (short) 9)),
             "",
-            trailing),
+            trailingBytesError),
         zip(
             "member's comment",
-            zip().add(without(entry(A), e -> e.centralComment = x)),
-            A,
+            zip().add(modify(entry(PATH_A), entry -> entry.centralComment = junk)),
+            PATH_A,
             "has a comment"),
         zip(
             "another local header at the start",
-            zip().add(without(entry(A), e -> e.before = Arrays.copyOf(whole, 60))),
-            A,
-            hidden),
+            zip().add(modify(entry(PATH_A), entry -> entry.leadingBytes = Arrays.copyOf(validZip, 60))),
+            PATH_A,
+            hiddenBytesError),
         zip(
             "cut in the end record",
-            Arrays.copyOf(whole, whole.length - 1),
+            Arrays.copyOf(validZip, validZip.length - 1),
             "",
             "is not a zip archive"),
         zip(
             "cut in the central directory",
-            Arrays.copyOf(whole, whole.length - 30),
+            Arrays.copyOf(validZip, validZip.length - 30),
             "",
             "is not a zip archive"),
-        zip("cut after the first member", Arrays.copyOf(whole, 50), "", "is not a zip archive"),
-        zip("first bytes only", Arrays.copyOf(whole, 4), "", "is not a zip archive"),
+        zip("cut after the first member", Arrays.copyOf(validZip, 50), "", "is not a zip archive"),
+        zip("first bytes only", Arrays.copyOf(validZip, 4), "", "is not a zip archive"),
         zip(
             "fewer members than there are",
-            zip().file(A).file(B).end(e -> e.putShort(8, (short) 1).putShort(10, (short) 1)),
+            zip().file(PATH_A).file(PATH_B).patchEndRecord(endRecord -> endRecord.putShort(8, (short) 1).putShort(10, (short) 1)),
             "",
             "more in its central directory"),
         zip(
             "more members than there are",
-            zip().file(A).end(e -> e.putShort(8, (short) 2).putShort(10, (short) 2)),
+            zip().file(PATH_A).patchEndRecord(endRecord -> endRecord.putShort(8, (short) 2).putShort(10, (short) 2)),
             "",
             "central directory that is too short"),
         zip(
             "other counts on this disk",
-            zip().file(A).end(e -> e.putShort(8, (short) 0)),
+            zip().file(PATH_A).patchEndRecord(endRecord -> endRecord.putShort(8, (short) 0)),
             "",
-            several),
-        zip("second disk", zip().file(A).end(e -> e.putShort(4, (short) 1)), "", several),
+            multiDiskError),
+        zip("second disk", zip().file(PATH_A).patchEndRecord(endRecord -> endRecord.putShort(4, (short) 1)), "", multiDiskError),
         zip(
             "central directory on another disk",
-            zip().file(A).end(e -> e.putShort(6, (short) 1)),
+            zip().file(PATH_A).patchEndRecord(endRecord -> endRecord.putShort(6, (short) 1)),
             "",
-            several),
+            multiDiskError),
         zip(
             "member on another disk",
-            zip().add(entry(A).central(h -> h.putShort(34, (short) 1))),
-            A,
+            zip().add(entry(PATH_A).patchCentral(header -> header.putShort(34, (short) 1))),
+            PATH_A,
             "lies in another file"),
-        zip("central directory too early", zip().file(A).end(e -> e.putInt(16, 0)), "", parts),
-        zip("central directory too late", zip().file(A).end(e -> e.putInt(16, 100_000)), "", parts),
+        zip("central directory too early", zip().file(PATH_A).patchEndRecord(endRecord -> endRecord.putInt(16, 0)), "", layoutError),
+        zip("central directory too late", zip().file(PATH_A).patchEndRecord(endRecord -> endRecord.putInt(16, 100_000)), "", layoutError),
         zip(
             "central directory too large",
-            zip().file(A).end(e -> e.putInt(12, 0x7fffffff)),
+            zip().file(PATH_A).patchEndRecord(endRecord -> endRecord.putInt(12, 0x7fffffff)),
             "",
-            parts),
-        zip("central directory too small", zip().file(A).end(e -> e.putInt(12, 46)), "", parts),
+            layoutError),
+        zip("central directory too small", zip().file(PATH_A).patchEndRecord(endRecord -> endRecord.putInt(12, 46)), "", layoutError),
         zip(
             "no signature in the central directory",
-            zip().add(entry(A).central(h -> h.putInt(0, 0))),
+            zip().add(entry(PATH_A).patchCentral(header -> header.putInt(0, 0))),
             "",
             "malformed central directory"),
         zip(
             "name past the central directory",
-            zip().add(entry(A).central(h -> h.putShort(28, (short) 6000))),
+            zip().add(entry(PATH_A).patchCentral(header -> header.putShort(28, (short) 6000))),
             "",
             "central directory that is too short"),
         zip(
             "offset past the end",
-            zip().add(entry(A).central(h -> h.putInt(42, 0x7fffffff))),
-            A,
-            hidden),
+            zip().add(entry(PATH_A).patchCentral(header -> header.putInt(42, 0x7fffffff))),
+            PATH_A,
+            hiddenBytesError),
         zip(
             "offset in the middle",
-            zip().file(A).add(entry(B).central(h -> h.putInt(42, 20))),
-            A,
+            zip().file(PATH_A).add(entry(PATH_B).patchCentral(header -> header.putInt(42, 20))),
+            PATH_A,
             "overlaps"),
-        zip("member inside another's content", nested(), A, "overlaps"),
+        zip("member inside another's content", zipWithOverlappingMembers(), PATH_A, "overlaps"),
         zip(
             "packed size past the next member",
-            zip().add(entry(A).both(h -> h.putInt(18, 4000), h -> h.putInt(20, 4000))).file(B),
-            A,
+            zip().add(entry(PATH_A).patchHeaders(header -> header.putInt(18, 4000), header -> header.putInt(20, 4000))).file(PATH_B),
+            PATH_A,
             "overlaps"));
   }
 
-  /// A stored member whose content holds the local header of the next one: the overlap bomb.
-  private static byte[] nested() {
-    byte[] inner = zip().file(B).build();
-    byte[] local = Arrays.copyOf(inner, inner.length - 22 - 46 - B.length());
-    Entry outer = new Entry(A, local).stored();
+  /// Returns an archive in which a stored member's content contains the next member, as in an
+  /// overlapping zip bomb.
+  private static byte[] zipWithOverlappingMembers() {
+    byte[] innerZip = zip().file(PATH_B).build();
+    byte[] innerMember = Arrays.copyOf(innerZip, innerZip.length - 22 - 46 - PATH_B.length());
+    Entry outerEntry = new Entry(PATH_A, innerMember).stored();
     return zip()
         .add(
-            outer,
-            without(entry(B).central(h -> h.putInt(42, 30 + A.length())), e -> e.hasLocal = false))
+            outerEntry,
+            modify(entry(PATH_B).patchCentral(header -> header.putInt(42, 30 + PATH_A.length())), entry -> entry.hasLocalHeader = false))
         .build();
   }
 
-  private static List<Hostile> extras() {
-    String malformed = "malformed extra field";
-    byte[] time = extra(0x5455, new byte[] {1, 0, 0, 0, 0});
+  private static List<HostileArchive> extraFieldCases() {
+    String malformedError = "malformed extra field";
+    byte[] timestampField = extraField(0x5455, new byte[] {1, 0, 0, 0, 0});
     return List.of(
         zip(
             "extra field twice",
-            zip().add(entry(A).extra(concat(time, time))),
-            A,
+            zip().add(entry(PATH_A).extra(concat(timestampField, timestampField))),
+            PATH_A,
             "extra field 0x5455 twice"),
         zip(
             "extra field twice in the local header",
-            zip().add(without(entry(A), e -> e.localExtra = concat(time, time))),
-            A,
+            zip().add(modify(entry(PATH_A), entry -> entry.localExtra = concat(timestampField, timestampField))),
+            PATH_A,
             "extra field 0x5455 twice"),
         zip(
             "ZIP64 field twice",
-            zip().add(entry(A).extra(concat(zip64(1, 2), zip64(3, 4)))),
-            A,
+            zip().add(entry(PATH_A).extra(concat(zip64Field(1, 2), zip64Field(3, 4)))),
+            PATH_A,
             "ZIP64 field that does not fit"),
         zip(
             "Unicode path",
-            zip().add(entry(A).extra(extra(0x7075, new byte[9]))),
-            A,
+            zip().add(entry(PATH_A).extra(extraField(0x7075, new byte[9]))),
+            PATH_A,
             "second name"),
         zip(
             "Unicode path in the local header",
-            zip().add(without(entry(A), e -> e.localExtra = extra(0x7075, new byte[9]))),
-            A,
+            zip().add(modify(entry(PATH_A), entry -> entry.localExtra = extraField(0x7075, new byte[9]))),
+            PATH_A,
             "second name"),
-        zip("extra field of one byte", zip().add(entry(A).extra(new byte[1])), A, malformed),
-        zip("extra field of three bytes", zip().add(entry(A).extra(new byte[3])), A, malformed),
+        zip("extra field of one byte", zip().add(entry(PATH_A).extra(new byte[1])), PATH_A, malformedError),
+        zip("extra field of three bytes", zip().add(entry(PATH_A).extra(new byte[3])), PATH_A, malformedError),
         zip(
             "extra field past its end",
-            zip().add(entry(A).extra(new byte[] {1, 2, 9, 0, 0})),
-            A,
-            malformed),
+            zip().add(entry(PATH_A).extra(new byte[] {1, 2, 9, 0, 0})),
+            PATH_A,
+            malformedError),
         zip(
             "bytes after the extra field",
-            zip().add(entry(A).extra(concat(time, new byte[2]))),
-            A,
-            malformed),
+            zip().add(entry(PATH_A).extra(concat(timestampField, new byte[2]))),
+            PATH_A,
+            malformedError),
         zip(
             "extra length past the header",
-            zip().add(entry(A).local(h -> h.putShort(28, (short) 9000))),
-            A,
+            zip().add(entry(PATH_A).patchLocal(header -> header.putShort(28, (short) 9000))),
+            PATH_A,
             "overlaps"));
   }
 
-  private static List<Hostile> big() {
-    String fits = "ZIP64 field that does not fit";
-    String lacks = "lacks the ZIP64 field";
-    String end = "missing or malformed ZIP64 end record";
-    String endFits = "ZIP64 end record that does not fit";
-    Consumer<ByteBuffer> saturatedLocal = h -> h.putInt(18, -1).putInt(22, -1);
-    Consumer<ByteBuffer> saturatedCentral = h -> h.putInt(20, -1).putInt(24, -1);
-    Consumer<ByteBuffer> saturatedEnd = e -> e.putInt(16, -1);
+  private static List<HostileArchive> zip64Cases() {
+    String fieldMismatchError = "ZIP64 field that does not fit";
+    String missingFieldError = "lacks the ZIP64 field";
+    String badEndRecordError = "missing or malformed ZIP64 end record";
+    String endMismatchError = "ZIP64 end record that does not fit";
+    Consumer<ByteBuffer> markLocalZip64 = header -> header.putInt(18, -1).putInt(22, -1);
+    Consumer<ByteBuffer> markCentralZip64 = header -> header.putInt(20, -1).putInt(24, -1);
+    Consumer<ByteBuffer> markEndZip64 = endRecord -> endRecord.putInt(16, -1);
     return List.of(
-        zip("ZIP64 field without need", zip().add(entry(A).extra(zip64(24, 12))), A, fits),
+        zip("ZIP64 field without need", zip().add(entry(PATH_A).extra(zip64Field(24, 12))), PATH_A, fieldMismatchError),
         zip(
             "ZIP64 field in the local header without need",
-            zip().add(without(entry(A), e -> e.localExtra = zip64(24, 12))),
-            A,
-            fits),
-        zip("empty ZIP64 field", zip().add(entry(A).extra(zip64())), A, fits),
+            zip().add(modify(entry(PATH_A), entry -> entry.localExtra = zip64Field(24, 12))),
+            PATH_A,
+            fieldMismatchError),
+        zip("empty ZIP64 field", zip().add(entry(PATH_A).extra(zip64Field())), PATH_A, fieldMismatchError),
         zip(
             "ZIP64 field missing",
-            zip().add(entry(A).both(saturatedLocal, saturatedCentral)),
-            A,
-            lacks),
+            zip().add(entry(PATH_A).patchHeaders(markLocalZip64, markCentralZip64)),
+            PATH_A,
+            missingFieldError),
         zip(
             "ZIP64 field missing in the local header",
-            zip().add(entry(A).local(saturatedLocal)),
-            A,
-            lacks),
+            zip().add(entry(PATH_A).patchLocal(markLocalZip64)),
+            PATH_A,
+            missingFieldError),
         zip(
             "ZIP64 field too short",
-            zip().add(entry(A).extra(zip64(24)).both(saturatedLocal, saturatedCentral)),
-            A,
-            fits),
+            zip().add(entry(PATH_A).extra(zip64Field(24)).patchHeaders(markLocalZip64, markCentralZip64)),
+            PATH_A,
+            fieldMismatchError),
         zip(
             "ZIP64 field too long",
-            zip().add(entry(A).extra(zip64(24, 12, 0, 0)).both(saturatedLocal, saturatedCentral)),
-            A,
-            fits),
+            zip().add(entry(PATH_A).extra(zip64Field(24, 12, 0, 0)).patchHeaders(markLocalZip64, markCentralZip64)),
+            PATH_A,
+            fieldMismatchError),
         zip(
             "negative ZIP64 size",
-            zip().add(entry(A).extra(zip64(-1, 12)).both(saturatedLocal, saturatedCentral)),
-            A,
+            zip().add(entry(PATH_A).extra(zip64Field(-1, 12)).patchHeaders(markLocalZip64, markCentralZip64)),
+            PATH_A,
             "negative size"),
         zip(
             "negative ZIP64 packed size",
-            zip().add(entry(A).extra(zip64(24, -12)).both(saturatedLocal, saturatedCentral)),
-            A,
+            zip().add(entry(PATH_A).extra(zip64Field(24, -12)).patchHeaders(markLocalZip64, markCentralZip64)),
+            PATH_A,
             "negative size"),
         zip(
             "largest ZIP64 size",
             zip()
                 .add(
-                    entry(A)
-                        .extra(zip64(Long.MAX_VALUE, 12))
-                        .both(saturatedLocal, saturatedCentral)),
-            A,
+                    entry(PATH_A)
+                        .extra(zip64Field(Long.MAX_VALUE, 12))
+                        .patchHeaders(markLocalZip64, markCentralZip64)),
+            PATH_A,
             "expands past the limit"),
         zip(
             "largest ZIP64 packed size",
             zip()
                 .add(
-                    entry(A)
-                        .extra(zip64(24, Long.MAX_VALUE))
-                        .both(saturatedLocal, saturatedCentral)),
-            A,
+                    entry(PATH_A)
+                        .extra(zip64Field(24, Long.MAX_VALUE))
+                        .patchHeaders(markLocalZip64, markCentralZip64)),
+            PATH_A,
             "overlaps"),
         zip(
             "ZIP64 sizes that differ",
             zip()
                 .add(
-                    without(
-                        entry(A).both(saturatedLocal, saturatedCentral),
-                        e -> {
-                          e.localExtra = zip64(24, 13);
-                          e.centralExtra = zip64(24, e.packed.length);
+                    modify(
+                        entry(PATH_A).patchHeaders(markLocalZip64, markCentralZip64),
+                        entry -> {
+                          entry.localExtra = zip64Field(24, 13);
+                          entry.centralExtra = zip64Field(24, entry.compressed.length);
                         })),
-            A,
-            DIFFERS),
+            PATH_A,
+            HEADER_MISMATCH_ERROR),
         zip(
             "ZIP64 offset elsewhere",
             zip()
                 .add(
-                    without(
-                        entry(A).central(h -> h.putInt(42, -1)),
-                        e -> e.centralExtra = zip64(5000))),
-            A,
+                    modify(
+                        entry(PATH_A).patchCentral(header -> header.putInt(42, -1)),
+                        entry -> entry.centralExtra = zip64Field(5000))),
+            PATH_A,
             "hidden bytes before it"),
-        zip("ZIP64 end record missing", zip().file(A).end(saturatedEnd), "", end),
+        zip("ZIP64 end record missing", zip().file(PATH_A).patchEndRecord(markEndZip64), "", badEndRecordError),
         zip(
             "ZIP64 end record of nothing",
-            zip().file(A).beforeEnd(new byte[76]).end(saturatedEnd),
+            zip().file(PATH_A).beforeEnd(new byte[76]).patchEndRecord(markEndZip64),
             "",
-            end),
-        zip("ZIP64 end record without need", end64(_ -> {}, e -> e.putInt(16, -1)), "", endFits),
+            badEndRecordError),
+        zip("ZIP64 end record without need", zipWithZip64End(_ -> {}, endRecord -> endRecord.putInt(16, -1)), "", endMismatchError),
         zip(
             "ZIP64 end record that nothing asks for",
-            end64(_ -> {}, _ -> {}),
+            zipWithZip64End(_ -> {}, _ -> {}),
             "",
             "bytes between, before or after its parts"),
         zip(
             "ZIP64 end record of another length",
-            end64(b -> b.putLong(4, 60), saturatedEnd),
+            zipWithZip64End(records -> records.putLong(4, 60), markEndZip64),
             "",
-            end),
-        zip("ZIP64 end record on another disk", end64(b -> b.putInt(16, 1), saturatedEnd), "", end),
+            badEndRecordError),
+        zip("ZIP64 end record on another disk", zipWithZip64End(records -> records.putInt(16, 1), markEndZip64), "", badEndRecordError),
         zip(
             "ZIP64 end record with two counts",
-            end64(b -> b.putLong(24, 2), saturatedEnd),
+            zipWithZip64End(records -> records.putLong(24, 2), markEndZip64),
             "",
-            end),
+            badEndRecordError),
         zip(
             "ZIP64 end record of another count",
-            end64(b -> b.putLong(24, 9).putLong(32, 9).putLong(48, 5L << 32), saturatedEnd),
+            zipWithZip64End(records -> records.putLong(24, 9).putLong(32, 9).putLong(48, 5L << 32), markEndZip64),
             "",
-            endFits),
+            endMismatchError),
         zip(
             "ZIP64 end record past the file",
-            end64(b -> b.putLong(48, 5L << 32), saturatedEnd),
+            zipWithZip64End(records -> records.putLong(48, 5L << 32), markEndZip64),
             "",
             "bytes between, before or after its parts"),
         zip(
             "negative ZIP64 directory",
-            end64(
-                b -> b.putLong(32, -1).putLong(24, -1),
-                e -> e.putShort(8, (short) -1).putShort(10, (short) -1)),
+            zipWithZip64End(
+                records -> records.putLong(32, -1).putLong(24, -1),
+                endRecord -> endRecord.putShort(8, (short) -1).putShort(10, (short) -1)),
             "",
-            endFits),
+            endMismatchError),
         zip(
             "ZIP64 locator that points elsewhere",
-            end64(b -> b.putLong(64, 0), saturatedEnd),
+            zipWithZip64End(records -> records.putLong(64, 0), markEndZip64),
             "",
-            end),
-        zip("ZIP64 locator of two disks", end64(b -> b.putInt(72, 2), saturatedEnd), "", end),
-        zip("ZIP64 locator of another disk", end64(b -> b.putInt(60, 1), saturatedEnd), "", end));
+            badEndRecordError),
+        zip("ZIP64 locator of two disks", zipWithZip64End(records -> records.putInt(72, 2), markEndZip64), "", badEndRecordError),
+        zip("ZIP64 locator of another disk", zipWithZip64End(records -> records.putInt(60, 1), markEndZip64), "", badEndRecordError));
   }
 
-  /// One member, a ZIP64 end record and locator that fit it, and the end record.
-  private static byte[] end64(Consumer<ByteBuffer> patch, Consumer<ByteBuffer> endPatch) {
-    ByteBuffer plain = ByteBuffer.wrap(zip().file(A).build()).order(ByteOrder.LITTLE_ENDIAN);
-    long size = plain.getInt(plain.limit() - 10);
-    long offset = plain.getInt(plain.limit() - 6);
-    ByteBuffer records = little(76);
+  /// Builds a one-member archive with a ZIP64 end record and locator, which `zip64Patch` modifies.
+  /// `endPatch` modifies the regular end record.
+  private static byte[] zipWithZip64End(Consumer<ByteBuffer> zip64Patch, Consumer<ByteBuffer> endPatch) {
+    ByteBuffer validZip = ByteBuffer.wrap(zip().file(PATH_A).build()).order(ByteOrder.LITTLE_ENDIAN);
+    long size = validZip.getInt(validZip.limit() - 10);
+    long offset = validZip.getInt(validZip.limit() - 6);
+    ByteBuffer records = allocateLittleEndian(76);
     records.putInt(0x06064b50).putLong(44).putShort((short) 45).putShort((short) 45);
     records.putInt(0).putInt(0).putLong(1).putLong(1).putLong(size).putLong(offset);
     records.putInt(0x07064b50).putInt(0).putLong(offset + size).putInt(1);
-    patch.accept(records);
-    return zip().file(A).beforeEnd(records.array()).end(endPatch).build();
+    zip64Patch.accept(records);
+    return zip().file(PATH_A).beforeEnd(records.array()).patchEndRecord(endPatch).build();
   }
 
-  private static List<Hostile> contents() {
-    Entry tail = entry(A);
-    tail.packed = concat(tail.packed, new byte[] {1, 2, 3});
-    Entry cut = entry(A);
-    cut.packed = Arrays.copyOf(cut.packed, cut.packed.length - 4);
-    Entry damaged = entry(A);
-    damaged.packed[0] = (byte) 0xff;
-    Entry empty = entry(A, "");
-    empty.packed = new byte[0];
-    Entry bomb = new Entry(A, new byte[20_000_000]);
-    Entry stored = entry(A).stored();
-    stored.packed = concat(stored.content, new byte[1]);
+  private static List<HostileArchive> contentCases() {
+    Entry trailingBytesEntry = entry(PATH_A);
+    trailingBytesEntry.compressed = concat(trailingBytesEntry.compressed, new byte[] {1, 2, 3});
+    Entry truncatedEntry = entry(PATH_A);
+    truncatedEntry.compressed = Arrays.copyOf(truncatedEntry.compressed, truncatedEntry.compressed.length - 4);
+    Entry corruptEntry = entry(PATH_A);
+    corruptEntry.compressed[0] = (byte) 0xff;
+    Entry emptyEntry = entry(PATH_A, "");
+    emptyEntry.compressed = new byte[0];
+    Entry bomb = new Entry(PATH_A, new byte[20_000_000]);
+    Entry storedEntry = entry(PATH_A).stored();
+    storedEntry.compressed = concat(storedEntry.content, new byte[1]);
     return List.of(
         zip(
             "wrong CRC",
-            zip().add(entry(A).both(h -> h.putInt(14, 1), h -> h.putInt(16, 1))),
-            A,
+            zip().add(entry(PATH_A).patchHeaders(header -> header.putInt(14, 1), header -> header.putInt(16, 1))),
+            PATH_A,
             "does not fit its CRC-32"),
         zip(
             "wrong CRC of nothing",
-            zip().add(entry(A, "").stored().both(h -> h.putInt(14, 1), h -> h.putInt(16, 1))),
-            A,
+            zip().add(entry(PATH_A, "").stored().patchHeaders(header -> header.putInt(14, 1), header -> header.putInt(16, 1))),
+            PATH_A,
             "does not fit its CRC-32"),
         zip(
             "size too small",
-            zip().add(entry(A).both(h -> h.putInt(22, 3), h -> h.putInt(24, 3))),
-            A,
+            zip().add(entry(PATH_A).patchHeaders(header -> header.putInt(22, 3), header -> header.putInt(24, 3))),
+            PATH_A,
             "unpacks to more"),
         zip(
             "size too large",
-            zip().add(entry(A).both(h -> h.putInt(22, 99), h -> h.putInt(24, 99))),
-            A,
+            zip().add(entry(PATH_A).patchHeaders(header -> header.putInt(22, 99), header -> header.putInt(24, 99))),
+            PATH_A,
             "unpacks to less"),
         zip(
             "bomb that says it is small",
-            zip().add(bomb.both(h -> h.putInt(22, 9), h -> h.putInt(24, 9))),
-            A,
+            zip().add(bomb.patchHeaders(header -> header.putInt(22, 9), header -> header.putInt(24, 9))),
+            PATH_A,
             "unpacks to more"),
         zip(
             "bytes after the deflate stream",
-            zip().add(tail),
-            A,
+            zip().add(trailingBytesEntry),
+            PATH_A,
             "has hidden bytes after its content"),
-        zip("deflate stream without an end", zip().add(cut), A, "damaged or truncated"),
-        zip("damaged deflate stream", zip().add(damaged), A, "damaged or truncated"),
-        zip("deflate stream of no bytes", zip().add(empty), A, "damaged or truncated"),
-        zip("stored with two sizes", zip().add(stored), A, "two different sizes"),
-        zip("encrypted", zip().add(without(entry(A), e -> e.flags = 1)), A, "is encrypted"),
+        zip("deflate stream without an end", zip().add(truncatedEntry), PATH_A, "damaged or truncated"),
+        zip("damaged deflate stream", zip().add(corruptEntry), PATH_A, "damaged or truncated"),
+        zip("deflate stream of no bytes", zip().add(emptyEntry), PATH_A, "damaged or truncated"),
+        zip("stored with two sizes", zip().add(storedEntry), PATH_A, "two different sizes"),
+        zip("encrypted", zip().add(modify(entry(PATH_A), entry -> entry.flags = 1)), PATH_A, "is encrypted"),
         zip(
             "strongly encrypted",
-            zip().add(without(entry(A), e -> e.flags = 1 << 6 | 1)),
-            A,
+            zip().add(modify(entry(PATH_A), entry -> entry.flags = 1 << 6 | 1)),
+            PATH_A,
             "is encrypted"),
-        zip("patch data", zip().add(without(entry(A), e -> e.flags = 1 << 5)), A, "not supported"),
+        zip("patch data", zip().add(modify(entry(PATH_A), entry -> entry.flags = 1 << 5)), PATH_A, "not supported"),
         zip(
             "masked headers",
-            zip().add(without(entry(A), e -> e.flags = 1 << 13)),
-            A,
+            zip().add(modify(entry(PATH_A), entry -> entry.flags = 1 << 13)),
+            PATH_A,
             "not supported"),
         zip(
             "enhanced deflate flag",
-            zip().add(without(entry(A), e -> e.flags = 1 << 4)),
-            A,
+            zip().add(modify(entry(PATH_A), entry -> entry.flags = 1 << 4)),
+            PATH_A,
             "not supported"),
         zip(
             "version to come",
-            zip().add(entry(A).central(h -> h.putShort(6, (short) 64))),
-            A,
+            zip().add(entry(PATH_A).patchCentral(header -> header.putShort(6, (short) 64))),
+            PATH_A,
             "not supported"),
         zip(
             "version to come in the local header",
-            zip().add(entry(A).local(h -> h.putShort(4, (short) 64))),
-            A,
-            DIFFERS),
-        zip("shrunk", method(1), A, "method 1;"),
-        zip("deflate64", method(9), A, "method 9;"),
-        zip("bzip2", method(12), A, "method 12;"),
-        zip("LZMA", method(14), A, "method 14;"),
-        zip("Zstandard", method(93), A, "method 93;"),
-        zip("xz", method(95), A, "method 95;"),
-        zip("AES", method(99), A, "method 99;"));
+            zip().add(entry(PATH_A).patchLocal(header -> header.putShort(4, (short) 64))),
+            PATH_A,
+            HEADER_MISMATCH_ERROR),
+        zip("shrunk", zipWithMethod(1), PATH_A, "method 1;"),
+        zip("deflate64", zipWithMethod(9), PATH_A, "method 9;"),
+        zip("bzip2", zipWithMethod(12), PATH_A, "method 12;"),
+        zip("LZMA", zipWithMethod(14), PATH_A, "method 14;"),
+        zip("Zstandard", zipWithMethod(93), PATH_A, "method 93;"),
+        zip("xz", zipWithMethod(95), PATH_A, "method 95;"),
+        zip("AES", zipWithMethod(99), PATH_A, "method 99;"));
   }
 
-  private static ZipBuilder method(int method) {
-    return zip().add(without(entry(A), e -> e.method = method));
+  private static ZipBuilder zipWithMethod(int method) {
+    return zip().add(modify(entry(PATH_A), entry -> entry.method = method));
   }
 
-  private static List<Hostile> descriptors() {
-    String alone = "not followed by its data descriptor alone";
-    String differs = "data descriptor that differs";
+  private static List<HostileArchive> dataDescriptorCases() {
+    String lengthError = "not followed by its data descriptor alone";
+    String mismatchError = "data descriptor that differs";
     return List.of(
         zip(
             "descriptor missing",
-            zip().add(without(entry(A).described(), e -> e.after = new byte[0])).file(B),
-            A,
-            alone),
+            zip().add(modify(entry(PATH_A).withDataDescriptor(), entry -> entry.trailingBytes = new byte[0])).file(PATH_B),
+            PATH_A,
+            lengthError),
         zip(
             "descriptor, then bytes",
-            zip().add(without(entry(A).described(), e -> e.after = concat(e.after, new byte[9]))),
-            A,
-            alone),
+            zip().add(modify(entry(PATH_A).withDataDescriptor(), entry -> entry.trailingBytes = concat(entry.trailingBytes, new byte[9]))),
+            PATH_A,
+            lengthError),
         zip(
             "descriptor of ZIP64 sizes without need",
-            zip().add(without(entry(A).described(), e -> e.after = new byte[24])),
-            A,
-            alone),
-        zip("descriptor of another CRC", described(4), A, differs),
-        zip("descriptor of another packed size", described(8), A, differs),
-        zip("descriptor of another size", described(12), A, differs),
-        zip("descriptor of another signature", described(0), A, differs),
+            zip().add(modify(entry(PATH_A).withDataDescriptor(), entry -> entry.trailingBytes = new byte[24])),
+            PATH_A,
+            lengthError),
+        zip("descriptor of another CRC", zipWithCorruptDescriptor(4), PATH_A, mismatchError),
+        zip("descriptor of another packed size", zipWithCorruptDescriptor(8), PATH_A, mismatchError),
+        zip("descriptor of another size", zipWithCorruptDescriptor(12), PATH_A, mismatchError),
+        zip("descriptor of another signature", zipWithCorruptDescriptor(0), PATH_A, mismatchError),
         zip(
             "descriptor without a signature of another CRC",
-            zip().add(without(entry(A).described(), e -> e.after = new byte[12])),
-            A,
-            differs),
+            zip().add(modify(entry(PATH_A).withDataDescriptor(), entry -> entry.trailingBytes = new byte[12])),
+            PATH_A,
+            mismatchError),
         zip(
             "descriptor and other sizes in the header",
-            zip().add(entry(A).described().local(h -> h.putInt(22, 5))),
-            A,
-            DIFFERS),
+            zip().add(entry(PATH_A).withDataDescriptor().patchLocal(header -> header.putInt(22, 5))),
+            PATH_A,
+            HEADER_MISMATCH_ERROR),
         zip(
             "descriptor and only the CRC in the header",
             zip()
                 .add(
-                    without(
-                        entry(A),
-                        e -> {
-                          e.described();
-                          e.local(h -> h.putInt(18, 0).putInt(22, 0));
+                    modify(
+                        entry(PATH_A),
+                        entry -> {
+                          entry.withDataDescriptor();
+                          entry.patchLocal(header -> header.putInt(18, 0).putInt(22, 0));
                         })),
-            A,
-            DIFFERS),
+            PATH_A,
+            HEADER_MISMATCH_ERROR),
         zip(
             "stored, its size in the descriptor",
-            zip().add(entry(A).stored().described()),
-            A,
+            zip().add(entry(PATH_A).stored().withDataDescriptor()),
+            PATH_A,
             "size only after the content"));
   }
 
-  private static ZipBuilder described(int wrongByte) {
-    return zip().add(without(entry(A).described(), e -> e.after[wrongByte] ^= 1));
+  private static ZipBuilder zipWithCorruptDescriptor(int byteOffset) {
+    return zip().add(modify(entry(PATH_A).withDataDescriptor(), entry -> entry.trailingBytes[byteOffset] ^= 1));
   }
 
-  private static List<Hostile> limited() {
-    ZipBuilder many = zip();
+  private static List<HostileArchive> limitCases() {
+    ZipBuilder manyFiles = zip();
     for (int i = 0; i < 20; i++) {
-      many.file("p-1/" + i);
+      manyFiles.file("p-1/" + i);
     }
-    String past = "expands past the limit";
+    String sizeLimitError = "expands past the limit";
     return List.of(
-        zip("too many members", many, "", "limit of 10 members").within(limits(1 << 30, 10)),
+        zip("too many members", manyFiles, "", "limit of 10 members").withLimits(limits(1 << 30, 10)),
         zip(
                 "too many folders",
                 zip().file("d/".repeat(12) + "a"),
                 "d/".repeat(12) + "a",
                 "limit of 10 members")
-            .within(limits(1 << 30, 10)),
-        zip("too many bytes", many, "p-1/4", past).within(limits(100, 100)),
-        zip("too high a ratio", zip().add(new Entry(A, new byte[20_000_000])), A, past));
+            .withLimits(limits(1 << 30, 10)),
+        zip("too many bytes", manyFiles, "p-1/4", sizeLimitError).withLimits(limits(100, 100)),
+        zip("too high a ratio", zip().add(new Entry(PATH_A, new byte[20_000_000])), PATH_A, sizeLimitError));
   }
 
   static byte[] concat(byte[] first, byte[] second) {

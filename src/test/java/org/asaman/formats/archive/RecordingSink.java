@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Writes down what it is given, a line for each member.
+/// Records each archive member as a line of text, such as `path = content` or `link -> target`.
 final class RecordingSink implements ArchiveMemberSink {
   private final List<String> lines = new ArrayList<>();
 
@@ -34,7 +34,7 @@ final class RecordingSink implements ArchiveMemberSink {
   }
 
   @Override
-  public void hardLink(String path, String existing) {
-    lines.add(path + " == " + existing);
+  public void hardLink(String path, String target) {
+    lines.add(path + " == " + target);
   }
 }

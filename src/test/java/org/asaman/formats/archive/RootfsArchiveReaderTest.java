@@ -23,13 +23,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// What a tar of a root file system may hold, other than one of a source, and what not.
+/// Tests the validation of rootfs archives, which is more permissive than that of source archives.
 class RootfsArchiveReaderTest {
   @TempDir Path folder;
 
   @Test
-  void namesAndLinksOfLinuxAreTaken() throws IOException {
-    TarBuilder root =
+  void acceptsLinuxOnlyNamesAndAbsoluteSymlinks() throws IOException {
+    TarBuilder rootfs =
         tar()
             .folder("./")
             .folder("./usr/")
@@ -41,7 +41,7 @@ class RootfsArchiveReaderTest {
             .symlink("./os", "/usr/lib/os-release")
             .symlink("./up", "usr/../../../etc")
             .hardLink("./usr/more", "./usr/xt_mark.h");
-    assertThat(read(root.end()))
+    assertThat(read(rootfs.build()))
         .containsExactly(
             "usr/",
             "usr/xt_mark.h",
@@ -55,103 +55,103 @@ class RootfsArchiveReaderTest {
   }
 
   @Test
-  void devicesAndPipesAreLeftOut() throws IOException {
-    TarBuilder root = tar().type('3', "dev/null").type('4', "dev/sda").type('6', "run/pipe");
-    assertThat(read(root.file("a").end())).containsExactly("a");
+  void skipsDevicesAndFifos() throws IOException {
+    TarBuilder rootfs = tar().emptyMember('3', "dev/null").emptyMember('4', "dev/sda").emptyMember('6', "run/pipe");
+    assertThat(read(rootfs.file("a").build())).containsExactly("a");
   }
 
   @Test
-  void aPackedOneIsRead() throws IOException {
-    ByteArrayOutputStream packed = new ByteArrayOutputStream();
-    try (GZIPOutputStream gzip = new GZIPOutputStream(packed)) {
-      gzip.write(tar().file("a").end());
+  void readsGzipCompressedTar() throws IOException {
+    ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+    try (GZIPOutputStream gzip = new GZIPOutputStream(compressed)) {
+      gzip.write(tar().file("a").build());
     }
-    assertThat(read(packed.toByteArray())).containsExactly("a");
+    assertThat(read(compressed.toByteArray())).containsExactly("a");
   }
 
   @Test
-  void oneCompressedWithZstdIsRead() throws IOException {
-    ByteArrayOutputStream packed = new ByteArrayOutputStream();
-    try (ZstdOutputStream zstd = new ZstdOutputStream(packed)) {
-      zstd.write(tar().file("a").end());
+  void readsZstdCompressedTar() throws IOException {
+    ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+    try (ZstdOutputStream zstd = new ZstdOutputStream(compressed)) {
+      zstd.write(tar().file("a").build());
     }
-    assertThat(read(packed.toByteArray())).containsExactly("a");
+    assertThat(read(compressed.toByteArray())).containsExactly("a");
   }
 
-  private record Bad(String attack, byte[] bytes, String why) {
+  private record InvalidArchive(String attack, byte[] bytes, String expectedMessage) {
     @Override
     public String toString() {
       return attack;
     }
   }
 
-  static Stream<Bad> hostile() {
+  static Stream<InvalidArchive> invalidArchives() {
     return Stream.of(
-        new Bad("climbing", tar().file("../a").end(), "climbs out"),
-        new Bad("climbing inside", tar().file("usr/../../a").end(), "climbs out"),
-        new Bad("absolute", tar().file("/etc/passwd").end(), "is an absolute path"),
-        new Bad(
+        new InvalidArchive("climbing", tar().file("../a").build(), "climbs out"),
+        new InvalidArchive("climbing inside", tar().file("usr/../../a").build(), "climbs out"),
+        new InvalidArchive("absolute", tar().file("/etc/passwd").build(), "is an absolute path"),
+        new InvalidArchive(
             "through a link",
-            tar().symlink("etc", "/tmp").file("etc/a").end(),
+            tar().symlink("etc", "/tmp").file("etc/a").build(),
             "lies under a link"),
-        new Bad(
+        new InvalidArchive(
             "through a link to a folder of it",
-            tar().folder("usr/").symlink("bin", "usr").file("bin/a").end(),
+            tar().folder("usr/").symlink("bin", "usr").file("bin/a").build(),
             "lies under a link"),
-        new Bad(
+        new InvalidArchive(
             "a link in place of a folder",
-            tar().file("etc/a").symlink("etc", "/tmp").end(),
+            tar().file("etc/a").symlink("etc", "/tmp").build(),
             "more than once"),
-        new Bad(
-            "a file in place of a link", tar().symlink("a", "/tmp/a").file("a").end(), "more than"),
-        new Bad(
-            "below a device", tar().type('3', "null").file("null/a").end(), "lies under a device"),
-        new Bad(
-            "a file in place of a device", tar().type('3', "a").file("a").end(), "more than once"),
-        new Bad("a device with content", device(), "with content"),
-        new Bad(
+        new InvalidArchive(
+            "a file in place of a link", tar().symlink("a", "/tmp/a").file("a").build(), "more than"),
+        new InvalidArchive(
+            "below a device", tar().emptyMember('3', "null").file("null/a").build(), "lies under a device"),
+        new InvalidArchive(
+            "a file in place of a device", tar().emptyMember('3', "a").file("a").build(), "more than once"),
+        new InvalidArchive("a device with content", tarWithNonEmptyDevice(), "with content"),
+        new InvalidArchive(
             "a further name of a link",
-            tar().symlink("a", "/etc/shadow").hardLink("b", "a").end(),
+            tar().symlink("a", "/etc/shadow").hardLink("b", "a").build(),
             "which is not a regular file before it"),
-        new Bad(
+        new InvalidArchive(
             "a further name of what is not in it",
-            tar().hardLink("b", "/etc/shadow").end(),
+            tar().hardLink("b", "/etc/shadow").build(),
             "which is not a regular file before it"),
-        new Bad(
+        new InvalidArchive(
             "a further name of what climbs",
-            tar().file("a").hardLink("b", "../a").end(),
+            tar().file("a").hardLink("b", "../a").build(),
             "which is not a regular file before it"),
-        new Bad("a link to nowhere", tar().symlink("a", "").end(), "malformed target"),
-        new Bad("a link with a line feed", tar().symlink("a", "b\nc").end(), "malformed target"),
-        new Bad("a sparse file", tar().type('S', "a").end(), "is a sparse file"),
-        new Bad("cut short", Arrays.copyOf(tar().file("a").end(), 700), "cut short"),
-        new Bad("too many members", many(), "more than the limit of 10 members"));
+        new InvalidArchive("a link to nowhere", tar().symlink("a", "").build(), "malformed target"),
+        new InvalidArchive("a link with a line feed", tar().symlink("a", "b\nc").build(), "malformed target"),
+        new InvalidArchive("a sparse file", tar().emptyMember('S', "a").build(), "is a sparse file"),
+        new InvalidArchive("cut short", Arrays.copyOf(tar().file("a").build(), 700), "cut short"),
+        new InvalidArchive("too many members", tarWithTooManyMembers(), "more than the limit of 10 members"));
   }
 
-  private static byte[] device() {
-    return tar().member("a", '3', "", "content", _ -> {}).end();
+  private static byte[] tarWithNonEmptyDevice() {
+    return tar().member("a", '3', "", "content", _ -> {}).build();
   }
 
-  private static byte[] many() {
-    TarBuilder many = tar();
+  private static byte[] tarWithTooManyMembers() {
+    TarBuilder builder = tar();
     for (int i = 0; i < 11; i++) {
-      many.file("a" + i);
+      builder.file("a" + i);
     }
-    return many.end();
+    return builder.build();
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("hostile")
-  void isRefused(Bad bad) {
-    AsamanException thrown = catchThrowableOfType(AsamanException.class, () -> read(bad.bytes()));
+  @MethodSource("invalidArchives")
+  void rejectsInvalidArchive(InvalidArchive archive) {
+    AsamanException thrown = catchThrowableOfType(AsamanException.class, () -> read(archive.bytes()));
     assertThat(thrown).isNotNull();
     assertThat(thrown.problem()).isInstanceOf(Problem.BadArchive.class);
     assertThat(ProblemFormatter.lines(thrown.problem())).hasSize(1);
-    assertThat(ProblemFormatter.oneLine(thrown.problem())).contains("root", bad.why());
+    assertThat(ProblemFormatter.oneLine(thrown.problem())).contains("root", archive.expectedMessage());
   }
 
   @Test
-  void whatIsNoTarIsSaidToBeNone() {
+  void rejectsNonTarFile() {
     AsamanException thrown =
         catchThrowableOfType(
             AsamanException.class, () -> read("PK\u0003\u0004 text".getBytes("UTF-8")));
@@ -163,11 +163,11 @@ class RootfsArchiveReaderTest {
     Path file = Files.write(folder.resolve("root"), archive);
     List<String> lines = new ArrayList<>();
     ArchiveLimits limits = new ArchiveLimits(1 << 20, 10, 1000);
-    RootfsArchiveReader.read(file, limits, new Lines(lines));
+    RootfsArchiveReader.read(file, limits, new PathListingSink(lines));
     return lines;
   }
 
-  private record Lines(List<String> lines) implements ArchiveMemberSink {
+  private record PathListingSink(List<String> lines) implements ArchiveMemberSink {
     @Override
     public void directory(String path) {
       lines.add(path + "/");
@@ -184,8 +184,8 @@ class RootfsArchiveReaderTest {
     }
 
     @Override
-    public void hardLink(String path, String existing) {
-      lines.add(path + " == " + existing);
+    public void hardLink(String path, String target) {
+      lines.add(path + " == " + target);
     }
   }
 }

@@ -1,8 +1,8 @@
 package org.asaman.formats.archive;
 
-import static org.asaman.formats.archive.TarBuilder.records;
+import static org.asaman.formats.archive.TarBuilder.paxRecords;
 import static org.asaman.formats.archive.TarBuilder.tar;
-import static org.asaman.formats.archive.TarBuilder.with;
+import static org.asaman.formats.archive.TarBuilder.patchAt;
 import static org.asaman.formats.archive.ZipBuilder.entry;
 import static org.asaman.formats.archive.ZipBuilder.folder;
 import static org.asaman.formats.archive.ZipBuilder.symlink;
@@ -38,12 +38,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class SourceArchiveReaderTest {
-  private static final String LONG = "p-1/" + "long/".repeat(60) + "name";
+  private static final String LONG_PATH = "p-1/" + "long/".repeat(60) + "name";
 
   @TempDir Path folder;
 
   @Test
-  void givesMembersInTheirOrder() throws IOException {
+  void readsMembersInArchiveOrder() throws IOException {
     assertThat(
             read(
                 tar()
@@ -56,13 +56,13 @@ class SourceArchiveReaderTest {
   }
 
   @Test
-  void anEqualCopyOfAFileIsGivenOnce() throws IOException {
+  void skipsIdenticalDuplicateFile() throws IOException {
     assertThat(read(tar().file("p-1/a", "1").file("p-1/b", "2").file("p-1/a", "1")))
         .containsExactly("p-1/a = 1", "p-1/b = 2");
   }
 
   @Test
-  void aZipMayRepeatAFileAsASourceButNotAsAWheel() throws IOException {
+  void allowsDuplicateZipMemberInSdistButNotWheel() throws IOException {
     byte[] bytes = ZipBuilder.zip().file("p-1/a").file("p-1/a").build();
     Path file = Files.write(folder.resolve("p-1.zip"), bytes);
 
@@ -72,39 +72,39 @@ class SourceArchiveReaderTest {
   }
 
   @Test
-  void onlyFilesOrFoldersMayDifferInCaseAlone() throws IOException {
-    assertThatCode(() -> readTwins(tar().file("p-1/a").file("p-1/A"))).doesNotThrowAnyException();
-    assertThatCode(() -> readTwins(tar().file("p-1/a/b").file("p-1/A/b").file("p-1/A/B/c")))
+  void allowsCaseCollisionsExceptForSymlinks() throws IOException {
+    assertThatCode(() -> readCaseSensitive(tar().file("p-1/a").file("p-1/A"))).doesNotThrowAnyException();
+    assertThatCode(() -> readCaseSensitive(tar().file("p-1/a/b").file("p-1/A/b").file("p-1/A/B/c")))
         .doesNotThrowAnyException();
-    assertThatThrownBy(() -> readTwins(tar().file("p-1/a").file("p-1/A").file("p-1/A", "other")))
+    assertThatThrownBy(() -> readCaseSensitive(tar().file("p-1/a").file("p-1/A").file("p-1/A", "other")))
         .hasMessageContaining("more than once");
-    assertThatThrownBy(() -> readTwins(tar().symlink("p-1/a/x", "b").file("p-1/A/x/c")))
+    assertThatThrownBy(() -> readCaseSensitive(tar().symlink("p-1/a/x", "b").file("p-1/A/x/c")))
         .hasMessageContaining("only in case");
-    for (TarBuilder twins :
+    for (TarBuilder collidingTar :
         List.of(
             tar().symlink("p-1/a", "b").file("p-1/A"), tar().file("p-1/a").symlink("p-1/A", "b"))) {
-      assertThatThrownBy(() -> readTwins(twins)).hasMessageContaining("only in case");
+      assertThatThrownBy(() -> readCaseSensitive(collidingTar)).hasMessageContaining("only in case");
     }
   }
 
-  private void readTwins(TarBuilder tar) throws IOException {
+  private void readCaseSensitive(TarBuilder tar) throws IOException {
     Path file = folder.resolve("crate.tar.gz");
     try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
-      out.write(tar.end());
+      out.write(tar.build());
     }
     SourceArchiveReader.readCaseSensitive("p-1.tar.gz", file, ArchiveLimits.DEFAULT, new RecordingSink());
   }
 
-  /// Each of them may become a file of its own on a disk.
+  /// Each hard link may be extracted as a separate copy, so many links could fill the disk.
   @Test
-  void hardLinksCountAsMuchAsTheirFile() throws IOException {
+  void countsHardLinksTowardSizeLimit() throws IOException {
     TarBuilder tar = tar().file("p-1/a", "x".repeat(60_000));
     for (int i = 0; i < 20; i++) {
       tar.hardLink("p-1/b" + i, i == 0 ? "p-1/a" : "p-1/b" + (i - 1));
     }
     Path file = folder.resolve("p-1.tar.gz");
     try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
-      out.write(tar.end());
+      out.write(tar.build());
     }
     ArchiveLimits limits = new ArchiveLimits(1 << 20, 100, 1000);
     assertThatThrownBy(() -> SourceArchiveReader.read(file, limits, new RecordingSink()))
@@ -112,9 +112,10 @@ class SourceArchiveReaderTest {
         .hasMessageContaining("makes all hard links larger than the limit of 1048576 bytes");
   }
 
-  /// Each block makes the decoder take memory for a large dictionary, and gives nothing.
+  /// Each xz block makes the decoder allocate a large dictionary but produces no output, so a limit
+  /// on output alone would never trigger.
   @Test
-  void endsADecoderThatGivesNothing() throws IOException {
+  void rejectsXzBombOfEmptyBlocks() throws IOException {
     Path bomb = folder.resolve("p-1.tar.xz");
     try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(bomb))) {
       out.write(HexFormat.of().parseHex("fd377a585a000000ff12d941"));
@@ -132,7 +133,7 @@ class SourceArchiveReaderTest {
   }
 
   @Test
-  void dropsADotInFrontOfNames() throws IOException {
+  void stripsLeadingDotSlashFromPaths() throws IOException {
     assertThat(
             read(
                 tar()
@@ -144,79 +145,79 @@ class SourceArchiveReaderTest {
   }
 
   @Test
-  void readsLongNamesInEveryForm() throws IOException {
-    List<String> expected = List.of(LONG + " = content");
+  void readsGnuPaxAndUstarLongNames() throws IOException {
+    List<String> expected = List.of(LONG_PATH + " = content");
 
-    assertThat(read(tar().extension('L', LONG + "\0").file("p-1/long"))).isEqualTo(expected);
-    assertThat(read(tar().extension('L', LONG).file("p-1/long"))).isEqualTo(expected);
-    assertThat(read(tar().pax("path", LONG).file("p-1/long"))).isEqualTo(expected);
-    assertThat(read(tar().pax("path", LONG, "size", "7").file("p-1/long"))).isEqualTo(expected);
-    assertThat(read(tar().file("name", with(345, "p-1/prefix"))))
+    assertThat(read(tar().extendedHeader('L', LONG_PATH + "\0").file("p-1/long"))).isEqualTo(expected);
+    assertThat(read(tar().extendedHeader('L', LONG_PATH).file("p-1/long"))).isEqualTo(expected);
+    assertThat(read(tar().pax("path", LONG_PATH).file("p-1/long"))).isEqualTo(expected);
+    assertThat(read(tar().pax("path", LONG_PATH, "size", "7").file("p-1/long"))).isEqualTo(expected);
+    assertThat(read(tar().file("name", patchAt(345, "p-1/prefix"))))
         .containsExactly("p-1/prefix/name = content");
   }
 
   @Test
-  void readsLongLinksInEveryForm() throws IOException {
+  void readsGnuAndPaxLongLinkTargets() throws IOException {
     String target = "long/".repeat(60) + "name";
     List<String> expected = List.of("p-1/a -> " + target);
 
-    assertThat(read(tar().extension('K', target + "\0").symlink("p-1/a", "long")))
+    assertThat(read(tar().extendedHeader('K', target + "\0").symlink("p-1/a", "long")))
         .isEqualTo(expected);
     assertThat(read(tar().pax("linkpath", target).symlink("p-1/a", "long"))).isEqualTo(expected);
   }
 
   @Test
-  void anExtensionIsForOneMemberOnly() throws IOException {
+  void appliesPaxHeaderToNextMemberOnly() throws IOException {
     assertThat(read(tar().pax("path", "p-1/x").file("p-1/a").file("p-1/b")))
         .containsExactly("p-1/x = content", "p-1/b = content");
   }
 
   @Test
-  void readsOldTypes() throws IOException {
-    int[] v7 = new int[8];
+  void readsLegacyTarMemberTypes() throws IOException {
+    int[] v7Magic = new int[8];
 
     assertThat(
             read(
                 tar()
-                    .member("p-1/", '\0', "", "", with(257, v7))
-                    .member("p-1/a", '\0', "", "1", with(257, v7))
+                    .member("p-1/", '\0', "", "", patchAt(257, v7Magic))
+                    .member("p-1/a", '\0', "", "1", patchAt(257, v7Magic))
                     .member("p-1/b", '\0', "", "2", _ -> {})
                     .member("p-1/c", '7', "", "3", _ -> {})
-                    .member("p-1/d", '0', "", "4", with(257, "ustar  \0"))))
+                    .member("p-1/d", '0', "", "4", patchAt(257, "ustar  \0"))))
         .containsExactly("p-1/", "p-1/a = 1", "p-1/b = 2", "p-1/c = 3", "p-1/d = 4");
   }
 
   @Test
-  void readsNumbersOfOddForms() throws IOException {
+  void parsesUnusualNumericFieldEncodings() throws IOException {
     assertThat(
             read(
                 tar()
-                    .file("p-1/a", with(124, "          7 "))
-                    .file("p-1/b", with(124, 0x80, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 7))
-                    .file("p-1/c", with(124, "000000000007"))
-                    .file("p-1/d", with(100, new int[8]))))
+                    .file("p-1/a", patchAt(124, "          7 "))
+                    .file("p-1/b", patchAt(124, 0x80, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 7))
+                    .file("p-1/c", patchAt(124, "000000000007"))
+                    .file("p-1/d", patchAt(100, new int[8]))))
         .containsExactly(
             "p-1/a = content", "p-1/b = content", "p-1/c = content", "p-1/d = content");
   }
 
   @Test
-  void takesNoNoticeOfWhatItDoesNotNeed() throws IOException {
-    byte[] attribute = records("SCHILY.xattr.user.x", "x");
+  void toleratesMalformedUnusedMetadata() throws IOException {
+    byte[] attribute = paxRecords("SCHILY.xattr.user.x", "x");
     attribute[attribute.length - 2] = (byte) 0xff;
 
     assertThat(
             read(
                 tar()
-                    .extension('g', records("comment", "0123456789abcdef"))
+                    .extendedHeader('g', paxRecords("comment", "0123456789abcdef"))
                     .pax("mtime", "9e9999999", "uid", "99999999999999", "atime", "")
                     .file("p-1/a")
                     .pax("mtime", "9".repeat(300_000))
                     .file("p-1/b")
-                    .extension('x', attribute)
+                    .extendedHeader('x', attribute)
                     .file("p-1/c")
                     .file(
                         "p-1/d",
-                        with(136, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255))))
+                        patchAt(136, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255))))
         .containsExactly(
             "p-1/a = content", "p-1/b = content", "p-1/c = content", "p-1/d = content");
   }
@@ -231,8 +232,8 @@ class SourceArchiveReaderTest {
     "../e, ../e",
     "b.., b.."
   })
-  void keepsLinksThatStayInTheirTree(String target, String kept) throws IOException {
-    assertThat(read(tar().symlink("p-1/d/a", target))).containsExactly("p-1/d/a -> " + kept);
+  void acceptsAndNormalizesSafeSymlinks(String target, String expectedTarget) throws IOException {
+    assertThat(read(tar().symlink("p-1/d/a", target))).containsExactly("p-1/d/a -> " + expectedTarget);
   }
 
   @Test
@@ -244,11 +245,11 @@ class SourceArchiveReaderTest {
             .add(
                 folder("p-1/"),
                 entry("p-1/a", "1"),
-                entry("p-1/b", "2").described(),
+                entry("p-1/b", "2").withDataDescriptor(),
                 entry("p-1/c", "3").mode(0100755),
                 entry("p-1/\u00fc", "4").utf8().stored(),
                 symlink("p-1/d", "./a"),
-                entry("p-1/e", "").stored().described())
+                entry("p-1/e", "").stored().withDataDescriptor())
             .build());
 
     assertThat(RecordingSink.read(file))
@@ -263,7 +264,7 @@ class SourceArchiveReaderTest {
   }
 
   @Test
-  void readsZipsOfTheJdk() throws IOException {
+  void readsZipWrittenByJdk() throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (ZipOutputStream out = new ZipOutputStream(bytes)) {
       for (String name : List.of("p-1/", "p-1/a", "p-1/\u00fc")) {
@@ -277,16 +278,16 @@ class SourceArchiveReaderTest {
         .containsExactly("p-1/", "p-1/a = content", "p-1/\u00fc = content");
   }
 
-  static Stream<String> madeByPython() {
+  static Stream<String> pythonTarVariants() {
     return Stream.of("gz", "bz2", "xz")
         .flatMap(compression ->
             Stream.of("USTAR", "GNU", "PAX").map(format -> compression + " " + format));
   }
 
   @ParameterizedTest
-  @MethodSource("madeByPython")
-  void readsTarsOfPython(String kind) throws Exception {
-    String[] parts = kind.split(" ");
+  @MethodSource("pythonTarVariants")
+  void readsTarsWrittenByPython(String compressionAndFormat) throws Exception {
+    String[] parts = compressionAndFormat.split(" ");
     Path file = folder.resolve("p-1.tar." + parts[0]);
     String script =
         """
@@ -322,14 +323,14 @@ class SourceArchiveReaderTest {
   }
 
   @Test
-  void readsTarsAndZipsOfTheCommandLine() throws Exception {
-    Path top = Files.createDirectories(folder.resolve("in/p-1"));
-    Files.writeString(top.resolve("a"), "1");
-    Files.writeString(top.resolve("x".repeat(150)), "2");
-    Files.createSymbolicLink(top.resolve("c"), Path.of("a"));
-    String in = folder.resolve("in").toString();
-    run("tar", "-C", in, "--sort=name", "-czf", folder + "/gnu.tgz", "./p-1");
-    run("tar", "-C", in, "--sort=name", "--format=posix", "-czf", folder + "/pax.tgz", "p-1");
+  void readsTarsWrittenByGnuTar() throws Exception {
+    Path projectFolder = Files.createDirectories(folder.resolve("in/p-1"));
+    Files.writeString(projectFolder.resolve("a"), "1");
+    Files.writeString(projectFolder.resolve("x".repeat(150)), "2");
+    Files.createSymbolicLink(projectFolder.resolve("c"), Path.of("a"));
+    String inputFolder = folder.resolve("in").toString();
+    run("tar", "-C", inputFolder, "--sort=name", "-czf", folder + "/gnu.tgz", "./p-1");
+    run("tar", "-C", inputFolder, "--sort=name", "--format=posix", "-czf", folder + "/pax.tgz", "p-1");
     List<String> expected =
         List.of("p-1/", "p-1/a = 1", "p-1/c -> a", "p-1/" + "x".repeat(150) + " = 2");
 
@@ -338,7 +339,7 @@ class SourceArchiveReaderTest {
   }
 
   @Test
-  void readsWhatPythonStreamsToAPipe() throws Exception {
+  void readsZipThatPythonWroteToPipe() throws Exception {
     Path file = folder.resolve("p-1.zip");
     String script =
         """
@@ -361,21 +362,21 @@ class SourceArchiveReaderTest {
   }
 
   @Test
-  void namesWhatIsNoFile() {
-    AsamanException missing =
+  void rejectsMissingFileOrDirectoryAsArchive() {
+    AsamanException missingFileError =
         catchThrowableOfType(
             AsamanException.class, () -> RecordingSink.read(folder.resolve("p-1.tar.gz")));
-    AsamanException directory =
+    AsamanException directoryError =
         catchThrowableOfType(AsamanException.class, () -> RecordingSink.read(folder));
 
-    assertThat(missing.problem()).isInstanceOf(Problem.BadFile.class);
-    assertThat(directory.problem()).isInstanceOf(Problem.BadFile.class);
+    assertThat(missingFileError.problem()).isInstanceOf(Problem.BadFile.class);
+    assertThat(directoryError.problem()).isInstanceOf(Problem.BadFile.class);
   }
 
   @Test
-  void doesNotTakeASinksTroubleForItsOwn() throws IOException {
-    Path file = Files.write(folder.resolve("p-1.tar.gz"), Hostile.gzip(tar().file("p-1/a").end()));
-    ArchiveMemberSink full =
+  void preservesErrorMessageFromSink() throws IOException {
+    Path file = Files.write(folder.resolve("p-1.tar.gz"), HostileArchive.gzip(tar().file("p-1/a").build()));
+    ArchiveMemberSink diskFullSink =
         new ArchiveMemberSink() {
           @Override
           public void directory(String path) {}
@@ -390,16 +391,16 @@ class SourceArchiveReaderTest {
           public void symlink(String path, String target) {}
 
           @Override
-          public void hardLink(String path, String existing) {}
+          public void hardLink(String path, String target) {}
         };
 
-    assertThatThrownBy(() -> SourceArchiveReader.read(file, ArchiveLimits.DEFAULT, full))
+    assertThatThrownBy(() -> SourceArchiveReader.read(file, ArchiveLimits.DEFAULT, diskFullSink))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("No space left on device");
   }
 
   private List<String> read(TarBuilder tar) throws IOException {
-    Path file = Files.write(folder.resolve("p-1.tgz"), Hostile.gzip(tar.end()));
+    Path file = Files.write(folder.resolve("p-1.tgz"), HostileArchive.gzip(tar.build()));
     return RecordingSink.read(file);
   }
 

@@ -5,9 +5,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.function.Consumer;
 
-/// Builds tar archives byte by byte, right or wrong as the test wants them.
+/// Builds tar archives byte by byte, so that tests can create malformed ones.
 final class TarBuilder {
-  private static final int BLOCK = 512;
+  private static final int BLOCK_SIZE = 512;
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
@@ -35,34 +35,34 @@ final class TarBuilder {
     return member(name, '2', target, "", _ -> {});
   }
 
-  TarBuilder hardLink(String name, String existing) {
-    return member(name, '1', existing, "", _ -> {});
+  TarBuilder hardLink(String name, String target) {
+    return member(name, '1', target, "", _ -> {});
   }
 
-  TarBuilder type(char type, String name) {
+  TarBuilder emptyMember(char type, String name) {
     return member(name, type, "", "", _ -> {});
   }
 
-  /// A PAX header for the next member, of well-formed records.
+  /// Adds a well-formed PAX header that applies to the next member.
   TarBuilder pax(String... keysAndValues) {
-    return extension('x', records(keysAndValues));
+    return extendedHeader('x', paxRecords(keysAndValues));
   }
 
-  TarBuilder extension(char type, byte[] content) {
+  TarBuilder extendedHeader(char type, byte[] content) {
     return member("extension", type, "", content, _ -> {});
   }
 
-  TarBuilder extension(char type, String content) {
-    return extension(type, content.getBytes(StandardCharsets.UTF_8));
+  TarBuilder extendedHeader(char type, String content) {
+    return extendedHeader(type, content.getBytes(StandardCharsets.UTF_8));
   }
 
-  TarBuilder member(String name, char type, String link, String content, Consumer<byte[]> patch) {
-    return member(name, type, link, content.getBytes(StandardCharsets.UTF_8), patch);
+  TarBuilder member(String name, char type, String linkTarget, String content, Consumer<byte[]> patch) {
+    return member(name, type, linkTarget, content.getBytes(StandardCharsets.UTF_8), patch);
   }
 
-  /// A member whose header is changed by `patch` before its checksum is computed.
-  TarBuilder member(String name, char type, String link, byte[] content, Consumer<byte[]> patch) {
-    byte[] header = new byte[BLOCK];
+  /// Adds a member. `patch` can modify the header before its checksum is computed.
+  TarBuilder member(String name, char type, String linkTarget, byte[] content, Consumer<byte[]> patch) {
+    byte[] header = new byte[BLOCK_SIZE];
     put(header, 0, name);
     put(header, 100, "0000644\0");
     put(header, 108, "0001750\0");
@@ -70,33 +70,33 @@ final class TarBuilder {
     put(header, 124, String.format("%011o\0", content.length));
     put(header, 136, "14000000000\0");
     header[156] = (byte) type;
-    put(header, 157, link);
+    put(header, 157, linkTarget);
     put(header, 257, "ustar\00000");
     patch.accept(header);
     out.writeBytes(withChecksum(header));
     out.writeBytes(content);
-    return bytes(new byte[-content.length & (BLOCK - 1)]);
+    return rawBytes(new byte[-content.length & (BLOCK_SIZE - 1)]);
   }
 
-  TarBuilder bytes(byte[] bytes) {
+  TarBuilder rawBytes(byte[] bytes) {
     out.writeBytes(bytes);
     return this;
   }
 
-  /// The archive with its two zero blocks at the end.
-  byte[] end() {
-    return bytes(new byte[2 * BLOCK]).unfinished();
+  /// Appends the end-of-archive marker (two zero blocks), and returns the archive.
+  byte[] build() {
+    return rawBytes(new byte[2 * BLOCK_SIZE]).buildUnterminated();
   }
 
-  byte[] unfinished() {
+  byte[] buildUnterminated() {
     return out.toByteArray();
   }
 
-  static Consumer<byte[]> with(int offset, String bytes) {
+  static Consumer<byte[]> patchAt(int offset, String bytes) {
     return header -> put(header, offset, bytes);
   }
 
-  static Consumer<byte[]> with(int offset, int... bytes) {
+  static Consumer<byte[]> patchAt(int offset, int... bytes) {
     return header -> {
       for (int i = 0; i < bytes.length; i++) {
         header[offset + i] = (byte) bytes[i];
@@ -104,16 +104,16 @@ final class TarBuilder {
     };
   }
 
-  static byte[] records(String... keysAndValues) {
+  static byte[] paxRecords(String... keysAndValues) {
     StringBuilder records = new StringBuilder();
     for (int i = 0; i < keysAndValues.length; i += 2) {
       String body = " " + keysAndValues[i] + "=" + keysAndValues[i + 1] + "\n";
-      int size = body.getBytes(StandardCharsets.UTF_8).length;
-      int length = size + 1;
-      while (String.valueOf(length).length() + size != length) {
-        length++;
+      int bodyLength = body.getBytes(StandardCharsets.UTF_8).length;
+      int recordLength = bodyLength + 1;
+      while (String.valueOf(recordLength).length() + bodyLength != recordLength) {
+        recordLength++;
       }
-      records.append(length).append(body);
+      records.append(recordLength).append(body);
     }
     return records.toString().getBytes(StandardCharsets.UTF_8);
   }

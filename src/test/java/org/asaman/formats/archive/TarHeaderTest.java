@@ -9,18 +9,18 @@ import org.junit.jupiter.api.Test;
 
 final class TarHeaderTest {
   @Test
-  void theChecksumIsThePlainSum() {
+  void checksumMatchesNaiveByteSum() {
     Random random = new Random(1);
-    byte[] block = new byte[TarHeader.BLOCK];
+    byte[] block = new byte[TarHeader.BLOCK_SIZE];
     for (int value = 0; value <= 0xff; value++) {
       Arrays.fill(block, (byte) value);
-      assertThat(TarHeader.checksum(block)).isEqualTo(plainSum(block));
+      assertThat(TarHeader.checksum(block)).isEqualTo(naiveChecksum(block));
       random.nextBytes(block);
-      assertThat(TarHeader.checksum(block)).isEqualTo(plainSum(block));
+      assertThat(TarHeader.checksum(block)).isEqualTo(naiveChecksum(block));
     }
   }
 
-  private static int plainSum(byte[] block) {
+  private static int naiveChecksum(byte[] block) {
     return IntStream.range(0, block.length)
         .map(i -> i >= 148 && i < 156 ? ' ' : block[i] & 0xff)
         .sum();

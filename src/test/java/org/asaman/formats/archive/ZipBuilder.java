@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32;
 import java.util.zip.Deflater;
 
-/// Builds zip archives byte by byte, right or wrong as the test wants them.
+/// Builds ZIP archives byte by byte, so that tests can create malformed ones.
 final class ZipBuilder {
   private final List<Entry> entries = new ArrayList<>();
   private byte[] beforeDirectory = {};
@@ -22,33 +22,33 @@ final class ZipBuilder {
     return new ZipBuilder();
   }
 
-  /// One entry; every part of it can be changed before the archive is built.
+  /// A ZIP entry whose fields a test can modify before the archive is built.
   static final class Entry {
     byte[] name;
     byte[] content;
-    byte[] packed;
+    byte[] compressed;
     int method = 8;
     int flags = 0;
-    int attributes = 0100644 << 16;
-    byte[] before = {};
+    int externalAttributes = 0100644 << 16;
+    byte[] leadingBytes = {};
     byte[] localExtra = {};
     byte[] centralExtra = {};
     byte[] centralComment = {};
-    byte[] after = {};
-    boolean hasLocal = true;
-    boolean hasCentral = true;
+    byte[] trailingBytes = {};
+    boolean hasLocalHeader = true;
+    boolean hasCentralHeader = true;
     Consumer<ByteBuffer> localPatch = _ -> {};
     Consumer<ByteBuffer> centralPatch = _ -> {};
 
     Entry(String name, byte[] content) {
       this.name = name.getBytes(StandardCharsets.UTF_8);
       this.content = content;
-      this.packed = deflate(content);
+      this.compressed = deflate(content);
     }
 
     Entry stored() {
       method = 0;
-      packed = content;
+      compressed = content;
       return this;
     }
 
@@ -58,7 +58,7 @@ final class ZipBuilder {
     }
 
     Entry mode(int mode) {
-      attributes = mode << 16;
+      externalAttributes = mode << 16;
       return this;
     }
 
@@ -68,29 +68,30 @@ final class ZipBuilder {
       return this;
     }
 
-    Entry local(Consumer<ByteBuffer> patch) {
+    Entry patchLocal(Consumer<ByteBuffer> patch) {
       localPatch = patch;
       return this;
     }
 
-    Entry central(Consumer<ByteBuffer> patch) {
+    Entry patchCentral(Consumer<ByteBuffer> patch) {
       centralPatch = patch;
       return this;
     }
 
-    Entry both(Consumer<ByteBuffer> local, Consumer<ByteBuffer> central) {
-      return local(local).central(central);
+    Entry patchHeaders(Consumer<ByteBuffer> localHeaderPatch, Consumer<ByteBuffer> centralHeaderPatch) {
+      return patchLocal(localHeaderPatch).patchCentral(centralHeaderPatch);
     }
 
-    /// Numbers only in a data descriptor after the content, with its signature.
-    Entry described() {
+    /// Moves the CRC and sizes from the local header to a data descriptor, which includes the
+    /// optional signature.
+    Entry withDataDescriptor() {
       flags |= 8;
       localPatch = header -> header.putInt(14, 0).putInt(18, 0).putInt(22, 0);
-      after =
-          little(16)
+      trailingBytes =
+          allocateLittleEndian(16)
               .putInt(0x08074b50)
               .putInt(crc())
-              .putInt(packed.length)
+              .putInt(compressed.length)
               .putInt(content.length)
               .array();
       return this;
@@ -102,16 +103,16 @@ final class ZipBuilder {
       return (int) crc.getValue();
     }
 
-    private void putCommon(ByteBuffer out, byte[] extra) {
+    private void putCommonFields(ByteBuffer out, byte[] extra) {
       out.putShort((short) 20).putShort((short) flags).putShort((short) method);
       out.putShort((short) 0).putShort((short) 0x5a21);
-      out.putInt(crc()).putInt(packed.length).putInt(content.length);
+      out.putInt(crc()).putInt(compressed.length).putInt(content.length);
       out.putShort((short) name.length).putShort((short) extra.length);
     }
 
     private byte[] localHeader() {
-      ByteBuffer out = little(30 + name.length + localExtra.length).putInt(0x04034b50);
-      putCommon(out, localExtra);
+      ByteBuffer out = allocateLittleEndian(30 + name.length + localExtra.length).putInt(0x04034b50);
+      putCommonFields(out, localExtra);
       out.put(name).put(localExtra);
       localPatch.accept(out);
       return out.array();
@@ -119,12 +120,12 @@ final class ZipBuilder {
 
     private byte[] centralHeader(int offset) {
       ByteBuffer out =
-          little(46 + name.length + centralExtra.length + centralComment.length)
+          allocateLittleEndian(46 + name.length + centralExtra.length + centralComment.length)
               .putInt(0x02014b50)
               .putShort((short) (3 << 8 | 20));
-      putCommon(out, centralExtra);
+      putCommonFields(out, centralExtra);
       out.putShort((short) centralComment.length).putShort((short) 0).putShort((short) 0);
-      out.putInt(attributes).putInt(offset);
+      out.putInt(externalAttributes).putInt(offset);
       out.put(name).put(centralExtra).put(centralComment);
       centralPatch.accept(out);
       return out.array();
@@ -147,8 +148,8 @@ final class ZipBuilder {
     return entry(name, target).stored().mode(0120777);
   }
 
-  ZipBuilder add(Entry... more) {
-    entries.addAll(List.of(more));
+  ZipBuilder add(Entry... newEntries) {
+    entries.addAll(List.of(newEntries));
     return this;
   }
 
@@ -171,58 +172,57 @@ final class ZipBuilder {
     return this;
   }
 
-  ZipBuilder end(Consumer<ByteBuffer> patch) {
+  ZipBuilder patchEndRecord(Consumer<ByteBuffer> patch) {
     endPatch = patch;
     return this;
   }
 
   byte[] build() {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    ByteArrayOutputStream directory = new ByteArrayOutputStream();
+    ByteArrayOutputStream centralDirectory = new ByteArrayOutputStream();
     int count = 0;
     for (Entry entry : entries) {
-      out.writeBytes(entry.before);
-      if (entry.hasCentral) {
-        directory.writeBytes(entry.centralHeader(out.size()));
+      out.writeBytes(entry.leadingBytes);
+      if (entry.hasCentralHeader) {
+        centralDirectory.writeBytes(entry.centralHeader(out.size()));
         count++;
       }
-      if (entry.hasLocal) {
+      if (entry.hasLocalHeader) {
         out.writeBytes(entry.localHeader());
-        out.writeBytes(entry.packed);
-        out.writeBytes(entry.after);
+        out.writeBytes(entry.compressed);
+        out.writeBytes(entry.trailingBytes);
       }
     }
     out.writeBytes(beforeDirectory);
     int offset = out.size();
-    out.writeBytes(directory.toByteArray());
+    out.writeBytes(centralDirectory.toByteArray());
     out.writeBytes(beforeEnd);
-    ByteBuffer end = little(22).putInt(0x06054b50).putInt(0);
-    end.putShort((short) count).putShort((short) count);
-    end.putInt(directory.size()).putInt(offset).putShort((short) comment.length);
-    endPatch.accept(end);
-    out.writeBytes(end.array());
+    ByteBuffer endRecord = allocateLittleEndian(22).putInt(0x06054b50).putInt(0);
+    endRecord.putShort((short) count).putShort((short) count);
+    endRecord.putInt(centralDirectory.size()).putInt(offset).putShort((short) comment.length);
+    endPatch.accept(endRecord);
+    out.writeBytes(endRecord.array());
     out.writeBytes(comment);
     return out.toByteArray();
   }
 
-  /// An extra field.
-  static byte[] extra(int kind, byte[] value) {
-    return little(4 + value.length)
-        .putShort((short) kind)
+  static byte[] extraField(int fieldId, byte[] value) {
+    return allocateLittleEndian(4 + value.length)
+        .putShort((short) fieldId)
         .putShort((short) value.length)
         .put(value)
         .array();
   }
 
-  static byte[] zip64(long... values) {
-    ByteBuffer out = little(8 * values.length);
+  static byte[] zip64Field(long... values) {
+    ByteBuffer out = allocateLittleEndian(8 * values.length);
     for (long value : values) {
       out.putLong(value);
     }
-    return extra(1, out.array());
+    return extraField(1, out.array());
   }
 
-  static ByteBuffer little(int length) {
+  static ByteBuffer allocateLittleEndian(int length) {
     return ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
   }
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ZipTimestampCopierTest {
   @TempDir Path folder;
 
-  private Path zip(String name, long time, String... members) throws IOException {
+  private Path writeZip(String name, long epochSecond, String... members) throws IOException {
     Path file = folder.resolve(name);
     CanonicalZipWriter.write(
         file,
@@ -24,39 +24,39 @@ class ZipTimestampCopierTest {
             .map(member ->
                 new CanonicalZipWriter.Item(member, CanonicalZipWriter.Content.of(member.getBytes(UTF_8))))
             .toList(),
-        time);
+        epochSecond);
     return file;
   }
 
   @Test
-  void givesEachMemberTheOthersTimeAndChangesNothingElse() throws IOException {
-    Path early = zip("early.zip", 1_600_000_000, "a", "b/ü");
-    Path late = zip("late.zip", 1_700_000_000, "a", "b/ü");
+  void copiesTimestampsAndPreservesOtherBytes() throws IOException {
+    Path olderZip = writeZip("early.zip", 1_600_000_000, "a", "b/ü");
+    Path newerZip = writeZip("late.zip", 1_700_000_000, "a", "b/ü");
     Path target = folder.resolve("target.zip");
-    ZipTimestampCopier.copy(late, early, target);
-    assertThat(Files.mismatch(target, early)).isEqualTo(-1);
+    ZipTimestampCopier.copy(newerZip, olderZip, target);
+    assertThat(Files.mismatch(target, olderZip)).isEqualTo(-1);
   }
 
   @Test
-  void writesAlsoWhereTheArchiveIsReadOnly() throws IOException {
-    Path early = zip("early.zip", 1_600_000_000, "a");
-    Path late = zip("late.zip", 1_700_000_000, "a");
-    Files.setPosixFilePermissions(late, PosixFilePermissions.fromString("r--r--r--"));
+  void createsWritableCopyOfReadOnlyArchive() throws IOException {
+    Path olderZip = writeZip("early.zip", 1_600_000_000, "a");
+    Path newerZip = writeZip("late.zip", 1_700_000_000, "a");
+    Files.setPosixFilePermissions(newerZip, PosixFilePermissions.fromString("r--r--r--"));
     Path target = folder.resolve("target.zip");
-    ZipTimestampCopier.copy(late, early, target);
-    assertThat(Files.mismatch(target, early)).isEqualTo(-1);
-    // Root writes everywhere: the mode tells what another user could do.
+    ZipTimestampCopier.copy(newerZip, olderZip, target);
+    assertThat(Files.mismatch(target, olderZip)).isEqualTo(-1);
+    // Check the permissions too, because a test that runs as root can write to a read-only file.
     assertThat(Files.getPosixFilePermissions(target)).contains(PosixFilePermission.OWNER_WRITE);
   }
 
   @Test
-  void aMemberThatTheOtherLacksKeepsItsTime() throws IOException {
-    Path early = zip("early.zip", 1_600_000_000, "a");
-    Path late = zip("late.zip", 1_700_000_000, "a", "b");
+  void keepsTimestampOfMemberMissingFromReference() throws IOException {
+    Path olderZip = writeZip("early.zip", 1_600_000_000, "a");
+    Path newerZip = writeZip("late.zip", 1_700_000_000, "a", "b");
     Path target = folder.resolve("target.zip");
-    ZipTimestampCopier.copy(late, early, target);
+    ZipTimestampCopier.copy(newerZip, olderZip, target);
     try (ZipArchive archive = ZipArchive.open(target, ArchiveLimits.DEFAULT)) {
-      assertThat(archive.members().stream().map(ZipMember::modified))
+      assertThat(archive.members().stream().map(ZipMember::modifiedTime))
           .containsExactly(
               LocalDateTime.of(2020, 9, 13, 12, 26, 40),
               LocalDateTime.of(2023, 11, 14, 22, 13, 20));

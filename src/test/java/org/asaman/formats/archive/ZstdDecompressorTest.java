@@ -18,13 +18,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Reads what the real `zstd` writes.
+/// Tests the decompressor on the output of the real `zstd` command.
 class ZstdDecompressorTest {
-  private static final byte[] SKIPPABLE = {0x50, 0x2a, 0x4d, 0x18, 2, 0, 0, 0, 7, 7};
+  private static final byte[] SKIPPABLE_FRAME = {0x50, 0x2a, 0x4d, 0x18, 2, 0, 0, 0, 7, 7};
 
   @TempDir Path folder;
 
-  private byte[] compressed(byte[] content, String options) throws Exception {
+  private byte[] compress(byte[] content, String options) throws Exception {
     Needed.require(ExecutableSearchPath.of(System.getenv()).find("zstd").isPresent(), "zstd");
     Files.write(folder.resolve("in"), content);
     Process zstd =
@@ -36,46 +36,46 @@ class ZstdDecompressorTest {
     return bytes;
   }
 
-  private static byte[] read(byte[]... parts) throws IOException {
-    ByteArrayOutputStream all = new ByteArrayOutputStream();
-    Arrays.stream(parts).forEach(all::writeBytes);
-    ArchiveReadContext reading = new ArchiveReadContext("layer", ArchiveKind.ROOT, RootfsArchiveReader.LIMITS);
-    try (var in = new ZstdDecompressor(new ByteArrayInputStream(all.toByteArray()), reading)) {
+  private static byte[] decompress(byte[]... parts) throws IOException {
+    ByteArrayOutputStream input = new ByteArrayOutputStream();
+    Arrays.stream(parts).forEach(input::writeBytes);
+    ArchiveReadContext context = new ArchiveReadContext("layer", ArchiveKind.ROOTFS, RootfsArchiveReader.LIMITS);
+    try (var in = new ZstdDecompressor(new ByteArrayInputStream(input.toByteArray()), context)) {
       return in.readAllBytes();
     }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"-3", "-1 <", "-19 <", "--no-check"})
-  void readsSeveralFramesAndPassesOverSkippableOnes(String options) throws Exception {
-    byte[] noise = new byte[300_000];
-    new Random(1).nextBytes(noise);
-    byte[] content = Arrays.copyOf(noise, 900_000);
+  void readsMultipleFramesAndIgnoresSkippableFrames(String options) throws Exception {
+    byte[] randomBytes = new byte[300_000];
+    new Random(1).nextBytes(randomBytes);
+    byte[] content = Arrays.copyOf(randomBytes, 900_000);
     assertThat(
-            read(
-                SKIPPABLE,
-                compressed(Arrays.copyOf(content, 9), options),
-                SKIPPABLE,
-                compressed(new byte[0], options),
-                compressed(Arrays.copyOfRange(content, 9, content.length), options),
-                SKIPPABLE))
+            decompress(
+                SKIPPABLE_FRAME,
+                compress(Arrays.copyOf(content, 9), options),
+                SKIPPABLE_FRAME,
+                compress(new byte[0], options),
+                compress(Arrays.copyOfRange(content, 9, content.length), options),
+                SKIPPABLE_FRAME))
         .isEqualTo(content);
   }
 
   @Test
-  void rejectsWhatIsCutShortDamagedOrTooWide() throws Exception {
-    byte[] tar = TarBuilder.tar().file("a").end();
-    byte[] whole = compressed(tar, "<");
-    for (int at = 1; at < whole.length; at++) {
-      byte[] cut = Arrays.copyOf(whole, at);
-      assertThatThrownBy(() -> read(cut)).isInstanceOf(IOException.class);
-      byte[] damaged = whole.clone();
-      damaged[at] = (byte) ~whole[at];
-      assertThatThrownBy(() -> read(damaged), "byte %d", at)
+  void rejectsCorruptInputAndOversizedWindow() throws Exception {
+    byte[] tar = TarBuilder.tar().file("a").build();
+    byte[] validFrame = compress(tar, "<");
+    for (int offset = 1; offset < validFrame.length; offset++) {
+      byte[] truncatedFrame = Arrays.copyOf(validFrame, offset);
+      assertThatThrownBy(() -> decompress(truncatedFrame)).isInstanceOf(IOException.class);
+      byte[] corruptFrame = validFrame.clone();
+      corruptFrame[offset] = (byte) ~validFrame[offset];
+      assertThatThrownBy(() -> decompress(corruptFrame), "byte %d", offset)
           .isInstanceOfAny(IOException.class, AsamanException.class);
     }
-    assertThatThrownBy(() -> read(whole, new byte[4])).hasMessageContaining("bytes after");
-    assertThatThrownBy(() -> read(compressed(tar, "--long <")))
+    assertThatThrownBy(() -> decompress(validFrame, new byte[4])).hasMessageContaining("bytes after");
+    assertThatThrownBy(() -> decompress(compress(tar, "--long <")))
         .hasMessageContaining("limit of 8 MiB");
   }
 }

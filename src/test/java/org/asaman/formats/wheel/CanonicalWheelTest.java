@@ -207,7 +207,7 @@ class CanonicalWheelTest {
   @Test
   void givesEveryFileTheOneTime() {
     assertThat(members(canonical(rich())))
-        .extracting(ZipMember::modified)
+        .extracting(ZipMember::modifiedTime)
         .containsOnly(LocalDateTime.of(2011, 6, 29, 20, 23, 36));
   }
 
@@ -215,7 +215,7 @@ class CanonicalWheelTest {
   void knowsNoTimeBefore1980() {
     CanonicalWheel wheel = canonical(rich().in(folder), "out", 0);
     assertThat(members(wheel))
-        .extracting(ZipMember::modified)
+        .extracting(ZipMember::modifiedTime)
         .containsOnly(LocalDateTime.of(1980, 1, 1, 0, 0));
   }
 

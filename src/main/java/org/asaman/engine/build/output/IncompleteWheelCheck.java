@@ -67,7 +67,7 @@ public final class IncompleteWheelCheck {
     if (published.paths().isEmpty()) {
       return new WheelCheckResults(Optional.empty(), List.of(), wheel.copied(), Optional.empty());
     }
-    List<String> paths = ZipArchive.names(store.path(wheel.digest())).orElseThrow();
+    List<String> paths = ZipArchive.listFileNames(store.path(wheel.digest())).orElseThrow();
     WheelContents ours = WheelContents.of(paths);
     List<String> lacks = ours.lacks(WheelContents.of(published.paths()));
     if (!lacks.isEmpty()) {

@@ -119,7 +119,7 @@ public record ReleaseDateFinder(CacheStore store, IndexClient index) {
     }
     try (ZipArchive wheel = ZipArchive.open(store.path(content), ArchiveLimits.DEFAULT)) {
       return newest(
-          wheel.members().stream().map(member -> member.modified().toEpochSecond(ZoneOffset.UTC)));
+          wheel.members().stream().map(member -> member.modifiedTime().toEpochSecond(ZoneOffset.UTC)));
     }
   }
 }

@@ -112,7 +112,7 @@ final class EnvironmentFileReader implements AutoCloseable {
     return new OpenWheel(
         archive,
         archive.members().stream()
-            .filter(ZipMember::regular)
+            .filter(ZipMember::isRegularFile)
             .collect(Collectors.toMap(ZipMember::name, Function.identity())));
   }
 

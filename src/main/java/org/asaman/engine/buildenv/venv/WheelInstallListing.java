@@ -68,7 +68,7 @@ record WheelInstallListing(CacheStore store, Interpreter interpreter) {
     Version python = Version.parse(interpreter.version());
     return wheel.members().stream()
             .noneMatch(member ->
-                member.symlink()
+                member.isSymlink()
                     || member.name().contains(".data/")
                     || member.name().contains("/RECORD."))
         && MetadataHeaders.parse(wheel.info("METADATA")).all("Requires-Python").stream()
@@ -107,11 +107,11 @@ record WheelInstallListing(CacheStore store, Interpreter interpreter) {
     String record = wheel.distInfo() + "/RECORD";
     for (ZipMember member : wheel.members()) {
       String path = packages + "/" + member.name();
-      if (member.regular() && !(path + "/").contains("/__pycache__/")) {
+      if (member.isRegularFile() && !(path + "/").contains("/__pycache__/")) {
         entries.add(
             new BuildEnvironment.Entry.File(
                 path,
-                member.executable(),
+                member.isExecutable(),
                 member.name().equals(record)
                     ? store.put(wheel.installedRecord(recorded))
                     : Objects.requireNonNull(wheel.files().get(member.name()))));

@@ -177,7 +177,7 @@ record ContainerImage(Digest id, List<String> layers, Parts parts, List<String> 
     for (String layer : layers) {
       ImageLayerExtractor writer = new ImageLayerExtractor(folder);
       RootfsArchiveReader.read(parts.file(layer, OciRegistryClient.PartKind.BLOB), left, writer);
-      left = left.without(writer.bytes);
+      left = left.minusBytes(writer.bytes);
     }
     if (!variables.isEmpty()) {
       byte[] text = (String.join("\n", variables) + "\n").getBytes(StandardCharsets.UTF_8);

@@ -13,7 +13,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.formats.archive.DirectoryMemberReader;
+import org.asaman.formats.archive.DirectoryMemberValidator;
 import org.asaman.formats.archive.RootfsArchiveReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -24,15 +24,15 @@ final class RootfsDirectoryReader extends SimpleFileVisitor<Path> {
       PosixFilePermissions.fromString("--x--x--x");
 
   private final Path root;
-  private final DirectoryMemberReader members;
+  private final DirectoryMemberValidator members;
 
-  private RootfsDirectoryReader(Path root, DirectoryMemberReader members) {
+  private RootfsDirectoryReader(Path root, DirectoryMemberValidator members) {
     this.root = root;
     this.members = members;
   }
 
   static void read(Path root, RootfsTreeBuilder tree) throws IOException {
-    DirectoryMemberReader members = new DirectoryMemberReader(root.toString(), RootfsArchiveReader.LIMITS, tree);
+    DirectoryMemberValidator members = new DirectoryMemberValidator(root.toString(), RootfsArchiveReader.LIMITS, tree);
     Files.walkFileTree(root, new RootfsDirectoryReader(root, members));
   }
 

@@ -83,7 +83,7 @@ final class HostInputCopier {
       }
       case LazyInputDirectory.Packed(Digest tar) -> {
         try (InputStream archive = new BufferedInputStream(Files.newInputStream(store.path(tar)))) {
-          RootfsArchiveReader.readFolder(archive, "the source", LIMITS, members);
+          RootfsArchiveReader.readTarStream(archive, "the source", LIMITS, members);
         }
       }
       case null -> {

@@ -221,7 +221,7 @@ public record RootfsExecutionContext(CacheStore store, RootfsDirectory root, Unp
     }
     sent.unread(first);
     ArchiveExtractor writer = new ArchiveExtractor(new ConfinedDirectory(folder));
-    RootfsArchiveReader.readFolder(sent, "what a program of the root made", RootfsArchiveReader.LIMITS, writer);
+    RootfsArchiveReader.readTarStream(sent, "what a program of the root made", RootfsArchiveReader.LIMITS, writer);
     try (InputStream printed =
         Files.newInputStream(folder.resolve(PRINTED), LinkOption.NOFOLLOW_LINKS)) {
       return ChildProcess.text(printed);

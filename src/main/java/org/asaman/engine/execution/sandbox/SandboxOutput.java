@@ -174,7 +174,7 @@ final class SandboxOutput {
     static List<OutputFile> read(InputStream archive, String folder, CacheStore store)
         throws IOException {
       Files files = new Files(store, new TreeMap<>(), folder);
-      RootfsArchiveReader.readFolder(archive, "the output of the build", LIMITS, files);
+      RootfsArchiveReader.readTarStream(archive, "the output of the build", LIMITS, files);
       return List.copyOf(files.found.values());
     }
 

@@ -39,7 +39,7 @@ public final class BundledLibraries {
               .collect(Collectors.toSet());
       // A damaged wheel, or one with libraries that no SBOM names, counts as unknown.
       if (!names.isEmpty()
-          || ZipArchive.names(wheel)
+          || ZipArchive.listFileNames(wheel)
               .filter(files -> files.stream().allMatch(file -> BundledLibrary.at(file).isEmpty()))
               .isPresent()) {
         WheelName.tryParse(String.valueOf(wheel.getFileName()))

@@ -90,8 +90,8 @@ final class CheckoutSnapshot {
   }
 
   boolean isTooLarge() {
-    return bytes > ArchiveLimits.DEFAULT.unpackedBytes()
-        || files.size() + entries.size() > ArchiveLimits.DEFAULT.members();
+    return bytes > ArchiveLimits.DEFAULT.maxUnpackedBytes()
+        || files.size() + entries.size() > ArchiveLimits.DEFAULT.maxMembers();
   }
 
   SourceTree read() throws IOException {

@@ -91,7 +91,7 @@ public record CanonicalSdist(Path file, Digest digest, List<String> changes) {
 
     @Override
     public void symlink(String path, String target) {
-      add(path, new Item.Link(target));
+      add(path, new Item.Symlink(target));
     }
 
     @Override
@@ -100,7 +100,7 @@ public record CanonicalSdist(Path file, Digest digest, List<String> changes) {
     }
 
     @Override
-    public void tarFacts(String path, TarMemberMetadata stated) {
+    public void tarMetadata(String path, TarMemberMetadata stated) {
       facts.put(path, stated);
     }
 
@@ -136,7 +136,7 @@ public record CanonicalSdist(Path file, Digest digest, List<String> changes) {
       }
       count(changes, "left out %d folder entries", items.size() - kept.size());
       String time = Long.toString(epochSecond);
-      long times = facts.values().stream().filter(f -> !f.time().equals(time)).count();
+      long times = facts.values().stream().filter(f -> !f.mtime().equals(time)).count();
       count(changes, "set the time of %d members", times);
       long owners = facts.values().stream().filter(Members::isOwned).count();
       count(changes, "left out the owner of %d members", owners);
@@ -155,8 +155,8 @@ public record CanonicalSdist(Path file, Digest digest, List<String> changes) {
     }
 
     private static boolean isOwned(TarMemberMetadata stated) {
-      return !(stated.user().equals("0")
-          && stated.group().equals("0")
+      return !(stated.uid().equals("0")
+          && stated.gid().equals("0")
           && stated.userName().isEmpty()
           && stated.groupName().isEmpty());
     }

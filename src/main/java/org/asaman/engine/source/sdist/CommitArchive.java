@@ -85,7 +85,7 @@ public record CommitArchive(long epoch, Predicate<Path> leftOut) {
             if (facts.isRegularFile()) {
               members.put(name, new Item.File(file, FilePermissions.isExecutable(file)));
             } else if (facts.isSymbolicLink() && !Files.readSymbolicLink(file).isAbsolute()) {
-              members.put(name, new Item.Link(Files.readSymbolicLink(file).toString()));
+              members.put(name, new Item.Symlink(Files.readSymbolicLink(file).toString()));
             }
             return FileVisitResult.CONTINUE;
           }

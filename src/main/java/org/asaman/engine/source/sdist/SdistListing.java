@@ -51,7 +51,7 @@ public record SdistListing(SortedMap<String, Member> files, Set<String> links) {
           new Member(
               Digest.copy(content, OutputStream.nullOutputStream()).hash(),
               stated.map(f -> (int) (f.mode() & 0777)),
-              stated.flatMap(f -> seconds(f.time()))));
+              stated.flatMap(f -> seconds(f.mtime()))));
     }
 
     private static Optional<Long> seconds(String time) {
@@ -65,7 +65,7 @@ public record SdistListing(SortedMap<String, Member> files, Set<String> links) {
     }
 
     @Override
-    public void tarFacts(String path, TarMemberMetadata stated) {
+    public void tarMetadata(String path, TarMemberMetadata stated) {
       facts.put(path, stated);
     }
 

@@ -65,7 +65,7 @@ public record SourceTarball(SourceTree files, Digest tar) {
         throw new NeedsSingleFiles();
       }
       try {
-        tar.file(path, executable, content);
+        tar.writeFile(path, executable, content);
       } catch (IOException e) {
         throw store.failed(e); // not a fault of the sdist
       }
@@ -77,9 +77,9 @@ public record SourceTarball(SourceTree files, Digest tar) {
       for (var entry : files.entries().entrySet()) {
         String path = entry.getKey();
         switch (entry.getValue()) {
-          case SourceTree.Entry.Folder() -> tar.folder(path);
+          case SourceTree.Entry.Folder() -> tar.writeFolder(path);
           case SourceTree.Entry.Link(String target) when !READ_HERE.contains(path) ->
-              tar.symlink(path, target);
+              tar.writeSymlink(path, target);
           case SourceTree.Entry.File _ when written.contains(path) -> {}
           default -> throw new NeedsSingleFiles();
         }

@@ -88,7 +88,7 @@ record InstalledPackage(Release release, FolderTree files, String site, String i
     try {
       return files
           .content(info + "RECORD", MOST_RECORD)
-          .map(list -> RecordFile.parse(list, ArchiveLimits.DEFAULT.members()))
+          .map(list -> RecordFile.parse(list, ArchiveLimits.DEFAULT.maxMembers()))
           .orElse(List.of());
     } catch (IllegalArgumentException _) {
       return List.of();

@@ -58,7 +58,7 @@ record WheelFacts(
 
   static WheelFacts of(Path wheel) {
     try (ZipArchive archive = ZipArchive.open(wheel, ArchiveLimits.DEFAULT)) {
-      List<ZipMember> members = archive.members().stream().filter(m -> !m.directory()).toList();
+      List<ZipMember> members = archive.members().stream().filter(m -> !m.isDirectory()).toList();
       SortedMap<String, String> files = new TreeMap<>();
       SortedMap<String, Integer> modes = new TreeMap<>();
       Set<String> machineCode = new TreeSet<>();
@@ -79,10 +79,10 @@ record WheelFacts(
           generator,
           generator.flatMap(tool -> MetadataStyle.of(tool, metadata, files.keySet())),
           members.stream()
-              .map(member -> member.modified().toEpochSecond(ZoneOffset.UTC))
+              .map(member -> member.modifiedTime().toEpochSecond(ZoneOffset.UTC))
               .collect(Collectors.toCollection(TreeSet::new)),
           modes,
-          members.stream().allMatch(member -> member.system() == 0) ? 0 : 3,
+          members.stream().allMatch(member -> member.createSystem() == 0) ? 0 : 3,
           files,
           machineCode);
     } catch (IOException e) {

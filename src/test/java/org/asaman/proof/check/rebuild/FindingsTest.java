@@ -353,7 +353,7 @@ class FindingsTest {
       assertThat(
               new ZipMember(
                       "a",
-                      /* directory= */ false,
+                      /* isDirectory= */ false,
                       system,
                       0755,
                       0,
@@ -362,11 +362,11 @@ class FindingsTest {
                       0,
                       0,
                       0,
-                      /* extras= */ false,
+                      /* hasExtraFields= */ false,
                       0,
                       0,
                       0)
-                  .executableForUv())
+                  .isExecutableForUv())
           .isTrue();
     }
   }

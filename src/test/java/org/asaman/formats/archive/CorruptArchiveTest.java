@@ -18,58 +18,59 @@ import org.asaman.formats.problem.AsamanException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Whatever happens to an archive's bytes, it is read or refused: no other exception, no endless
-/// loop, no large allocation.
-class MutationTest {
-  private static final long ALLOCATED = 64L << 20;
-  private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+/// Checks that a randomly corrupted archive is either read or cleanly rejected, without an
+/// unexpected exception, an infinite loop or a large allocation.
+class CorruptArchiveTest {
+  private static final long MAX_ALLOCATED_BYTES = 64L << 20;
+  private static final ThreadMXBean THREAD_BEAN = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
   @TempDir Path folder;
 
   @Test
-  void changedTarsAreReadOrRefused() throws IOException {
+  void handlesCorruptTarsWithoutCrashing() throws IOException {
     byte[] tar =
         TarBuilder.tar()
-            .extension('g', TarBuilder.records("comment", "x"))
+            .extendedHeader('g', TarBuilder.paxRecords("comment", "x"))
             .folder("p-1/")
             .file("p-1/a", "a".repeat(700))
             .pax("path", "p-1/b", "mtime", "1.5")
             .file("p-1/x")
-            .extension('L', "p-1/" + "c".repeat(150) + "\0")
+            .extendedHeader('L', "p-1/" + "c".repeat(150) + "\0")
             .file("p-1/y")
             .symlink("p-1/d", "a")
             .hardLink("p-1/e", "p-1/a")
-            .end();
+            .build();
 
-    // The changes are made inside the compression, or nearly all would end at its checksum.
-    check("p-1.tar.gz", tar, Hostile::gzip, 800);
+    // Mutate the tar before compressing it. Otherwise nearly every mutation would just fail the
+    // gzip checksum.
+    assertHandlesMutations("p-1.tar.gz", tar, HostileArchive::gzip, 800);
   }
 
   @Test
-  void changedCompressionIsReadOrRefused() throws IOException {
-    byte[] tar = TarBuilder.tar().file("p-1/a", "a".repeat(70)).file("p-1/b").end();
+  void handlesCorruptCompressionWithoutCrashing() throws IOException {
+    byte[] tar = TarBuilder.tar().file("p-1/a", "a".repeat(70)).file("p-1/b").build();
 
-    check("p-1.tar.gz", Hostile.gzip(tar), bytes -> bytes, 150);
-    check("p-1.tar.bz2", Hostile.bzip2(tar), bytes -> bytes, 150);
-    check("p-1.tar.xz", Hostile.xz(tar), bytes -> bytes, 150);
+    assertHandlesMutations("p-1.tar.gz", HostileArchive.gzip(tar), bytes -> bytes, 150);
+    assertHandlesMutations("p-1.tar.bz2", HostileArchive.bzip2(tar), bytes -> bytes, 150);
+    assertHandlesMutations("p-1.tar.xz", HostileArchive.xz(tar), bytes -> bytes, 150);
   }
 
   @Test
-  void changedZipsAreReadOrRefused() throws IOException {
+  void handlesCorruptZipsWithoutCrashing() throws IOException {
     byte[] zip =
         ZipBuilder.zip()
             .add(ZipBuilder.folder("p-1/"))
             .add(ZipBuilder.entry("p-1/a", "a".repeat(300)))
-            .add(ZipBuilder.entry("p-1/b").described())
+            .add(ZipBuilder.entry("p-1/b").withDataDescriptor())
             .add(ZipBuilder.entry("p-1/c").stored())
             .add(ZipBuilder.symlink("p-1/d", "a"))
             .build();
 
-    check("p-1.zip", zip, bytes -> bytes, 1500);
+    assertHandlesMutations("p-1.zip", zip, bytes -> bytes, 1500);
   }
 
   @Test
-  void randomFilesSurviveTheRoundTrip() throws IOException {
+  void roundTripsRandomFilesThroughZip() throws IOException {
     for (long seed = 0; seed < 40; seed++) {
       Random random = new Random(seed);
       TreeMap<String, byte[]> files = new TreeMap<>();
@@ -80,7 +81,7 @@ class MutationTest {
                 + "/"
                 + Integer.toString(i, 36)
                 + "\u00e9\ud83d\udc0d".substring(random.nextInt(3) == 0 ? 0 : 3);
-        files.put(name, CanonicalZipWriterTest.mixed(random, random.nextInt(50_000)));
+        files.put(name, CanonicalZipWriterTest.partlyCompressibleBytes(random, random.nextInt(50_000)));
       }
       List<Item> items = new ArrayList<>();
       files.forEach(
@@ -97,39 +98,39 @@ class MutationTest {
           assertThat(archive.read(member).readAllBytes())
               .as("seed %d", seed)
               .isEqualTo(files.get(member.name()));
-          assertThat(member.executable()).isEqualTo(member.name().hashCode() % 2 == 0);
+          assertThat(member.isExecutable()).isEqualTo(member.name().hashCode() % 2 == 0);
         }
       }
     }
   }
 
-  private void check(String name, byte[] valid, UnaryOperator<byte[]> wrapping, int rounds)
+  private void assertHandlesMutations(String name, byte[] validArchive, UnaryOperator<byte[]> postProcessor, int rounds)
       throws IOException {
     Path file = folder.resolve(name);
-    Files.write(file, wrapping.apply(valid));
+    Files.write(file, postProcessor.apply(validArchive));
     assertThat(RecordingSink.read(file)).isNotEmpty();
-    int refused = 0;
+    int rejectedCount = 0;
     for (long seed = 0; seed < rounds; seed++) {
-      Files.write(file, wrapping.apply(Mutation.of(valid, new Random(seed))));
-      refused += readOrRefuse(file, seed) ? 0 : 1;
+      Files.write(file, postProcessor.apply(ByteMutator.mutate(validArchive, new Random(seed))));
+      rejectedCount += tryRead(file, seed) ? 0 : 1;
     }
-    assertThat(refused).isBetween(rounds / 4, rounds);
+    assertThat(rejectedCount).isBetween(rounds / 4, rounds);
   }
 
-  private static boolean readOrRefuse(Path file, long seed) {
-    long before = THREADS.getCurrentThreadAllocatedBytes();
-    boolean read = true;
+  private static boolean tryRead(Path file, long seed) {
+    long allocatedBefore = THREAD_BEAN.getCurrentThreadAllocatedBytes();
+    boolean isAccepted = true;
     try {
       RecordingSink.read(file);
     } catch (AsamanException e) {
-      read = false;
+      isAccepted = false;
       assertThat(e.getMessage()).as("seed %d", seed).startsWith(file.toString());
     } catch (RuntimeException e) {
       throw new AssertionError("seed " + seed + " of " + file.getFileName(), e);
     }
-    assertThat(THREADS.getCurrentThreadAllocatedBytes() - before)
+    assertThat(THREAD_BEAN.getCurrentThreadAllocatedBytes() - allocatedBefore)
         .as("seed %d", seed)
-        .isLessThan(ALLOCATED);
-    return read;
+        .isLessThan(MAX_ALLOCATED_BYTES);
+    return isAccepted;
   }
 }

@@ -1,0 +1,103 @@
+package org.asaman.formats.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import java.util.function.UnaryOperator;
+import org.asaman.formats.problem.AsamanException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Compares asaman's archive readers with Python's on randomly corrupted archives. Each archive
+/// that asaman accepts must yield the same members in both.
+class ArchiveDifferentialTest {
+  @TempDir Path folder;
+
+  @Test
+  void agreesWithPythonOnMutatedArchives() throws Exception {
+    byte[] tar =
+        TarBuilder.tar()
+            .extendedHeader('g', TarBuilder.paxRecords("comment", "x"))
+            .folder("p-1/")
+            .file("p-1/a", "a".repeat(20))
+            .pax("path", "p-1/b", "mtime", "1.5")
+            .file("p-1/x")
+            .extendedHeader('L', "p-1/" + "c".repeat(150) + "\0")
+            .file("p-1/y")
+            .symlink("p-1/d", "a")
+            .hardLink("p-1/e", "p-1/a")
+            .file("z", TarBuilder.patchAt(345, "p-1/prefix"))
+            .build();
+    byte[] zip =
+        ZipBuilder.zip()
+            .add(ZipBuilder.folder("p-1/"), ZipBuilder.entry("p-1/a", "a".repeat(50)))
+            .add(ZipBuilder.entry("p-1/b").withDataDescriptor(), ZipBuilder.entry("p-1/c").stored())
+            .add(ZipBuilder.entry("p-1/d").extra(ZipBuilder.extraField(0x5455, new byte[5])))
+            .build();
+
+    List<String> asamanMembers = new ArrayList<>();
+    asamanMembers.addAll(listAcceptedMutants(".tar.gz", tar, bytes -> HostileArchive.gzip(fixChecksums(bytes))));
+    int tarMemberCount = asamanMembers.size();
+    asamanMembers.addAll(listAcceptedMutants(".zip", zip, bytes -> bytes));
+
+    assertThat(tarMemberCount).isGreaterThan(100);
+    assertThat(asamanMembers).hasSizeGreaterThan(tarMemberCount + 100);
+    assertThat(listWithPython()).containsExactlyInAnyOrderElementsOf(asamanMembers);
+  }
+
+  /// Writes many random mutations of an archive, and deletes those that asaman rejects. Returns one
+  /// line for each member of the remaining archives.
+  private List<String> listAcceptedMutants(String suffix, byte[] validArchive, UnaryOperator<byte[]> postProcessor)
+      throws IOException {
+    List<String> lines = new ArrayList<>();
+    for (int seed = 0; seed < 1500; seed++) {
+      String name = seed + suffix;
+      Path file = folder.resolve(name);
+      Files.write(file, postProcessor.apply(ByteMutator.mutate(validArchive, new Random(seed))));
+      try {
+        MemberListingSink sink = new MemberListingSink();
+        SourceArchiveReader.read(file, ArchiveLimits.DEFAULT, sink);
+        sink.members.forEach((path, description) -> lines.add(name + " " + hex(path) + " " + description));
+      } catch (AsamanException _) {
+        Files.delete(file);
+      }
+    }
+    return lines;
+  }
+
+  /// Recomputes all tar header checksums. Otherwise nearly every mutation would be rejected for its
+  /// checksum alone.
+  private static byte[] fixChecksums(byte[] tar) {
+    byte[] result = tar.clone();
+    for (int offset = 0; offset + 512 <= tar.length; offset += 512) {
+      if (new String(tar, offset + 257, 5, StandardCharsets.ISO_8859_1).equals("ustar")) {
+        byte[] header = TarBuilder.withChecksum(Arrays.copyOfRange(tar, offset, offset + 512));
+        System.arraycopy(header, 0, result, offset, 512);
+      }
+    }
+    return result;
+  }
+
+  private List<String> listWithPython() throws Exception {
+    Process process =
+        new ProcessBuilder(
+                "python3", "-X", "utf8", "src/test/python/archive_oracle.py", folder.toString())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
+    return output.lines().toList();
+  }
+
+  private static String hex(String name) {
+    return HexFormat.of().formatHex(name.getBytes(StandardCharsets.UTF_8));
+  }
+}
