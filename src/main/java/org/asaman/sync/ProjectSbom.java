@@ -76,7 +76,7 @@ public record ProjectSbom(
         !kind.minors().containsAll(pythons) || !kind.platforms().containsAll(platforms),
         "your wheels are only for Python "
             + String.join(", ", kind.minors())
-            + Platform.on(kind.platforms()),
+            + Platform.messageSuffix(kind.platforms()),
         "name one of these, or add the other with asaman sync");
     return plan.project().targets().stream()
         .filter(target -> pythons.isEmpty() || pythons.contains(target.key().python()))

@@ -122,9 +122,9 @@ public record Sync(
     plan = new FetchStep(plan, engine.planner(plan.project().files(), log)).run(hasher::begin);
     refuseIf(
         plan.request().kind().hermetic()
-            && !Platform.BUILDER.isThisMachine()
+            && !Platform.BUILD_HOST.isCurrent()
             && (plan.project().needsNewLock() || !plan.hasAllWheels()),
-        Platform.NOT_HERE,
+        Platform.UNSUPPORTED_HOST_MESSAGE,
         WheelsToInstall.elsewhere(request.installer()));
     return plan;
   }
@@ -190,7 +190,7 @@ public record Sync(
     return ProblemFormatter.count(wheels.size(), "wheel")
         + " for Python "
         + String.join(", ", kind.minors())
-        + Platform.on(kind.platforms())
+        + Platform.messageSuffix(kind.platforms())
         + (counts.isEmpty() ? "" : ": " + counts)
         + (published.isEmpty() ? "" : " (as published: " + published + ")");
   }

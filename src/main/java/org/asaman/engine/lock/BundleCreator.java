@@ -119,7 +119,7 @@ public final class BundleCreator {
         .distinct()
         .forEach(pins ->
             plan.system()
-                .downloads(pins)
+                .condaFiles(pins)
                 .forEach((digest, name) -> add("toolchain", name, digest)));
     if (plan.system().bundlesLibraries()) {
       repairTools.wheels().forEach(wheel -> add("wheels", wheel.fileName(), wheel.digest()));
@@ -163,7 +163,7 @@ public final class BundleCreator {
   }
 
   private String wheel(BuildToolWheelProvider wheels, PinnedBuildRequirement pin) {
-    BuildToolWheel wheel = wheels.of(pin.release().subject(), pin);
+    BuildToolWheel wheel = wheels.fetch(pin.release().subject(), pin);
     return add("wheels", wheel.fileName(), wheel.digest());
   }
 

@@ -69,7 +69,7 @@ public record LockEntryFactory(
             .map(tool ->
                 tool.sdist().map(source -> sdist(source, Optional.empty())).stream().toList())
             .orElseGet(() ->
-                files(buildIndex, pin, offered.of(user.subject(), pin)).stream()
+                files(buildIndex, pin, offered.fetch(user.subject(), pin)).stream()
                     .filter(file ->
                         constraints.stream()
                             .allMatch(limit -> limit.allows(pin.release(), file::has)))

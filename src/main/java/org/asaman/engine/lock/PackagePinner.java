@@ -120,7 +120,7 @@ public final class PackagePinner {
 
   private Optional<CondaPinUpgrader> upgrader(LockedPackage entry, SourcePackage source) {
     return upgrade.flatMap(
-        libraries -> builder.system().upgrader(libraries, entry, source, listener));
+        libraries -> builder.system().pinUpgrader(libraries, entry, source, listener));
   }
 
   private final class Pass implements PackagePipeline.Steps {
@@ -223,11 +223,11 @@ public final class PackagePinner {
 
   private LockedPackage entry(SdistRequest wanted, SourcePackage source, BuildFrontend.Attempt attempt) {
     ResolvedBuildRequirements resolved = attempt.requirements();
-    for (String text : resolved.dateWarnings(entries.sources().index())) {
+    for (String text : resolved.cutoffWarnings(entries.sources().index())) {
       ProgressEvent warning = new ProgressEvent.Warning(source.subject() + ": " + text);
       // The lock pins the tools anyway, so their date matters only if the user named it.
       listener.on(
-          resolved.asOf().filter(date -> date.reason() == ResolutionCutoff.Reason.ASKED).isPresent()
+          resolved.cutoff().filter(date -> date.reason() == ResolutionCutoff.Reason.ASKED).isPresent()
               ? warning
               : new ProgressEvent.Remark(warning));
     }
@@ -246,8 +246,8 @@ public final class PackagePinner {
                     ? Optional.of(line.line())
                     : Optional.empty())),
         !(wanted instanceof SdistRequest.ForBuild),
-        resolved.asOf(),
-        resolved.undated(),
+        resolved.cutoff(),
+        resolved.undatedProjects(),
         source.buildSystem().backend(),
         source.buildSystem().backendPath(),
         source.requires(),

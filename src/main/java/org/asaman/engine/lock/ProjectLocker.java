@@ -65,7 +65,7 @@ public record ProjectLocker(
                     .toList(),
                 new SourceToolBuilder.Choice(
                     () -> List.of(moment), plan.installer(), OnMissingWheel.BUILD));
-    tools.dateWarnings(entries.sources().index()).forEach(listener::warn);
+    tools.cutoffWarnings(entries.sources().index()).forEach(listener::warn);
     SortedMap<Release, LockedRequirement> files = new TreeMap<>();
     for (PinnedBuildRequirement pin : tools.pins()) {
       LockedRequirement now = entries.requirement(needs.sdist(), pin);
@@ -81,8 +81,8 @@ public record ProjectLocker(
             SourcePackage.FOLDER,
             /* source= */ Optional.empty(),
             /* requested= */ true,
-            tools.asOf(),
-            tools.undated(),
+            tools.cutoff(),
+            tools.undatedProjects(),
             system.backend(),
             system.backendPath(),
             requires,

@@ -57,8 +57,8 @@ public record IndexClients(
   private static IndexConfiguration configuration(
       Optional<Interpreter> python, IndexOptions options, BuildContext host, ProgressListener listener) {
     IndexConfiguration found =
-        PipConfiguration.of(python, host.environment(), host.files())
-            .with(options, new DefaultIndex(host.uv(), host.files()));
+        PipConfiguration.of(python, host.environment(), host.hostFileCache())
+            .with(options, new DefaultIndex(host.uv(), host.hostFileCache()));
     found.notTaken().forEach(listener::note);
     return found;
   }

@@ -31,7 +31,7 @@ final class ProjectIndexCollector {
     if (request.index().noIndex() || request.bundle().isPresent()) {
       return List.of();
     }
-    DefaultIndex publicIndex = new DefaultIndex(host.uv(), host.files());
+    DefaultIndex publicIndex = new DefaultIndex(host.uv(), host.hostFileCache());
     List<Path> files = new ArrayList<>();
     request.requirements().stream().map(DependencyFileReader::withStandardLockName).forEach(files::add);
     request.projects().forEach(folder -> files.add(folder.resolve("pyproject.toml")));

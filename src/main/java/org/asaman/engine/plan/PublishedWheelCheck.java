@@ -44,7 +44,7 @@ public record PublishedWheelCheck(BuildLock lock, RequirementLine line, Distribu
       PinFile file, Supplier<List<Interpreter>> pythons, Supplier<IndexClient> index) {
     Release release = WheelName.parse(wheel.filename()).release();
     List<BestWheelSelector> systems = systems(pythons).map(tags -> new BestWheelSelector(tags::all)).toList();
-    if (systems.stream().noneMatch(system -> system.fits(wheel))) {
+    if (systems.stream().noneMatch(system -> system.isCompatible(wheel))) {
       throw file.refuse(
           "the published " + wheel.filename() + " does not fit Python " + lock.target(),
           lock.hermetic().isPresent() ? "" : "verify on the kind of system that made this lock");
@@ -61,7 +61,7 @@ public record PublishedWheelCheck(BuildLock lock, RequirementLine line, Distribu
                 index.get().files(release.name()).stream().filter(this::isAlternative))
             .toList();
     Function<BestWheelSelector, Stream<String>> best =
-        system -> system.best(release, candidates).map(DistributionFile::filename).stream();
+        system -> system.select(release, candidates).map(DistributionFile::filename).stream();
     if (systems.stream().flatMap(best).noneMatch(wheel.filename()::equals)) {
       throw new AsamanException(
           new Problem.StaleLock(

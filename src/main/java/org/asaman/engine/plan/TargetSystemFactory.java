@@ -60,7 +60,7 @@ public final class TargetSystemFactory {
       if (root.isEmpty()) {
         // The compilers are asked at the same time, and the cache keeps their answer for the
         // builds.
-        Future<?> _ = beside.submit(() -> SystemToolchain.find(host.environment(), host.files()));
+        Future<?> _ = beside.submit(() -> SystemToolchain.find(host.environment(), host.hostFileCache()));
       }
       return interpreters(request, root).stream()
           .map(python -> TargetSystem.of(python, host, request.sandbox()))
@@ -71,7 +71,7 @@ public final class TargetSystemFactory {
   /// Like [#anyOnHost], and fails if this machine cannot run a hermetic build.
   TargetSystem forCondaClient(BuildRequest request) {
     refuseInHermeticBuild(request.root().isPresent(), "--root");
-    refuseIf(!Platform.BUILDER.isThisMachine(), Platform.NOT_HERE, Platform.ELSEWHERE);
+    refuseIf(!Platform.BUILD_HOST.isCurrent(), Platform.UNSUPPORTED_HOST_MESSAGE, Platform.BUILD_IN_CI_HINT);
     try {
       requireSandbox(request);
     } catch (AsamanException e) {
@@ -81,7 +81,7 @@ public final class TargetSystemFactory {
                   what,
                   (hint.isEmpty() ? "" : hint + "; ")
                       + "an emulated processor, as in Docker on an Arm Mac, may have none: then "
-                      + Platform.ELSEWHERE),
+                      + Platform.BUILD_IN_CI_HINT),
               e)
           : e;
     }
@@ -102,7 +102,7 @@ public final class TargetSystemFactory {
   public Optional<Interpreter> installed(String minor, Predicate<Interpreter> wanted) {
     ProjectPythonFinder project = new ProjectPythonFinder(List.of(), host.environment());
     PythonDiscovery pythons =
-        new PythonDiscovery(project.trustedEnvironment(), host.files(), Optional.empty());
+        new PythonDiscovery(project.trustedEnvironment(), host.hostFileCache(), Optional.empty());
     Predicate<Interpreter> fits = wanted.and(python -> python.name().minor().equals(minor));
     for (String program : List.of(project.defaultProgram(), minor)) {
       Optional<Interpreter> onPath = ExceptionTranslator.get(() -> pythons.named(program)).filter(fits);
@@ -124,7 +124,7 @@ public final class TargetSystemFactory {
     refuseInHermeticBuild(whole && request.settings().raw(), "--raw");
     PinnedToolchain packages = wanted.resolve(channel(plan), cachePolicy);
     Supplier<TargetSystem> open =
-        () -> plan.system().with(packages, channel(plan), host, request.sandbox());
+        () -> plan.system().withToolchain(packages, channel(plan), host, request.sandbox());
     return whole ? hermetic.get(packages, open::get) : open.get();
   }
 
@@ -214,18 +214,18 @@ public final class TargetSystemFactory {
   /// The interpreters that a verification may run, first the one that the wheels are for.
   public List<Interpreter> toVerify(BuildRequest request, VerificationInterpreters.Scope scope) {
     VerificationInterpreters pythons =
-        new VerificationInterpreters(request, host.environment(), host.files(), root(request));
+        new VerificationInterpreters(request, host.environment(), host.hostFileCache(), root(request));
     return scope == VerificationInterpreters.Scope.ALL
         ? pythons.find(listener)
         : List.of(pythons.target(listener));
   }
 
   PythonDiscovery onHost() {
-    return new PythonDiscovery(host.environment(), host.files(), Optional.empty());
+    return new PythonDiscovery(host.environment(), host.hostFileCache(), Optional.empty());
   }
 
   private void requireSandbox(BuildRequest request) {
-    host.sandbox().require(request.sandbox(), request.root().isPresent());
+    host.sandboxCheck().require(request.sandbox(), request.root().isPresent());
   }
 
   private Optional<RootfsExecutionContext> root(BuildRequest request) {
@@ -255,7 +255,7 @@ public final class TargetSystemFactory {
 
   /// Images for building wheels have no `python3` on their PATH, but one of each version elsewhere.
   private Interpreter interpreter(String python, Optional<RootfsExecutionContext> root) {
-    PythonDiscovery pythons = new PythonDiscovery(host.environment(), host.files(), root);
+    PythonDiscovery pythons = new PythonDiscovery(host.environment(), host.hostFileCache(), root);
     try {
       return pythons.named(python);
     } catch (AsamanException e) {
@@ -269,7 +269,7 @@ public final class TargetSystemFactory {
   public List<Interpreter> installedPythons() {
     Map<String, String> trusted =
         new ProjectPythonFinder(List.of(), host.environment()).trustedEnvironment();
-    PythonDiscovery pythons = new PythonDiscovery(trusted, host.files(), Optional.empty());
+    PythonDiscovery pythons = new PythonDiscovery(trusted, host.hostFileCache(), Optional.empty());
     List<Interpreter> all = new ArrayList<>(pythons.all());
     ExceptionTranslator.get(() -> pythons.named(BuildRequest.DEFAULT_PYTHON)).ifPresent(all::add);
     return all;

@@ -179,9 +179,9 @@ record ToolchainPlanner(BuildRequest request, List<InputFileCache.Lock> locks, P
     HermeticBuildRules rules = kind.rules();
     List<String> pythons = kind.minors();
     refuseIf(
-        (pythons.size() > 1 || !kind.platforms().equals(List.of(Platform.BUILDER)))
+        (pythons.size() > 1 || !kind.platforms().equals(List.of(Platform.BUILD_HOST)))
             && !rules.hasLockTargets(),
-        "a lock with the first build rules holds one Python, on " + Platform.BUILDER,
+        "a lock with the first build rules holds one Python, on " + Platform.BUILD_HOST,
         "run asaman lock " + before.file().input() + " --upgrade first, which changes your wheels");
     refuseIf(
         pythons.size() > MultiTargetLock.MOST,

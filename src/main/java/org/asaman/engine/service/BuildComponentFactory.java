@@ -145,7 +145,7 @@ final class BuildComponentFactory {
             new Lazy<>(system::packageNames),
             settings.isolation(),
             new Lazy<>(plan::projectsOfInputs),
-            system.method());
+            system.buildStrategy());
     crates = new CrateProvider(store, this::crates, plan.request().packages().synced(), listener);
     frontend =
         new BuildFrontend(
@@ -226,7 +226,7 @@ final class BuildComponentFactory {
         () -> runner.here(source.pins()),
         plan.python().binary().toString(),
         plan.python().libraryPath(),
-        system.cargoKey(source.pins()),
+        system.cargoCacheKey(source.pins()),
         host.environment(),
         () -> indexes.configuration().get().trust().file(host.environment()),
         plan.request().offline(),
@@ -335,7 +335,7 @@ final class BuildComponentFactory {
         builder,
         sdists,
         projects,
-        new Lazy<>(() -> system.root().map(RootfsExecutionContext::noClock).orElseGet(Libfaketime::missing)),
+        new Lazy<>(() -> system.rootfs().map(RootfsExecutionContext::noClock).orElseGet(Libfaketime::missing)),
         cachePolicy);
   }
 

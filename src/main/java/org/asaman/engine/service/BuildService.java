@@ -105,7 +105,7 @@ public final class BuildService implements AutoCloseable {
   ///
   /// A run that may need no build skips this check, and gets the same error at its first build.
   public void requireSandbox(BuildRequest request) {
-    host.sandbox().require(request.sandbox(), request.root().isPresent());
+    host.sandboxCheck().require(request.sandbox(), request.root().isPresent());
   }
 
   /// Pins and builds the planned packages of one target. `sync`, `lock`, `build` and `verify

@@ -11,16 +11,17 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.snapshot.TrackedEnvironment;
 
-/// What all runs of one process share.
+/// The state shared by all build runs in one process.
 ///
-/// @param locks of the sources that are being built
+/// @param sourceLocks mutexes, keyed by source digest, that prevent concurrent builds of the same
+///   source
 public record BuildContext(
     String program,
     Path uv,
     CacheStore store,
     Map<String, String> environment,
-    SandboxPreflightCheck sandbox,
-    KeyedLocks<Digest> locks) {
+    SandboxPreflightCheck sandboxCheck,
+    KeyedLocks<Digest> sourceLocks) {
 
   public BuildContext(String program, Path uv, CacheStore store, Map<String, String> environment) {
     this(
@@ -32,18 +33,18 @@ public record BuildContext(
         new KeyedLocks<>());
   }
 
-  /// The digests of this machine's files, as the cache remembers them.
-  public HostFileCache files() {
+  /// Returns the persistent cache of digests of the host's files.
+  public HostFileCache hostFileCache() {
     return HostFileCache.remembered(store);
   }
 
-  /// Builds a source while no other run does: the second waits, and then finds what the first has
-  /// built.
-  public <T> T alone(Digest source, ValueOrProblem.Step<T> work) throws InterruptedException {
-    ReentrantLock lock = locks.of(source);
+  /// Runs `task` while holding the mutex for `source`. A concurrent build of the same source waits,
+  /// and then finds the result in the cache.
+  public <T> T withSourceLock(Digest source, ValueOrProblem.Step<T> task) throws InterruptedException {
+    ReentrantLock lock = sourceLocks.of(source);
     lock.lockInterruptibly();
     try {
-      return work.run();
+      return task.run();
     } finally {
       lock.unlock();
     }

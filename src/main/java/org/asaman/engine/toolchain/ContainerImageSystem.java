@@ -7,16 +7,17 @@ import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.formats.buildrecord.BuildRecord;
 
-/// The container image or other root file system of `--root`.
-record ContainerImageSystem(Interpreter python, RootfsExecutionContext image, Supplier<BuildRecord.Root> facts)
+/// A target system that builds inside the container image or other root file system given by
+/// `--root`.
+record ContainerImageSystem(Interpreter python, RootfsExecutionContext image, Supplier<BuildRecord.Root> rootfsInfo)
     implements TargetSystem {
   @Override
-  public Optional<RootfsExecutionContext> root(PackagePins pins) {
+  public Optional<RootfsExecutionContext> rootfs(PackagePins pins) {
     return Optional.of(image);
   }
 
   @Override
-  public Optional<BuildRecord.Root> recordedRoot() {
-    return Optional.of(facts.get());
+  public Optional<BuildRecord.Root> rootfsForRecord() {
+    return Optional.of(rootfsInfo.get());
   }
 }

@@ -26,30 +26,30 @@ import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinFile;
 
-/// Nothing but packages of conda-forge. Each build has a root of its own: the shared packages, and
-/// its compilers and libraries.
+/// A target system that consists only of conda-forge packages. Each build gets its own rootfs, with
+/// the packages shared by all builds plus its own compilers and libraries.
 final class HermeticSystem implements TargetSystem {
-  private final PinnedToolchain shared;
-  private final CondaToolchainProvider channel;
+  private final PinnedToolchain sharedToolchain;
+  private final CondaToolchainProvider conda;
   private final CacheStore store;
-  private final RootfsExecutionContext sharedRoot;
+  private final RootfsExecutionContext sharedRootfs;
   private final Interpreter toolPython;
   private final Interpreter python;
-  private final CondaPinCheck check;
-  private final OnceMap<PackagePins, RootfsExecutionContext> roots = new OnceMap<>();
+  private final CondaPinCheck pinCheck;
+  private final OnceMap<PackagePins, RootfsExecutionContext> rootfsByPins = new OnceMap<>();
 
-  /// Downloads the shared packages that the cache lacks, and asks their Python about itself.
-  HermeticSystem(PinnedToolchain shared, CondaToolchainProvider channel, BuildContext host, SandboxKind sandbox) {
-    this.shared = shared;
-    this.channel = channel;
-    this.store = host.store();
-    this.sharedRoot =
-        RootfsExecutionContext.startPinned(store, channel.root(shared), sandbox, host.environment());
+  /// Downloads any shared packages that are not cached, and probes their Python interpreter.
+  HermeticSystem(PinnedToolchain sharedToolchain, CondaToolchainProvider conda, BuildContext context, SandboxKind sandbox) {
+    this.sharedToolchain = sharedToolchain;
+    this.conda = conda;
+    this.store = context.store();
+    this.sharedRootfs =
+        RootfsExecutionContext.startPinned(store, conda.root(sharedToolchain), sandbox, context.environment());
     this.toolPython =
         Interpreter.probe(
-            "python" + shared.spec().python(), host.environment(), sharedRoot, host.files());
-    this.python = shared.spec().method().target(toolPython);
-    this.check = new CondaPinCheck(store, channel, python.markers());
+            "python" + sharedToolchain.spec().python(), context.environment(), sharedRootfs, context.hostFileCache());
+    this.python = sharedToolchain.spec().method().target(toolPython);
+    this.pinCheck = new CondaPinCheck(store, conda, python.markers());
   }
 
   @Override
@@ -64,44 +64,44 @@ final class HermeticSystem implements TargetSystem {
 
   @Override
   public Optional<PinnedToolchain> toolchain() {
-    return Optional.of(shared);
+    return Optional.of(sharedToolchain);
   }
 
   @Override
   public SourcePackage withPins(
-      SourcePackage plain,
-      Optional<PackagePins> locked,
+      SourcePackage unpinnedSource,
+      Optional<PackagePins> lockedPins,
       IndexClient index,
       CachePolicy cachePolicy,
       ProgressListener listener) {
-    SourcePackage source = plain.withDefaults(shared.spec().defaults());
+    SourcePackage source = unpinnedSource.withDefaults(sharedToolchain.spec().defaults());
     return source.with(
-        locked.orElseGet(() ->
-            new CondaPinResolver(store, channel, shared, index, python.markers(), cachePolicy, listener)
+        lockedPins.orElseGet(() ->
+            new CondaPinResolver(store, conda, sharedToolchain, index, python.markers(), cachePolicy, listener)
                 .of(source)));
   }
 
   @Override
-  public Optional<CondaPinUpgrader> upgrader(
-      CondaUpgradeScope upgrade, LockedPackage entry, SourcePackage source, ProgressListener listener) {
+  public Optional<CondaPinUpgrader> pinUpgrader(
+      CondaUpgradeScope scope, LockedPackage entry, SourcePackage source, ProgressListener listener) {
     return Optional.of(
-        new CondaPinUpgrader(store, channel, python.markers(), upgrade, entry, source, listener));
+        new CondaPinUpgrader(store, conda, python.markers(), scope, entry, source, listener));
   }
 
   @Override
   public void checkPins(PinFile file, SourcePackage source, ProgressListener listener) {
-    check.require(file, source, shared.with(source.pins()), listener);
+    pinCheck.require(file, source, sharedToolchain.with(source.pins()), listener);
   }
 
   @Override
-  public List<CondaPackage> packagesAfter(Instant cutoff, PackagePins pins) {
-    return channel.publishedAfter(cutoff, shared.with(pins));
+  public List<CondaPackage> packagesPublishedAfter(Instant cutoff, PackagePins pins) {
+    return conda.publishedAfter(cutoff, sharedToolchain.with(pins));
   }
 
   @Override
   public boolean isBasePackage(CondaPackage pin) {
-    return shared.packages().contains(pin)
-        && !channel.unneeded(shared, List.of(), CachePolicy.USE).contains(pin);
+    return sharedToolchain.packages().contains(pin)
+        && !conda.unneeded(sharedToolchain, List.of(), CachePolicy.USE).contains(pin);
   }
 
   @Override
@@ -110,22 +110,22 @@ final class HermeticSystem implements TargetSystem {
   }
 
   @Override
-  public Map<Digest, String> downloads(PackagePins pins) {
-    return channel.files(shared.with(pins));
+  public Map<Digest, String> condaFiles(PackagePins pins) {
+    return conda.files(sharedToolchain.with(pins));
   }
 
   @Override
-  public Optional<RootfsExecutionContext> root(PackagePins pins) {
-    return Optional.of(roots.get(pins, () -> sharedRoot.with(channel.root(shared.with(pins)))));
+  public Optional<RootfsExecutionContext> rootfs(PackagePins pins) {
+    return Optional.of(rootfsByPins.get(pins, () -> sharedRootfs.with(conda.root(sharedToolchain.with(pins)))));
   }
 
   @Override
-  public Optional<Digest> rootDigest(PackagePins pins) {
-    return Optional.of(channel.rootDigest(shared.with(pins)));
+  public Optional<Digest> rootfsDigest(PackagePins pins) {
+    return Optional.of(conda.rootDigest(sharedToolchain.with(pins)));
   }
 
   @Override
-  public String cargoKey(PackagePins pins) {
+  public String cargoCacheKey(PackagePins pins) {
     return python.fingerprint() + pins;
   }
 

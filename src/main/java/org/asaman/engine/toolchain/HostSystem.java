@@ -21,19 +21,20 @@ import org.asaman.engine.execution.remote.RemoteCluster;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.toolchain.conda.PackagePins;
 
-/// This machine, with its own Python, compilers and libraries.
+/// A target system that builds with the host's own Python, compilers and libraries.
 record HostSystem(
     Interpreter python,
     SandboxKind sandbox,
     Map<String, String> environment,
-    Supplier<SystemToolchain> tools)
+    Supplier<SystemToolchain> hostToolchain)
     implements TargetSystem {
   @Override
-  public Optional<RootfsExecutionContext> root(PackagePins pins) {
+  public Optional<RootfsExecutionContext> rootfs(PackagePins pins) {
     return Optional.empty();
   }
 
-  /// Windows has no usual folder for git.
+  /// Returns a `PATH` with `System32` and git's folder on Windows, where git has no standard
+  /// location. Other systems need no variables.
   @Override
   public SortedMap<String, String> variables() {
     if (!OperatingSystem.isWindows()) {
@@ -42,7 +43,7 @@ record HostSystem(
     String path =
         Stream.concat(
                 OperatingSystem.folder(environment, "SYSTEMROOT")
-                    .map(windows -> windows.resolve("System32"))
+                    .map(systemRoot -> systemRoot.resolve("System32"))
                     .stream(),
                 ExecutableSearchPath.of(environment).find("git").map(Path::getParent).stream())
             .map(Path::toString)
@@ -51,17 +52,17 @@ record HostSystem(
   }
 
   @Override
-  public SystemToolchain unpinnedTools(Optional<RemoteCluster> workers) {
-    return workers.map(there -> there.toolchains(expected(PackagePins.NONE))).orElseGet(tools);
+  public SystemToolchain unpinnedTools(Optional<RemoteCluster> cluster) {
+    return cluster.map(remote -> remote.toolchains(workerRequirements(PackagePins.NONE))).orElseGet(hostToolchain);
   }
 
   @Override
-  public LocalExecutor start(CacheStore store, PackagePins pins) {
-    return LocalExecutor.start(store, sandbox, python.paths(), tools.get(), environment);
+  public LocalExecutor startExecutor(CacheStore store, PackagePins pins) {
+    return LocalExecutor.start(store, sandbox, python.paths(), hostToolchain.get(), environment);
   }
 
   @Override
-  public List<String> recordedTools(Supplier<SystemToolchain> used) {
-    return used.get().fingerprint().lines().toList();
+  public List<String> toolsForRecord(Supplier<SystemToolchain> usedToolchain) {
+    return usedToolchain.get().fingerprint().lines().toList();
   }
 }

@@ -22,9 +22,9 @@ import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinFile;
 
-/// This machine or an image, with the compilers of `--toolchain` in place of its own.
+/// Wraps the host or a container image, replacing its compilers with those pinned by `--toolchain`.
 record PinnedToolchainSystem(
-    TargetSystem base, PinnedToolchain packages, CondaToolchainProvider channel, CondaPinCheck check)
+    TargetSystem base, PinnedToolchain packages, CondaToolchainProvider conda, CondaPinCheck pinCheck)
     implements TargetSystem {
   @Override
   public Optional<PinnedToolchain> toolchain() {
@@ -33,27 +33,27 @@ record PinnedToolchainSystem(
 
   @Override
   public void checkPins(PinFile file, SourcePackage source, ProgressListener listener) {
-    check.require(file, source, packages, listener);
+    pinCheck.require(file, source, packages, listener);
   }
 
   @Override
-  public Map<Digest, String> downloads(PackagePins pins) {
-    return channel.files(packages);
+  public Map<Digest, String> condaFiles(PackagePins pins) {
+    return conda.files(packages);
   }
 
   @Override
   public Optional<Supplier<InstalledToolchain>> compilers() {
-    return Optional.of(() -> channel.install(packages));
+    return Optional.of(() -> conda.install(packages));
   }
 
   @Override
-  public List<String> recordedTools(Supplier<SystemToolchain> used) {
-    List<String> replaced =
+  public List<String> toolsForRecord(Supplier<SystemToolchain> usedToolchain) {
+    List<String> replacedTools =
         packages.spec().hasRust()
             ? List.of("cc", "c++", "ld", "rustc")
             : List.of("cc", "c++", "ld");
-    return base.recordedTools(used).stream()
-        .filter(line -> !replaced.contains(line.split(":", 2)[0]))
+    return base.toolsForRecord(usedToolchain).stream()
+        .filter(line -> !replacedTools.contains(line.split(":", 2)[0]))
         .toList();
   }
 
@@ -63,8 +63,8 @@ record PinnedToolchainSystem(
   }
 
   @Override
-  public Optional<RootfsExecutionContext> root(PackagePins pins) {
-    return base.root(pins);
+  public Optional<RootfsExecutionContext> rootfs(PackagePins pins) {
+    return base.rootfs(pins);
   }
 
   @Override
@@ -73,17 +73,17 @@ record PinnedToolchainSystem(
   }
 
   @Override
-  public SystemToolchain unpinnedTools(Optional<RemoteCluster> workers) {
-    return base.unpinnedTools(workers);
+  public SystemToolchain unpinnedTools(Optional<RemoteCluster> cluster) {
+    return base.unpinnedTools(cluster);
   }
 
   @Override
-  public LocalExecutor start(CacheStore store, PackagePins pins) {
-    return base.start(store, pins);
+  public LocalExecutor startExecutor(CacheStore store, PackagePins pins) {
+    return base.startExecutor(store, pins);
   }
 
   @Override
-  public Optional<BuildRecord.Root> recordedRoot() {
-    return base.recordedRoot();
+  public Optional<BuildRecord.Root> rootfsForRecord() {
+    return base.rootfsForRecord();
   }
 }

@@ -40,150 +40,159 @@ import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinFile;
 
-/// The system that builds see. The planner chooses it once, and no other code asks which kind it
-/// is.
+/// The system that builds run in: its Python, compilers, libraries and root file system. The
+/// planner selects an implementation once, and no other code checks which one it is.
 ///
-/// The defaults are those of a system that pins nothing, and gives every package the same root.
+/// The default methods describe a system that pins nothing and uses the same rootfs for every
+/// package.
 public sealed interface TargetSystem permits HostSystem, ContainerImageSystem, PinnedToolchainSystem, HermeticSystem {
-  /// The system that an interpreter is part of: this machine, or an image.
-  static TargetSystem of(Interpreter python, BuildContext host, SandboxKind sandbox) {
+  /// Returns the system that the interpreter belongs to: the host or a container image.
+  static TargetSystem of(Interpreter python, BuildContext context, SandboxKind sandbox) {
     return python.site() instanceof RootfsExecutionContext image
-        ? new ContainerImageSystem(python, image, new Lazy<>(new RootfsInfo(image.root())::read))
+        ? new ContainerImageSystem(python, image, new Lazy<>(new RootfsInfoReader(image.root())::read))
         : new HostSystem(
             python,
             sandbox,
-            host.environment(),
-            new Lazy<>(() -> SystemToolchain.find(host.environment(), host.files())));
+            context.environment(),
+            new Lazy<>(() -> SystemToolchain.find(context.environment(), context.hostFileCache())));
   }
 
-  /// This system with packages of conda-forge. If they include a Python, they replace it.
-  default TargetSystem with(
-      PinnedToolchain packages, CondaToolchainProvider channel, BuildContext host, SandboxKind sandbox) {
+  /// Returns this system extended with conda-forge packages. If the packages include Python, they
+  /// replace this system entirely with a hermetic one.
+  default TargetSystem withToolchain(
+      PinnedToolchain packages, CondaToolchainProvider conda, BuildContext context, SandboxKind sandbox) {
     return packages.spec().isHermetic()
-        ? new HermeticSystem(packages, channel, host, sandbox)
+        ? new HermeticSystem(packages, conda, context, sandbox)
         : new PinnedToolchainSystem(
-            this, packages, channel, new CondaPinCheck(host.store(), channel, python().markers()));
+            this, packages, conda, new CondaPinCheck(context.store(), conda, python().markers()));
   }
 
-  /// The Python that the wheels are for.
+  /// Returns the interpreter that the wheels are built for.
   Interpreter python();
 
-  /// The Python that runs the build tools.
+  /// Returns the interpreter that runs the build tools. It differs from [#python] when
+  /// cross-compiling.
   default Interpreter toolPython() {
     return python();
   }
 
-  default PlatformBuildStrategy method() {
-    return toolchain().map(pinned -> pinned.spec().method()).orElse(PlatformBuildStrategy.NATIVE);
+  default PlatformBuildStrategy buildStrategy() {
+    return toolchain().map(toolchain -> toolchain.spec().method()).orElse(PlatformBuildStrategy.NATIVE);
   }
 
-  /// The packages of conda-forge that all builds get.
+  /// Returns the pinned conda-forge packages shared by all builds, if any.
   default Optional<PinnedToolchain> toolchain() {
     return Optional.empty();
   }
 
   default HermeticBuildRules rules() {
-    return toolchain().map(pinned -> pinned.spec().rules()).orElse(HermeticBuildRules.FIRST);
+    return toolchain().map(toolchain -> toolchain.spec().rules()).orElse(HermeticBuildRules.FIRST);
   }
 
-  /// The source with the compilers and libraries that only its build gets: those `locked`, or else
-  /// new ones.
+  /// Returns the source with its package-specific compilers and libraries pinned. Uses `lockedPins`
+  /// if present, and resolves new pins otherwise.
   default SourcePackage withPins(
       SourcePackage source,
-      Optional<PackagePins> locked,
+      Optional<PackagePins> lockedPins,
       IndexClient index,
       CachePolicy cachePolicy,
       ProgressListener listener) {
     return source;
   }
 
-  /// Returns what upgrades the compilers and libraries of one build; empty if builds have none of
-  /// their own.
-  default Optional<CondaPinUpgrader> upgrader(
-      CondaUpgradeScope upgrade, LockedPackage entry, SourcePackage source, ProgressListener listener) {
+  /// Returns an upgrader for one package's pinned compilers and libraries, or empty if this system
+  /// has no per-package pins.
+  default Optional<CondaPinUpgrader> pinUpgrader(
+      CondaUpgradeScope scope, LockedPackage entry, SourcePackage source, ProgressListener listener) {
     return Optional.empty();
   }
 
-  /// Refuses pins that neither the source nor the settings ask for.
+  /// Throws if `file` has toolchain pins that neither the source nor the settings require.
   default void checkPins(PinFile file, SourcePackage source, ProgressListener listener) {}
 
   /// Returns the packages of a hermetic build that conda-forge published after `cutoff`.
-  default List<CondaPackage> packagesAfter(Instant cutoff, PackagePins pins) {
+  default List<CondaPackage> packagesPublishedAfter(Instant cutoff, PackagePins pins) {
     return List.of();
   }
 
-  /// Whether all hermetic builds get this package, because Python or the shell needs it.
+  /// Returns true if every hermetic build includes this package, because Python or the shell
+  /// depends on it.
   default boolean isBasePackage(CondaPackage pin) {
     return false;
   }
 
-  /// Whether a project's lock decides its libraries. Then the lock follows that setting, and goes
-  /// into the sdist for verifiers.
+  /// Returns true if a project's build lock pins its native libraries. The lock must then match the
+  /// project's library settings, and is included in the sdist for verifiers.
   default boolean locksLibraries() {
     return false;
   }
 
-  /// The files of conda-forge that a bundle needs for a build with these pins, and their names.
-  default Map<Digest, String> downloads(PackagePins pins) {
+  /// Returns the conda package files that an offline bundle needs for a build with these pins, as a
+  /// map from digest to name.
+  default Map<Digest, String> condaFiles(PackagePins pins) {
     return Map.of();
   }
 
-  /// The root file system of a build with these pins; empty for this machine's own.
-  Optional<RootfsExecutionContext> root(PackagePins pins);
+  /// Returns the root file system for a build with these pins, or empty if builds use the host's.
+  Optional<RootfsExecutionContext> rootfs(PackagePins pins);
 
-  /// The root that all builds start from.
-  default Optional<RootfsExecutionContext> root() {
-    return root(PackagePins.NONE);
+  /// Returns the base rootfs, without any package-specific pins.
+  default Optional<RootfsExecutionContext> rootfs() {
+    return rootfs(PackagePins.NONE);
   }
 
-  /// The digest of a build's root, which may be known without its files.
-  default Optional<Digest> rootDigest(PackagePins pins) {
-    return root(pins).map(root -> root.root().digest());
+  /// Returns the digest of a build's rootfs, if possible without materializing its files.
+  default Optional<Digest> rootfsDigest(PackagePins pins) {
+    return rootfs(pins).map(rootfs -> rootfs.root().digest());
   }
 
-  /// The environment variables that its programs need.
+  /// Returns the environment variables that this system's programs need.
   default SortedMap<String, String> variables() {
-    return root().orElseThrow().root().variables();
+    return rootfs().orElseThrow().root().variables();
   }
 
-  /// A folder of compilers that each action gets. It is downloaded on first use.
+  /// Returns the pinned compilers that are added to each action as an input folder, if any. They
+  /// are downloaded on first use.
   default Optional<Supplier<InstalledToolchain>> compilers() {
     return Optional.empty();
   }
 
-  /// The compilers and libraries that no action names by a digest.
-  default SystemToolchain unpinnedTools(Optional<RemoteCluster> workers) {
+  /// Returns the compilers and libraries that builds take from the host or the remote workers, and
+  /// not from the action's inputs.
+  default SystemToolchain unpinnedTools(Optional<RemoteCluster> cluster) {
     return SystemToolchain.NONE;
   }
 
-  /// What identifies the Cargo of a build in the cache.
-  default String cargoKey(PackagePins pins) {
+  /// Returns the cache key component that identifies the Cargo installation used by a build.
+  default String cargoCacheKey(PackagePins pins) {
     return python().fingerprint();
   }
 
-  default LocalExecutor start(CacheStore store, PackagePins pins) {
-    return LocalExecutor.start(store, root(pins).orElseThrow());
+  default LocalExecutor startExecutor(CacheStore store, PackagePins pins) {
+    return LocalExecutor.start(store, rootfs(pins).orElseThrow());
   }
 
-  /// What the workers of a server must have in common with this machine.
-  default RemoteCluster.Expected expected(PackagePins pins) {
-    Optional<RootfsDirectory> root = root(pins).map(RootfsExecutionContext::root);
+  /// Returns the interpreter files or the rootfs that remote workers must have in common with this
+  /// machine.
+  default RemoteCluster.Expected workerRequirements(PackagePins pins) {
+    Optional<RootfsDirectory> rootfs = rootfs(pins).map(RootfsExecutionContext::root);
     List<Path> files =
-        root.isPresent()
+        rootfs.isPresent()
             ? List.of()
             : Stream.concat(Stream.of(python().binary()), python().libraries().stream()).toList();
-    return new RemoteCluster.Expected(python().binary().toString(), python().libraryPath(), files, root);
+    return new RemoteCluster.Expected(python().binary().toString(), python().libraryPath(), files, rootfs);
   }
 
-  /// Whether a wheel must bring its libraries, because no other system has them. Then every
-  /// platform wheel is repaired.
+  /// Returns true if wheels must bundle their shared libraries, because users' systems lack them.
+  /// Every platform wheel is then repaired, as by auditwheel.
   default boolean bundlesLibraries() {
     return false;
   }
 
-  /// Patterns for the names of the libraries that a wheel takes from its user's system: those of
-  /// its settings, and NVIDIA's driver.
-  default List<String> leftToSystem(SourcePackage source) {
+  /// Returns glob patterns for the shared libraries that a wheel loads from the user's system
+  /// instead of bundling them: the NVIDIA driver and the system libraries in the package's
+  /// settings.
+  default List<String> unbundledLibraryPatterns(SourcePackage source) {
     return Stream.concat(
             Stream.of("libcuda", "libnvidia-*"),
             source.config().get(PackageSettings.SYSTEM_LIBRARIES).orElse(List.of()).stream()
@@ -196,24 +205,24 @@ public sealed interface TargetSystem permits HostSystem, ContainerImageSystem, P
         .toList();
   }
 
-  /// The libraries that a build with these pins sees.
+  /// Returns the native libraries available to a build with these pins.
   default SystemLibraries libraries(PackagePins pins) {
-    return new SystemLibraries(root(pins).<ExecutionContext>map(root -> root).orElse(ExecutionContext.HOST));
+    return new SystemLibraries(rootfs(pins).<ExecutionContext>map(rootfs -> rootfs).orElse(ExecutionContext.HOST));
   }
 
-  /// What a build record says of the root.
-  default Optional<BuildRecord.Root> recordedRoot() {
+  /// Returns the description of the rootfs for the build record, if any.
+  default Optional<BuildRecord.Root> rootfsForRecord() {
     return Optional.empty();
   }
 
-  /// What a build record says of the unpinned tools.
-  default List<String> recordedTools(Supplier<SystemToolchain> used) {
+  /// Returns the lines that describe the unpinned system tools in the build record.
+  default List<String> toolsForRecord(Supplier<SystemToolchain> usedToolchain) {
     return List.of();
   }
 
-  /// How hints name the packages that a build lacks.
+  /// Returns the package names of this system's distribution, for hints about missing dependencies.
   default DistroPackageNames packageNames() {
-    return DistroPackageNames.in(
-        path -> root().map(root -> root.root().at(path)).orElse(Path.of(path)));
+    return DistroPackageNames.detect(
+        path -> rootfs().map(rootfs -> rootfs.root().at(path)).orElse(Path.of(path)));
   }
 }

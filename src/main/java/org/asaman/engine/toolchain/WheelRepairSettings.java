@@ -2,19 +2,20 @@ package org.asaman.engine.toolchain;
 
 import java.util.Optional;
 
-/// What is done to a platform wheel after its build.
+/// The settings for post-processing a platform wheel, as `auditwheel repair` does.
 ///
-/// @param platform the platform tag it gets, with the libraries that it needs of the system put
-///   into it: [#AUTO] or one such as `manylinux_2_28`; empty if it stays as it was built
+/// @param platform the platform tag to apply after bundling the wheel's shared libraries, such as
+///   `manylinux_2_28` or [#AUTO]; empty to neither bundle nor retag
 public record WheelRepairSettings(Optional<String> platform, boolean strip) {
-  /// Asks for the tag that the most systems know.
+  /// Selects the most widely compatible platform tag.
   public static final String AUTO = "auto";
 
-  /// The wheel stays as it was built.
+  /// Leaves the wheel exactly as it was built.
   public static final WheelRepairSettings NONE = new WheelRepairSettings(Optional.empty(), /* strip= */ false);
 
-  /// The same, with libraries put into the wheel even if nobody asked for that.
-  public WheelRepairSettings grafting() {
+  /// Returns these settings with library bundling enabled, using [#AUTO] if no platform tag was
+  /// requested.
+  public WheelRepairSettings withLibraryBundling() {
     return new WheelRepairSettings(platform.or(() -> Optional.of(AUTO)), strip);
   }
 

@@ -62,7 +62,7 @@ public record HostedWheels(CacheStore store, IndexClient index) {
         .flatMap(file -> file.version(SETUPTOOLS).stream())
         .filter(version -> !version.isPrerelease())
         .max(Comparator.naturalOrder())
-        .or(() -> new ReleaseDateFinder(store, index).newestAt(SETUPTOOLS, moment));
+        .or(() -> new ReleaseDateFinder(store, index).findNewestVersionAt(SETUPTOOLS, moment));
   }
 
   /// The newest earlier release that has a source distribution.

@@ -167,7 +167,7 @@ public record Compilation(
           linked.stream().map(files -> String.join(" ", files)).collect(Collectors.joining("\n")));
     }
     return (adjustments.contains(Adjustment.CARGO_TARGET)
-            ? variant.withVariable("CARGO_BUILD_TARGET", Platform.BUILDER.triple("unknown"))
+            ? variant.withVariable("CARGO_BUILD_TARGET", Platform.BUILD_HOST.triple("unknown"))
             : variant)
         .withoutVariable("CARGO_PROFILE_RELEASE_CODEGEN_UNITS")
         .telling(

@@ -84,7 +84,7 @@ public final class FetchStep {
             entry -> {
               Download download = fetch(entry.getValue(), entry.getKey());
               if (request.install().isPresent()
-                  && download.planned().target().key().platform().isThisMachine()) {
+                  && download.planned().target().key().platform().isCurrent()) {
                 download.wheel().ifPresent(installable);
               }
               return download;

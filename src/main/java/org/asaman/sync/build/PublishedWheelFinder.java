@@ -90,7 +90,7 @@ final class PublishedWheelFinder {
             .filter(first -> !first.target().key().equals(failed))
             .isPresent();
     return widened(
-        builtElsewhere && failed.platform() == Platform.BUILDER
+        builtElsewhere && failed.platform() == Platform.BUILD_HOST
             ? new OnlyBinary(name, Optional.of(failed.python()))
             : PlatformBuildStrategy.of(failed.platform()).onlyBinary(name));
   }

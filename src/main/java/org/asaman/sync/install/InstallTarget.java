@@ -75,10 +75,10 @@ public record InstallTarget(
         });
     List<Platform> platforms = request.kind().platforms();
     refuseIf(
-        Platform.BUILDER.isThisMachine() && !platforms.contains(Platform.BUILDER),
+        Platform.BUILD_HOST.isCurrent() && !platforms.contains(Platform.BUILD_HOST),
         "this machine cannot install wheels for " + platforms.getFirst(),
         "add --no-install, or name both with --platform "
-            + Platform.BUILDER
+            + Platform.BUILD_HOST
             + " --platform "
             + platforms.getFirst());
     List<RequirementLine> lines =
@@ -108,7 +108,7 @@ public record InstallTarget(
     BuildContext host = finder.planner().host();
     Function<Path, Interpreter> probe =
         program ->
-            Interpreter.probe(program.toString(), host.environment(), ExecutionContext.HOST, host.files());
+            Interpreter.probe(program.toString(), host.environment(), ExecutionContext.HOST, host.hostFileCache());
     List<String> chosen = finder.planner().kindToLock(request.build(), request.upgrade()).minors();
     List<LockedInterpreter> pythons =
         locked.stream()

@@ -62,7 +62,7 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
                       .findFirst()
                       .map(LockedPackage::release))
               .flatMap(release ->
-                  choice.best(
+                  choice.select(
                       byRelease.getOrDefault(release, anyLocal.getOrDefault(release, List.of())),
                       WheelFile::name));
       if (match.isEmpty()) {
@@ -128,7 +128,7 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
 
   /// Returns the hint for a platform that the project has no wheels for.
   public static String elsewhere(PackageManager tool) {
-    return "use " + tool.format().installCommand() + " here, and " + Platform.ELSEWHERE;
+    return "use " + tool.format().installCommand() + " here, and " + Platform.BUILD_IN_CI_HINT;
   }
 
   boolean has(ProjectName name) {

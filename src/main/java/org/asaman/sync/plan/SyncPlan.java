@@ -279,7 +279,7 @@ public final class SyncPlan {
     for (PlannedWheel planned : wheels) {
       for (SyncTarget other : project.targets()) {
         if (planned.published().isPresent()
-            && other.key().hasMarkersOf(planned.target().key())
+            && other.key().hasSameMarkersAs(planned.target().key())
             && !other.takesPublished(planned.line(), request())) {
           listener.warn(
               "an index could give Python %s the published wheel of %s for %s, as no marker tells these Pythons apart; install with asaman sync --locked, or make the same choice for both in only-binary"

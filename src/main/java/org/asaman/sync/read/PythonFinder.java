@@ -89,7 +89,7 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
         .filter(FileSnapshot::isRegularFile)
         .map(program ->
             Interpreter.probe(
-                RealPath.of(program).toString(), host.environment(), ExecutionContext.HOST, host.files()));
+                RealPath.of(program).toString(), host.environment(), ExecutionContext.HOST, host.hostFileCache()));
   }
 
   private Optional<String> uvPython() {

@@ -141,7 +141,7 @@ public record SyncRequest(
   /// Returns how wheels get their shared libraries bundled, as `auditwheel repair` does it.
   public WheelRepairSettings repair() {
     WheelRepairSettings repair = build.settings().repair();
-    return kind.hermetic() ? repair.grafting() : repair;
+    return kind.hermetic() ? repair.withLibraryBundling() : repair;
   }
 
   public Path input() {

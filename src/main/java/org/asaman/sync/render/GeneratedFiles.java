@@ -93,7 +93,7 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
     return Set.copyOf(planned.values()).size() < 2
         || planned.entrySet().stream()
             .anyMatch(
-                entry -> entry.getKey().hasMarkersOf(target) && entry.getValue().equals(hash));
+                entry -> entry.getKey().hasSameMarkersAs(target) && entry.getValue().equals(hash));
   }
 
   /// Returns the planned wheels, with their paths in the output folder.

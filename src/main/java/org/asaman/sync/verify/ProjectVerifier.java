@@ -139,7 +139,7 @@ public final class ProjectVerifier {
         kinds.stream().flatMap(kind -> kind.minors().stream()).distinct().toList();
     List<Platform> platforms =
         kinds.stream().flatMap(kind -> kind.platforms().stream()).distinct().sorted().toList();
-    Optional<String> targets = Optional.of(String.join(", ", pythons) + Platform.on(platforms));
+    Optional<String> targets = Optional.of(String.join(", ", pythons) + Platform.messageSuffix(platforms));
     boolean empty = plans.stream().allMatch(plan -> plan.wheels().isEmpty());
     return new Coverage(targets, List.copyOf(unchanged), List.of(), empty)
         .with(since.map(baseline -> new Since(baseline.reference(), List.of())), false);

@@ -124,7 +124,7 @@ final class BuildPlannerTest {
             .getFirst();
     assertThat(plan.packages()).extracting(PackagePlan::pins).containsExactly(new PinSource.None());
     assertThat(plan.system().toolchain()).isEmpty();
-    assertThat(plan.system().root()).isEmpty();
+    assertThat(plan.system().rootfs()).isEmpty();
   }
 
   @Test

@@ -197,7 +197,7 @@ public final class LockCommand extends ProgramCommand {
                 all.nearest(
                     new PythonTarget(
                         common.pythons.stream().findFirst().orElse(""),
-                        toolchain.platforms.stream().findFirst().orElse(Platform.BUILDER))))
+                        toolchain.platforms.stream().findFirst().orElse(Platform.BUILD_HOST))))
             .orElseThrow(() ->
                 AsamanException.badFile(
                     file, "not found", "make it with asaman lock " + requirement));

@@ -363,7 +363,7 @@ final class ServeRun implements Jobs {
                   what, folder.resolve("wheels"), false, OutputLayout.WHEELS, WheelRepairSettings.NONE, servers)
               .withPython(listed.python().executable())
               .asOf(
-                  ResolutionCutoff.choices(file.uploadTime(), Optional.empty(), listed.python(), Instant.now())
+                  ResolutionCutoff.candidates(file.uploadTime(), Optional.empty(), listed.python(), Instant.now())
                       .getFirst());
       return switch (service.run(request, _ -> {}).outcomes().getFirst()) {
         case PackageOutcome.Published _ -> throw new IllegalStateException("only a source was asked for");

@@ -127,7 +127,7 @@ public final class ActionRunner {
       ActionExecutor executor, SourcePackage source, Optional<PreparedEnvironment> environment) {
     executor.offer(sources.input(source));
     system.compilers().map(Supplier::get).ifPresent(executor::offer);
-    environment.ifPresent(laid -> executor.offer(environments.input(source.subject(), laid)));
+    environment.ifPresent(laid -> executor.offer(environments.asActionInput(source.subject(), laid)));
   }
 
   /// Workers have no network. So an action that needs it runs here, if a root makes that the same
@@ -140,12 +140,12 @@ public final class ActionRunner {
     if (!executesElsewhere()) {
       return here(pins);
     }
-    ActionExecutor there = workers.orElseThrow().executor(system.expected(pins));
+    ActionExecutor there = workers.orElseThrow().executor(system.workerRequirements(pins));
     return (action, phases) -> {
       if (!action.conditions().network()) {
         return there.execute(action, phases);
       }
-      if (system.root().isEmpty()) {
+      if (system.rootfs().isEmpty()) {
         throw new AsamanException(
             new Problem.NoSandbox(
                 "its settings allow the network (allow-network), and builds on a server have none",
@@ -160,7 +160,7 @@ public final class ActionRunner {
         pins,
         () -> {
           try {
-            return system.start(sources.store(), pins);
+            return system.startExecutor(sources.store(), pins);
           } catch (AsamanException e) {
             throw new SetupException(e);
           }

@@ -126,7 +126,7 @@ public final class BuildActionFactory {
             : interpreter.executable().toString();
     ActionCommand command =
         new ActionCommand(
-            system.method().command(List.of(python, script)),
+            system.buildStrategy().command(List.of(python, script)),
             interpreter.libraryPath().addTo(fixed.environment(source, variant)),
             work,
             List.of(OUTPUT));
@@ -171,7 +171,7 @@ public final class BuildActionFactory {
   /// The conditions that a variant names, in the root that builds see.
   public ExecutionProperties conditions(PackagePins pins, BuildVariant variant) {
     return system
-        .rootDigest(pins)
+        .rootfsDigest(pins)
         .map(digest -> variant.conditions().with(ExecutionProperties.ROOT, digest.toString()))
         .orElse(variant.conditions());
   }

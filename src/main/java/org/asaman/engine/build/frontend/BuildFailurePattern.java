@@ -118,7 +118,7 @@ record BuildFailurePattern(String kind, Pattern line, String names) {
         + " or newer"
         + has.map(version -> ", and " + version + " is installed").orElse("")
         + ": "
-        + system.rustHint(needed);
+        + system.rustUpgradeHint(needed);
   }
 
   private static Stream<String> all(List<String> log, Pattern pattern) {

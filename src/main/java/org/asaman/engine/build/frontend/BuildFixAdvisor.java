@@ -58,10 +58,10 @@ record BuildFixAdvisor(
   /// For a header, a library, a name of pkg-config or a program.
   BuildFailureHint missing(DistroPackageNames.Kind kind, String name) {
     if (!system.equals(DistroPackageNames.CONDA_FORGE)) {
-      return BuildFailureHint.of(system.hint(kind, name));
+      return BuildFailureHint.of(system.installHint(kind, name));
     }
     String needs = "it needs " + kind.describe(name);
-    Optional<String> owner = DistroPackageNames.inCondaForge(kind, name).or(() -> byStem(kind, name));
+    Optional<String> owner = DistroPackageNames.findCondaPackage(kind, name).or(() -> byStem(kind, name));
     if (owner.isEmpty()) {
       return BuildFailureHint.of(
           needs
@@ -94,7 +94,7 @@ record BuildFixAdvisor(
         .filter(_ -> ofLibrary)
         .flatMap(other ->
             Stream.of(stem, "lib" + stem)
-                .flatMap(one -> DistroPackageNames.inCondaForge(other, one).stream()))
+                .flatMap(one -> DistroPackageNames.findCondaPackage(other, one).stream()))
         .findFirst();
   }
 
@@ -131,7 +131,7 @@ record BuildFixAdvisor(
     Map<String, String> variables =
         extended("", "-Wl,--push-state,--no-as-needed,-l" + library + ",--pop-state", "LDFLAGS");
     Map<SuggestedBuildSettings.Setting, List<String>> libraries =
-        DistroPackageNames.inCondaForge(DistroPackageNames.Kind.LIBRARY, library)
+        DistroPackageNames.findCondaPackage(DistroPackageNames.Kind.LIBRARY, library)
             .filter(owner ->
                 system.equals(DistroPackageNames.CONDA_FORGE)
                     && !isDecided(owner)

@@ -129,7 +129,7 @@ public record BuildFrontend(
     pinnedTools.check(
         source,
         from,
-        from.wheels().of(source.subject(), pins),
+        from.wheels().fetchAll(source.subject(), pins),
         parse(source, allowed),
         variant,
         (installed, asked) -> {
@@ -179,7 +179,7 @@ public record BuildFrontend(
   /// Resolves and fetches the tools of a package's first attempt.
   public List<BuildToolWheel> firstTools(SourcePackage source, BuildRequirementProvider from) {
     return from.wheels()
-        .of(source.subject(), requirements(source, expected(source, from), from).pins());
+        .fetchAll(source.subject(), requirements(source, expected(source, from), from).pins());
   }
 
   /// @param expected what the backend will ask for, which saves asking it in a smaller environment
@@ -221,7 +221,7 @@ public record BuildFrontend(
                 source.subject() + ": its backend asks for more: " + BackendResponse.shown(fresh),
                 source.name().value()));
       }
-      if (!requirements.satisfy(parse(source, fresh), markers)) {
+      if (!requirements.satisfiesAll(parse(source, fresh), markers)) {
         listener.on(new ProgressEvent.Phase(source.subject(), "resolve"));
         requirements = requirements(source, dynamic, from);
       }
@@ -294,7 +294,7 @@ public record BuildFrontend(
     Action pure =
         actions.action(
             source,
-            environment.map(PreparedEnvironment::directory),
+            environment.map(PreparedEnvironment::directoryDigest),
             vendored,
             known,
             order.goal(),
@@ -330,7 +330,7 @@ public record BuildFrontend(
   private PreparedEnvironment environment(Order order, ResolvedBuildRequirements requirements) {
     String subject = order.source().subject();
     listener.on(new ProgressEvent.Phase(subject, "environment"));
-    return environments.of(subject, order.from().wheels().of(subject, requirements.pins()));
+    return environments.prepare(subject, order.from().wheels().fetchAll(subject, requirements.pins()));
   }
 
   static List<Requirement> parse(SourcePackage source, List<String> texts) {

@@ -48,10 +48,10 @@ public final class BuildToolPinCheck {
       Question backend)
       throws InterruptedException {
     BuildToolGraph graph = new BuildToolGraph(pinned, this::dependencies, markers);
-    graph.require(BuildFrontend.parse(source, source.requires()));
-    boolean _ = graph.allow(allowed);
+    graph.addRequired(BuildFrontend.parse(source, source.requires()));
+    boolean _ = graph.addOptional(allowed);
     if ((source.heedsBackend() || source.kind() == SourcePackage.Kind.PROJECT_SDIST)
-        && graph.unmet().isEmpty()) {
+        && graph.unsatisfiedRequirements().isEmpty()) {
       // Many backends ask for CMake or Ninja only where the system lacks them. A project's lock
       // also has the tools for its sdist.
       for (BuildVariant asked :
@@ -60,26 +60,26 @@ public final class BuildToolPinCheck {
         // A tool could forge the answer that explains it, so it is installed only after that
         // answer.
         boolean more = true;
-        while (more && !graph.unreached().isEmpty()) {
-          more = graph.allow(backend.ask(graph.reached(), asked));
+        while (more && !graph.unreachableTools().isEmpty()) {
+          more = graph.addOptional(backend.ask(graph.reachableTools(), asked));
         }
       }
     }
-    if (graph.unmet().isEmpty() && !graph.unreached().isEmpty()) {
+    if (graph.unsatisfiedRequirements().isEmpty() && !graph.unreachableTools().isEmpty()) {
       throw from.file()
           .refuse(
               source.subject()
                   + ": no requirement and no setting leads to the build tool "
                   + BackendResponse.shown(
-                      graph.unreached().stream()
-                          .map(tool -> tool.pin().release().subject())
+                      graph.unreachableTools().stream()
+                          .map(tool -> tool.toPin().release().subject())
                           .toList()));
     }
-    graph.require(BuildFrontend.parse(source, from.dynamic()));
+    graph.addRequired(BuildFrontend.parse(source, from.dynamic()));
     if (from.file().strict()) {
       requireStatedMarkers(source, from.file(), graph);
     }
-    List<Requirement> unmet = new ArrayList<>(graph.unmet());
+    List<Requirement> unmet = new ArrayList<>(graph.unsatisfiedRequirements());
     source.installer().constraints(markers).stream()
         .filter(limit -> pinned.stream().anyMatch(tool -> forbids(limit, tool)))
         .forEach(limit -> unmet.add(limit.requirement()));
@@ -115,7 +115,7 @@ public final class BuildToolPinCheck {
         source.installer().constraints(otherMarkers).stream()
             .filter(constraint -> !applied.contains(constraint))
             .map(InstallerSettings.Constraint::requirement);
-    return Stream.concat(graph.differingIn(otherMarkers), dropped)
+    return Stream.concat(graph.requirementsDifferingIn(otherMarkers), dropped)
         .map(Requirement::toString)
         .distinct()
         .toList();
@@ -124,13 +124,13 @@ public final class BuildToolPinCheck {
   /// The sdist of a tool that asaman built was checked when it was fetched.
   private boolean forbids(InstallerSettings.Constraint limit, BuildToolWheel tool) {
     return !limit.allows(
-        tool.pin().release(),
+        tool.toPin().release(),
         hashes ->
             tool.origin() == BuildToolWheel.Origin.SOURCE
                 || FileHasher.hasAny(store.path(tool.digest()), hashes));
   }
 
   private List<Requirement> dependencies(BuildToolWheel tool) {
-    return dependencies.get(tool.digest(), () -> BuildToolGraph.dependencies(store.path(tool.digest())));
+    return dependencies.get(tool.digest(), () -> BuildToolGraph.readDependencies(store.path(tool.digest())));
   }
 }

@@ -68,7 +68,7 @@ public record LoadTestAction(CacheStore store, TargetSystem system, BuildActionF
           wheel.digest(),
           wheel.copied(),
           system.bundlesLibraries(),
-          system.leftToSystem(wheel.source()));
+          system.unbundledLibraryPatterns(wheel.source()));
     }
 
     static Wheel published(Release release, Digest wheel) {
@@ -95,8 +95,8 @@ public record LoadTestAction(CacheStore store, TargetSystem system, BuildActionF
     request.put(
         "system-libraries",
         Stream.concat(wheel.leftToSystem().stream(), OF_SYSTEM.stream()).toList());
-    request.put("python", system.method().loadingPython());
-    request.put("emulator", system.method().emulator());
+    request.put("python", system.buildStrategy().loadingPython());
+    request.put("emulator", system.buildStrategy().emulator());
     request.put("seconds", IMPORT_LIMIT.toSeconds());
     String work = BuildEnvironmentVariables.workingDirectory(wheel.release(), BuildVariant.NONE);
     MerkleTreeBuilder root = new MerkleTreeBuilder();
@@ -109,7 +109,7 @@ public record LoadTestAction(CacheStore store, TargetSystem system, BuildActionF
     ActionCommand command =
         new ActionCommand(
             system
-                .method()
+                .buildStrategy()
                 .command(List.of(system.python().binary().toString(), "-I", "-B", "load.py")),
             system
                 .python()

@@ -66,7 +66,7 @@ public record WheelLoadTester(
     SourcePackage source = wheel.source();
     Optional<List<String>> imports =
         HermeticBuildRules.NEWEST
-            .defaults(Platform.BUILDER)
+            .defaults(Platform.BUILD_HOST)
             .under(source.config(), source.installer(), source.release())
             .get(PackageSettings.IMPORTS);
     LoadTestAction.Wheel built = LoadTestAction.Wheel.built(wheel, system);
@@ -104,7 +104,7 @@ public record WheelLoadTester(
             Optional.of(
                 new Problem.BuildFailed(
                     source.subject(),
-                    system.method().failure(what),
+                    system.buildStrategy().failure(what),
                     List.of(),
                     answer.log(),
                     hint.text(),
@@ -227,7 +227,7 @@ public record WheelLoadTester(
     return configs.stream()
         .map(config ->
             HermeticBuildRules.NEWEST
-                .defaults(Platform.BUILDER)
+                .defaults(Platform.BUILD_HOST)
                 .under(
                     config.of(release.name(), release.version()), InstallerSettings.NONE, release))
         .flatMap(config -> config.get(PackageSettings.IMPORTS).stream())
@@ -272,7 +272,7 @@ public record WheelLoadTester(
     if (findings.stream()
         .anyMatch(one ->
             one.kind() == LoadTestFailure.Kind.TIMEOUT
-                || (system.root().isEmpty() && one.kind().isOfLibrary()))) {
+                || (system.rootfs().isEmpty() && one.kind().isOfLibrary()))) {
       listener.on(new ProgressEvent.Provisional());
     } else if (cached.isEmpty()) {
       runner.cache().put(action, result);
@@ -392,7 +392,7 @@ public record WheelLoadTester(
   private String include(LoadTestFailure fault, SourcePackage source) {
     Optional<String> file = pinned(fault, source);
     String owner =
-        DistroPackageNames.inCondaForge(
+        DistroPackageNames.findCondaPackage(
                 DistroPackageNames.Kind.LIBRARY,
                 BundledLibrary.stemOf(fault.what()).replaceFirst("^lib", ""))
             .orElse("the package of conda-forge that has it");

@@ -117,14 +117,14 @@ public final class IncompleteWheelCheck {
   }
 
   private String takeWheel(BuiltWheel wheel) {
-    return system.method().takeWheel(wheel.release().name());
+    return system.buildStrategy().takeWheel(wheel.release().name());
   }
 
   private String advice(BuiltWheel wheel, List<String> lacks) {
     String published = takeWheel(wheel);
     if (lacks.stream().anyMatch(WheelContents::isExtension)) {
       return "its build probably missed a library, a compiler or a switch; "
-          + system.packageNames().moduleHint(wheel.source().settingsTable())
+          + system.packageNames().missingExtensionHint(wheel.source().settingsTable())
           + ", or "
           + published;
     }
@@ -193,7 +193,7 @@ public final class IncompleteWheelCheck {
     List<DistributionFile> files =
         index.files(source.name()).stream().filter(file -> file.isOf(source.release())).toList();
     return files.stream().anyMatch(file -> !file.isWheel() && file.mayHave(hash))
-        ? choice.best(source.release(), files)
+        ? choice.select(source.release(), files)
         : Optional.empty();
   }
 

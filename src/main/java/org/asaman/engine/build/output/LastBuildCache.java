@@ -45,7 +45,7 @@ public record LastBuildCache(LastRunCache memory, CacheStore store, Path output)
         plan.index().findLinks().stream()
             .flatMap(link -> IndexOptions.folder(link).stream())
             .toList();
-    if (plan.system().root().isPresent()
+    if (plan.system().rootfs().isPresent()
         || request.bundle().isPresent()
         || !request.projects().isEmpty()
         || !settings.isolation()

@@ -29,7 +29,7 @@ public record WheelWarnings(
     List<String> warnings = new ArrayList<>();
     made.attempt()
         .requirements()
-        .asOf()
+        .cutoff()
         .filter(asOf -> !locked && asOf.reason() == ResolutionCutoff.Reason.TODAY)
         .filter(_ -> made.source().kind() == SourcePackage.Kind.ARCHIVE)
         .ifPresent(asOf ->
@@ -43,7 +43,7 @@ public record WheelWarnings(
                         ? "; asaman lock pins them"
                         : "; choose a date with --exclude-newer")));
     if (!locked) {
-      warnings.addAll(made.attempt().requirements().dateWarnings(index));
+      warnings.addAll(made.attempt().requirements().cutoffWarnings(index));
     }
     if (made.source().config().network()) {
       warnings.add(

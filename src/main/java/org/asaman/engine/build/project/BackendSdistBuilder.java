@@ -122,7 +122,7 @@ public record BackendSdistBuilder(
       return settings.epoch();
     }
     return tools
-        .asOf()
+        .cutoff()
         .filter(date ->
             date.reason() == ResolutionCutoff.Reason.COMMIT
                 || date.reason() == ResolutionCutoff.Reason.INSTALLER

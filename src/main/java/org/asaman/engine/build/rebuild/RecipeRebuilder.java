@@ -106,7 +106,7 @@ public record RecipeRebuilder(
 
   /// The root file system that builds run in, if it is not this machine's.
   public Optional<RootfsDirectory> root() {
-    return plan.system().root().map(RootfsExecutionContext::root);
+    return plan.system().rootfs().map(RootfsExecutionContext::root);
   }
 
   /// What identifies the compilers and libraries that builds use.
@@ -245,7 +245,7 @@ public record RecipeRebuilder(
                     .map(lock -> lock.nearest(plan.python().target()).project().pins().wraps())
                     .orElse(List.of()));
     BuiltWheel wheel =
-        host.alone(source.tree(), () -> builder.build(pinned, requirements(pinned, tools), repair));
+        host.withSourceLock(source.tree(), () -> builder.build(pinned, requirements(pinned, tools), repair));
     return made(
         new BackendResponse.Built(wheel.fileName(), wheel.digest()),
         wheel.attempt(),

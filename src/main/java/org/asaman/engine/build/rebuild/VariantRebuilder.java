@@ -90,7 +90,7 @@ public record VariantRebuilder(
   public BuildRecord record(BuiltWheel wheel, RemoteCluster cluster) {
     return builder
         .records()
-        .of(wheel, () -> cluster.toolchains(system.expected(wheel.source().pins())));
+        .of(wheel, () -> cluster.toolchains(system.workerRequirements(wheel.source().pins())));
   }
 
   /// Builds a wheel again. A result is remembered under the digest of its action.
@@ -119,7 +119,7 @@ public record VariantRebuilder(
     BuildFrontend.Attempt attempt = wheel.attempt();
     return actions.action(
         wheel.source(),
-        attempt.environment().map(PreparedEnvironment::directory),
+        attempt.environment().map(PreparedEnvironment::directoryDigest),
         attempt.crates(),
         attempt.known(),
         BuildActionFactory.Goal.BUILD,
@@ -172,8 +172,8 @@ public record VariantRebuilder(
               "run asaman stress without --remote"));
     }
 
-    SystemToolchain there = cluster.toolchains(system.expected(wheel.source().pins()));
-    ActionExecutor executor = cluster.executor(system.expected(wheel.source().pins()));
+    SystemToolchain there = cluster.toolchains(system.workerRequirements(wheel.source().pins()));
+    ActionExecutor executor = cluster.executor(system.workerRequirements(wheel.source().pins()));
     runner.offer(executor, wheel.source(), wheel.attempt().environment());
     ActionResult result =
         executor.execute(actions.with(there, action(wheel, BuildVariant.NONE)), phases);

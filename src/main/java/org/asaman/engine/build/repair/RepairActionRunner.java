@@ -90,9 +90,9 @@ public record RepairActionRunner(
     request.put("umask", variant.umask());
     if (system.rules().shipsFiles()) {
       Map<String, String> included = new TreeMap<>(source.config().includedPaths());
-      included.replaceAll((_, path) -> system.method().includedPath(path));
+      included.replaceAll((_, path) -> system.buildStrategy().includedPath(path));
       request.put("include", included);
-      request.put("system-libraries", system.leftToSystem(source));
+      request.put("system-libraries", system.unbundledLibraryPatterns(source));
     }
     String work = BuildEnvironmentVariables.workingDirectory(source.release(), variant);
     MerkleTreeBuilder root = new MerkleTreeBuilder();
@@ -107,13 +107,13 @@ public record RepairActionRunner(
     scripts.forEach(name ->
         root.file(work + "/" + name, store.putText(Resource.text("engine/repair/" + name))));
     root.file(work + "/request.json", store.putText(JSON.writeValueAsString(request)));
-    root.directory(work + "/env", environment.directory());
+    root.directory(work + "/env", environment.directoryDigest());
     SortedMap<String, String> variables = actions.fixed().usual(source.release(), variant);
     variables.put("PYTHONUTF8", "1"); // auditwheel reads RECORD as the locale says
     variant.applyTo(variables);
     ActionCommand command =
         new ActionCommand(
-            system.method().command(List.of("/" + work + "/env/bin/python", scripts.getFirst())),
+            system.buildStrategy().command(List.of("/" + work + "/env/bin/python", scripts.getFirst())),
             system.python().libraryPath().addTo(variables),
             work,
             List.of(BuildActionFactory.OUTPUT));

@@ -50,7 +50,7 @@ public record RepairTools(
             ? TOOLS.stream().flatMap(tool -> stored(tool, store)).toList()
             : List.of();
     try {
-      return bundled.size() == TOOLS.size() ? bundled : offered.of(subject, PINS);
+      return bundled.size() == TOOLS.size() ? bundled : offered.fetchAll(subject, PINS);
     } catch (AsamanException e) {
       throw offline.isPresent() && !(e.problem() instanceof Problem.HashMismatch)
           ? new AsamanException(

@@ -71,7 +71,7 @@ public record WheelRepairer(
       BuildVariant variant,
       CachePolicy cachePolicy)
       throws InterruptedException {
-    WheelRepairSettings repair = target.bundlesLibraries() ? asked.grafting() : asked;
+    WheelRepairSettings repair = target.bundlesLibraries() ? asked.withLibraryBundling() : asked;
     boolean byContent =
         target.rules().shipsFiles() && (compiled || !source.config().includedPaths().isEmpty());
     return repair.isNone() || (wheel.isForAnyPlatform() && !byContent)
@@ -94,7 +94,7 @@ public record WheelRepairer(
     listener.on(new ProgressEvent.Phase(source.subject(), "repair"));
     boolean grafts = repair.platform().isPresent();
     BuildEnvironmentFactory.PreparedEnvironment environment =
-        environments.of(source.subject(), grafts ? tools.wheels() : List.of());
+        environments.prepare(source.subject(), grafts ? tools.wheels() : List.of());
     Look look =
         grafts
             ? look(source, wheel, repair, environment)

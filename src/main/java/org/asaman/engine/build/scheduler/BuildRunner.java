@@ -188,7 +188,7 @@ public final class BuildRunner<T> implements PackagePipeline.Steps {
                   && end(chain.task(plan, pin.release())) instanceof Ended.Built<T> built) {
                 return SourceToolBuilder.asTool(built.wheel());
               }
-              return index.of(subject, pin).from(origin);
+              return index.fetch(subject, pin).withOrigin(origin);
             })
         .orElse(index);
   }

@@ -44,7 +44,7 @@ public final class BuildToolPrefetcher implements AutoCloseable {
           if (unpacks) {
             Future<?> _ =
                 unpacking.submit(
-                    () -> frontend.environments().layOutAhead(source.subject(), first));
+                    () -> frontend.environments().materializeIfNew(source.subject(), first));
           }
         });
   }

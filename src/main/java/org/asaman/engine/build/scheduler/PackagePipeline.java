@@ -155,7 +155,7 @@ public final class PackagePipeline {
     SourcePackage source = sources.withPins(plan, read);
     boolean needsWork = steps.prepare(task, source);
     // Compilers are downloaded here, so that no job waits for them while other packages could run.
-    Optional<Digest> _ = sources.system().rootDigest(source.pins());
+    Optional<Digest> _ = sources.system().rootfsDigest(source.pins());
     listener.on(new ProgressEvent.Waiting(plan.wanted().subject()));
     if (needsWork) {
       pinned.put(task, source);

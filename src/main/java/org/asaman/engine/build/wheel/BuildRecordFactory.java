@@ -68,8 +68,8 @@ public record BuildRecordFactory(
             crates.crates().stream().map(Object::toString).toList(),
             crates.madeLocks(),
             new BuildRecord.Python(system.python().implementation(), system.python().version()),
-            system.recordedRoot(),
-            made.pure() ? List.of() : system.recordedTools(toolchains),
+            system.rootfsForRecord(),
+            made.pure() ? List.of() : system.toolsForRecord(toolchains),
             system
                 .toolchain()
                 .map(shared -> shared.with(source.pins()))
@@ -111,7 +111,7 @@ public record BuildRecordFactory(
   }
 
   private BuildRecord.Run run(BuiltWheel made, String path) {
-    Optional<ResolutionCutoff> asOf = made.attempt().requirements().asOf();
+    Optional<ResolutionCutoff> asOf = made.attempt().requirements().cutoff();
     SourcePackage.SdistFile sdist = made.source().sdist();
     return new BuildRecord.Run(
         host.program(),
@@ -124,7 +124,7 @@ public record BuildRecordFactory(
         sdist.uploadTime().map(Object::toString),
         asOf.map(date -> date.instant().toString()),
         asOf.map(date -> date.reason().toString()),
-        made.attempt().requirements().undated().stream().map(Object::toString).toList(),
+        made.attempt().requirements().undatedProjects().stream().map(Object::toString).toList(),
         made.raw().hash(),
         made.changes(),
         made.remarks(),

@@ -125,7 +125,7 @@ public final class BuildToolSelector {
   private BuildToolWheelProvider withDateCheck(
       BuildToolWheelProvider wheels, SourcePackage user, PinSource.Locked pins, InstallerConfig installer) {
     return (subject, pin) -> {
-      BuildToolWheel tool = wheels.of(subject, pin);
+      BuildToolWheel tool = wheels.fetch(subject, pin);
       excludeNewer.checkTool(user, pin.release(), tool, pins, installer);
       return tool;
     };
@@ -164,7 +164,7 @@ public final class BuildToolSelector {
   public BuildRequirementProvider.Locked ofUntrustedRecipe(
       Path recipe, List<PinnedBuildRequirement> pins, List<String> allowed) {
     PinFile file = new PinFile(recipe, PinFile.Kind.RECORD_OR_RECIPE);
-    return ofRecipe(file, pins, allowed, offered.checkedBy(listed, file));
+    return ofRecipe(file, pins, allowed, offered.withIndexCheck(listed, file));
   }
 
   private static BuildRequirementProvider.Locked ofRecipe(
@@ -185,13 +185,13 @@ public final class BuildToolSelector {
       case PinSource.Locked pins -> wheels(pins.pinFile(), pins.lock());
       case PinSource.Project pins ->
           pins.plan().lock().map(lock -> wheels(pins.plan().pinFile(), lock)).orElse(offered);
-      case PinSource.Recorded pins -> offered.checkedBy(listed, pins.file());
+      case PinSource.Recorded pins -> offered.withIndexCheck(listed, pins.file());
       case PinSource.None _ -> offered;
     };
   }
 
   private BuildToolWheelProvider wheels(PinFile file, BuildLock lock) {
-    return locked.get(file.path(), () -> offered.knowing(lock::files)).checkedBy(listed, file);
+    return locked.get(file.path(), () -> offered.withLockedFiles(lock::files)).withIndexCheck(listed, file);
   }
 
   private CutoffCandidates moments(SourcePackage source, Supplier<Optional<Instant>> newest) {
@@ -215,7 +215,7 @@ public final class BuildToolSelector {
         uploads.get(source.sdist(), () -> new Lazy<>(() -> sources.uploadTime(source))).get();
     return Stream.of(uploaded.or(source::lockedTime), uploaded)
         .distinct()
-        .flatMap(time -> ResolutionCutoff.choices(time, newest, system.python(), Instant.now()).stream())
+        .flatMap(time -> ResolutionCutoff.candidates(time, newest, system.python(), Instant.now()).stream())
         .toList();
   }
 }

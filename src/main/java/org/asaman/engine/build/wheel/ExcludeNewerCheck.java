@@ -103,7 +103,7 @@ public record ExcludeNewerCheck(
       return;
     }
     Map<Boolean, List<String>> byShared =
-        system.packagesAfter(cutoff, pins.entry().pins()).stream()
+        system.packagesPublishedAfter(cutoff, pins.entry().pins()).stream()
             .collect(
                 Collectors.partitioningBy(
                     system::isBasePackage,

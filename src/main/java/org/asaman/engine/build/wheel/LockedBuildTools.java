@@ -55,7 +55,7 @@ public final class LockedBuildTools {
     ResolvedBuildRequirements requirements =
         new ResolvedBuildRequirements(asked, locked.lock().pins(entry), entry.asOf(), entry.undated());
     for (Requirement requirement : asked) {
-      if (!requirements.satisfy(List.of(requirement), interpreter.markers())) {
+      if (!requirements.satisfiesAll(List.of(requirement), interpreter.markers())) {
         throw stale(
             locked, "no locked build requirement meets " + BackendResponse.shown(requirement.toString()));
       }

@@ -111,7 +111,7 @@ public record PublishedWheelDownloader(
     ProjectName name = line.project().orElseThrow();
     BestWheelSelector choice = new BestWheelSelector(interpreter::tags);
     List<DistributionFile> permitted =
-        files.stream().filter(choice::fits).filter(file -> file.isPermittedBy(line)).toList();
+        files.stream().filter(choice::isCompatible).filter(file -> file.isPermittedBy(line)).toList();
     List<Version> versions =
         permitted.stream()
             .flatMap(file -> file.version(name).stream())
@@ -119,7 +119,7 @@ public record PublishedWheelDownloader(
             .toList();
     return SpecifierSet.ANY
         .pick(versions, sources.prereleases().apply(name))
-        .flatMap(version -> choice.best(new Release(name, version), permitted))
+        .flatMap(version -> choice.select(new Release(name, version), permitted))
         .orElseThrow(() ->
             AsamanException.notFound(
                 "a wheel of "

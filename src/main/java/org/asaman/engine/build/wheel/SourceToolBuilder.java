@@ -131,7 +131,7 @@ public final class SourceToolBuilder {
 
   /// The wheels that were built here, and the others from `index`.
   BuildToolWheelProvider or(BuildToolWheelProvider index) {
-    return (subject, pin) -> find(pin).map(Tool::wheel).orElseGet(() -> index.of(subject, pin));
+    return (subject, pin) -> find(pin).map(Tool::wheel).orElseGet(() -> index.fetch(subject, pin));
   }
 
   public Optional<Tool> find(PinnedBuildRequirement pin) {
@@ -175,7 +175,7 @@ public final class SourceToolBuilder {
         lack =
             new Lack(
                 Requirement.parse(other.get().toString()),
-                BuildRequirementResolver.unresolved(
+                BuildRequirementResolver.resolutionError(
                     user.subject(),
                     other.get().subject() + " has no sdist",
                     "take it out of no-binary, and remove any patch for it"));
@@ -210,11 +210,11 @@ public final class SourceToolBuilder {
       return Optional.empty();
     }
     return installer.elsewhere().keySet().stream()
-        .filter(name -> UvError.names(unresolved, name))
+        .filter(name -> UvError.mentionsProject(unresolved, name))
         .filter(elsewhere)
         .findFirst()
         .map(name -> Requirement.parse(name.value()))
-        .or(() -> UvError.lacksWheel(unresolved));
+        .or(() -> UvError.findRequirementWithoutWheel(unresolved));
   }
 
   /// The tools of a lock, with a wheel for each that it pins as source.
@@ -228,7 +228,7 @@ public final class SourceToolBuilder {
         tools.pins().stream()
             .map(pin -> locked(user, pin, new LockedTool(file, lock, pin.release()), installer))
             .toList();
-    return new ResolvedBuildRequirements(tools.asked(), pins, tools.asOf(), tools.undated());
+    return new ResolvedBuildRequirements(tools.requirements(), pins, tools.cutoff(), tools.undatedProjects());
   }
 
   private PinnedBuildRequirement locked(
@@ -237,7 +237,7 @@ public final class SourceToolBuilder {
     LockedRequirement tool = pins.lock().requirement(pin.release());
     if (installer.elsewhere().containsKey(name)
         && !isCopy(name, installer, line -> isListed(line, pins))) {
-      PinnedBuildRequirement own = fromElsewhere(user, name, installer, Optional.of(pins)).pin();
+      PinnedBuildRequirement own = fromElsewhere(user, name, installer, Optional.of(pins)).toPin();
       if (!own.version().equals(pin.version())) {
         throw pins.stale();
       }
@@ -263,7 +263,7 @@ public final class SourceToolBuilder {
       throw AsamanException.staleLock(
           pins.file(), "it does not pin the build of the tool " + pin.release().subject());
     }
-    return build(user, name, new PackagePlan(wanted, pins.entry(), installer)).pin();
+    return build(user, name, new PackagePlan(wanted, pins.entry(), installer)).toPin();
   }
 
   /// A lock gives an archive an upload time if the index listed its hash. The index must confirm
@@ -338,7 +338,7 @@ public final class SourceToolBuilder {
             .line(name)
             .filter(one -> !(one.target() instanceof RequirementTarget.Named))
             .orElseThrow(() ->
-                BuildRequirementResolver.unresolved(
+                BuildRequirementResolver.resolutionError(
                     user.subject(),
                     place.namedBy()
                         + " says that "
@@ -373,7 +373,7 @@ public final class SourceToolBuilder {
             file.filename(),
             file.content().orElseThrow(),
             BuildToolWheel.Origin.ALLOWED);
-    byPin.put(tool.pin(), new Tool(tool, Optional.empty()));
+    byPin.put(tool.toPin(), new Tool(tool, Optional.empty()));
     return tool;
   }
 
@@ -382,10 +382,10 @@ public final class SourceToolBuilder {
     Config config = from.installer().config();
     SpecifierSet allowed =
         limits
-            .of(tool.name())
+            .constraintsFor(tool.name())
             .map(one -> one.requirement().specifier())
             .reduce(tool.specifier(), SpecifierSet::and);
-    List<Hash> hashes = limits.of(tool.name()).flatMap(one -> one.hashes().stream()).toList();
+    List<Hash> hashes = limits.constraintsFor(tool.name()).flatMap(one -> one.hashes().stream()).toList();
     Optional<SdistRequest> pinned =
         from.installer()
             .line(tool.name())
@@ -403,7 +403,7 @@ public final class SourceToolBuilder {
                             tool.name(),
                             allowed,
                             Version.parse(interpreter.version()),
-                            moment.within(cooldown, Instant.now()).instant())
+                            moment.applyCooldown(cooldown, Instant.now()).instant())
                         .stream())
             .findFirst()
             .map(found ->
@@ -423,7 +423,7 @@ public final class SourceToolBuilder {
   private synchronized BuildToolWheel build(
       SourcePackage user, ProjectName name, Object source, ValueOrProblem.Step<BuiltWheel> maker) {
     if (open.contains(name.value()) || open.size() == DEEPEST) {
-      throw BuildRequirementResolver.unresolved(
+      throw BuildRequirementResolver.resolutionError(
           user.subject(),
           "these tools need each other to be built: " + String.join(", ", open) + ", " + name,
           "let one of them be a wheel of your index");
@@ -458,7 +458,7 @@ public final class SourceToolBuilder {
         new ProgressEvent.Remark("the build tool " + wheel.release().subject() + " is built from source"));
     BuildToolWheel tool = asTool(wheel);
     byPin.put(
-        tool.pin(),
+        tool.toPin(),
         new Tool(tool, Optional.of(wheel.source()).filter(source -> !source.isFolder())));
     return tool;
   }

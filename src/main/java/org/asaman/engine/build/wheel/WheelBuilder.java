@@ -50,7 +50,7 @@ public record WheelBuilder(
 
   /// The same wheel, if another build can use it.
   public BuiltWheel asTool(BuiltWheel wheel) {
-    Optional<String> fault = system.method().faultAsTool(WheelName.parse(wheel.fileName()));
+    Optional<String> fault = system.buildStrategy().faultAsTool(WheelName.parse(wheel.fileName()));
     if (fault.isPresent()) {
       throw logs.wrongPlatform(wheel.source(), fault.get());
     }
@@ -60,7 +60,7 @@ public record WheelBuilder(
   /// Builds while no other run builds this source.
   public BuiltWheel buildAlone(SourcePackage source, BuildRequirementProvider requirements, WheelRepairSettings repair)
       throws InterruptedException {
-    return host.alone(source.tree(), () -> build(source, requirements, repair));
+    return host.withSourceLock(source.tree(), () -> build(source, requirements, repair));
   }
 
   public BuiltWheel build(SourcePackage fetched, BuildRequirementProvider requirements, WheelRepairSettings repair)
@@ -150,7 +150,7 @@ public record WheelBuilder(
   private void requireTarget(SourcePackage source, BackendResponse.Built wheel, CanonicalWheelCache.Form built) {
     Optional<String> fault =
         system
-            .method()
+            .buildStrategy()
             .fault(
                 WheelName.parse(wheel.fileName()),
                 host.store().path(wheel.wheel()),

@@ -16,65 +16,66 @@ import org.asaman.formats.wheel.BuildTag;
 import org.asaman.formats.wheel.WheelTag;
 import org.asaman.formats.wheel.WheelName;
 
-/// Chooses among the wheels of one version as pip does: the best tag of the interpreter's, then the
-/// highest build number.
+/// Selects among the wheels of one release as pip does: first by the interpreter's tag preference,
+/// then by the highest build tag.
 public final class BestWheelSelector {
-  /// Lower than every build number.
-  private static final BuildTag NO_BUILD = new BuildTag(BigInteger.ONE.negate(), "");
+  /// Stands in for a missing build tag, and sorts below every real one.
+  private static final BuildTag NO_BUILD_TAG = new BuildTag(BigInteger.ONE.negate(), "");
 
   private static final Comparator<Candidate> BEST_FIRST =
       Comparator.comparingInt(Candidate::rank)
-          .thenComparing(Candidate::build, Comparator.reverseOrder())
-          .thenComparing(c -> c.name().fileName());
+          .thenComparing(Candidate::buildTag, Comparator.reverseOrder())
+          .thenComparing(candidate -> candidate.name().fileName());
 
-  private final Lazy<Map<WheelTag, Integer>> ranks;
+  private final Lazy<Map<WheelTag, Integer>> tagRanks;
 
-  /// @param tags the tags that the interpreter supports, best first; asked for when needed
+  /// @param tags the wheel tags that the interpreter supports, most preferred first; evaluated
+  ///   lazily
   public BestWheelSelector(Supplier<List<WheelTag>> tags) {
-    this.ranks = new Lazy<>(() -> ranks(tags.get()));
+    this.tagRanks = new Lazy<>(() -> rankTags(tags.get()));
   }
 
   private record Candidate(DistributionFile file, WheelName name, int rank) {
-    BuildTag build() {
-      return name.build().orElse(NO_BUILD);
+    BuildTag buildTag() {
+      return name.build().orElse(NO_BUILD_TAG);
     }
   }
 
-  /// The best of the files that are wheels of this release and can be installed.
-  public Optional<DistributionFile> best(Release release, List<DistributionFile> files) {
+  /// Returns the best compatible wheel of `release`, ignoring sdists and files of other releases.
+  public Optional<DistributionFile> select(Release release, List<DistributionFile> files) {
     return files.stream()
-        .flatMap(this::candidate)
-        .filter(c -> release.equals(new Release(c.name().name(), c.name().version())))
+        .flatMap(this::toCandidate)
+        .filter(candidate -> release.equals(new Release(candidate.name().name(), candidate.name().version())))
         .min(BEST_FIRST)
         .map(Candidate::file);
   }
 
-  /// The one with the best tag among those that can be installed.
-  public <T> Optional<T> best(List<T> wheels, Function<T, WheelName> name) {
+  /// Returns the compatible wheel with the most preferred tag. Build tags are ignored.
+  public <T> Optional<T> select(List<T> wheels, Function<T, WheelName> nameOf) {
     return wheels.stream()
-        .filter(wheel -> rank(name.apply(wheel)).isPresent())
-        .min(Comparator.comparing(wheel -> rank(name.apply(wheel)).orElseThrow()));
+        .filter(wheel -> bestTagRank(nameOf.apply(wheel)).isPresent())
+        .min(Comparator.comparing(wheel -> bestTagRank(nameOf.apply(wheel)).orElseThrow()));
   }
 
-  /// Whether the file is a wheel that the interpreter can install.
-  public boolean fits(DistributionFile file) {
-    return file.isWheel() && candidate(file).findAny().isPresent();
+  /// Returns true if the file is a wheel that the interpreter can install.
+  public boolean isCompatible(DistributionFile file) {
+    return file.isWheel() && toCandidate(file).findAny().isPresent();
   }
 
-  private Stream<Candidate> candidate(DistributionFile file) {
-    // What is no wheel's name cannot be installed.
+  private Stream<Candidate> toCandidate(DistributionFile file) {
+    // Skip files without a valid wheel name, since they cannot be installed.
     return WheelName.tryParse(file.filename())
-        .flatMap(name -> rank(name).map(rank -> new Candidate(file, name, rank)))
+        .flatMap(name -> bestTagRank(name).map(rank -> new Candidate(file, name, rank)))
         .stream();
   }
 
-  private Optional<Integer> rank(WheelName name) {
+  private Optional<Integer> bestTagRank(WheelName name) {
     return name.tags().stream()
-        .flatMap(tag -> Optional.ofNullable(ranks.get().get(tag)).stream())
+        .flatMap(tag -> Optional.ofNullable(tagRanks.get().get(tag)).stream())
         .min(Comparator.naturalOrder());
   }
 
-  private static Map<WheelTag, Integer> ranks(List<WheelTag> tags) {
+  private static Map<WheelTag, Integer> rankTags(List<WheelTag> tags) {
     Map<WheelTag, Integer> ranks = new HashMap<>();
     tags.forEach(tag -> ranks.putIfAbsent(tag, ranks.size()));
     return ranks;

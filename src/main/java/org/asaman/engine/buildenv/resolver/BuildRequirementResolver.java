@@ -36,38 +36,40 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
 
-/// Turns build requirements into pins with hashes, as of a date. [FastPathResolver] answers where it
-/// can, and uv otherwise.
+/// Resolves build requirements to pinned versions with hashes, as of a cutoff date. Simple cases go
+/// to [FastPathResolver], and the rest to `uv pip compile`.
 ///
-/// What was resolved is remembered in the store under all that went in, so that doing it again
-/// needs neither uv nor a network. One resolver serves one run: what was refused is not tried
-/// again.
+/// Successful resolutions are cached on disk, keyed by all their inputs, so repeating one needs
+/// neither uv nor the network. Use one instance per run: it also caches failures in memory and does
+/// not retry them.
 public final class BuildRequirementResolver {
 
-  /// What came of asking uv.
+  /// The outcome of one resolution attempt.
   private sealed interface Resolution {
 
-    /// It cannot be done as of that moment, or, as when no index answers, at any.
-    record Refused(UvError refusal, boolean atAnyTime) implements Resolution {}
+    /// A failed resolution attempt.
+    ///
+    /// @param fatal true if another cutoff date cannot help, as when the index is unreachable
+    record Failed(UvError error, boolean fatal) implements Resolution {}
 
-    record Resolved(List<PinnedBuildRequirement> pins, SortedSet<ProjectName> undated) implements Resolution {
-      String text() {
-        String names = undated.stream().map(ProjectName::value).collect(Collectors.joining(" "));
+    record Resolved(List<PinnedBuildRequirement> pins, SortedSet<ProjectName> undatedProjects) implements Resolution {
+      String serialize() {
+        String names = undatedProjects.stream().map(ProjectName::value).collect(Collectors.joining(" "));
         return Stream.concat(Stream.of(names), pins.stream().map(PinnedBuildRequirement::toString))
             .collect(Collectors.joining("\n"));
       }
 
-      /// Reads the undated projects on a line, and a line for each pin; anything else is empty, so
-      /// that it is made anew.
+      /// Parses a cache entry: one line with the projects that lack upload times, then one line per
+      /// pin. Returns empty for a malformed entry, so that the caller resolves again.
       static Optional<Resolution> parse(String text) {
         String[] lines = text.split("\n", -1);
         try {
-          SortedSet<ProjectName> undated = new TreeSet<>();
+          SortedSet<ProjectName> undatedProjects = new TreeSet<>();
           Stream.of(lines[0].split(" "))
               .filter(name -> !name.isEmpty())
-              .forEach(name -> undated.add(ProjectName.of(name)));
+              .forEach(name -> undatedProjects.add(ProjectName.of(name)));
           return Optional.of(
-              new Resolved(Stream.of(lines).skip(1).map(PinnedBuildRequirement::parse).toList(), undated));
+              new Resolved(Stream.of(lines).skip(1).map(PinnedBuildRequirement::parse).toList(), undatedProjects));
         } catch (IllegalArgumentException _) {
           return Optional.empty();
         }
@@ -75,26 +77,26 @@ public final class BuildRequirementResolver {
     }
   }
 
-  /// What uv is asked.
+  /// The inputs of one resolution attempt.
   ///
-  /// @param cutoffs the tools that have another moment than `asOf`
+  /// @param packageCutoffs per-package overrides of `cutoff`, like uv's `--exclude-newer-package`
   private record Query(
-      List<String> texts,
-      Instant asOf,
-      SortedMap<ProjectName, Instant> cutoffs,
-      BuildToolConstraints limits) {}
+      List<String> requirements,
+      Instant cutoff,
+      SortedMap<ProjectName, Instant> packageCutoffs,
+      BuildToolConstraints constraints) {}
 
   private final UvRunner uv;
   private final CacheStore store;
   private final IndexClient index;
-  private final FastPathResolver plain;
+  private final FastPathResolver fastPath;
   private final Interpreter interpreter;
   private final InstantSource clock;
   private final CachePolicy cachePolicy;
   private final OnceMap<String, Resolution> resolutions = new OnceMap<>();
 
-  /// @param index the run's client for the indexes that `uv` is configured with
-  /// @param cachePolicy whether earlier runs' answers are passed over
+  /// @param index a client for the same indexes that `uv` is configured with
+  /// @param cachePolicy controls whether resolutions cached by earlier runs are reused
   public BuildRequirementResolver(
       UvRunner uv,
       IndexClient index,
@@ -104,53 +106,54 @@ public final class BuildRequirementResolver {
     this.cachePolicy = cachePolicy;
     this.uv = uv;
     this.index = index.withoutLinks();
-    this.plain = new FastPathResolver(index, uv.store(), interpreter);
+    this.fastPath = new FastPathResolver(index, uv.store(), interpreter);
     this.store = uv.store();
     this.interpreter = interpreter;
     this.clock = clock;
   }
 
-  /// Resolves the requirements that apply to the interpreter, as of the first of `choices` at which
-  /// that can be done.
+  /// Resolves the requirements whose markers match the interpreter, trying each cutoff date in turn
+  /// until one has a solution.
   ///
-  /// @param choices asked for only if there is something to resolve
+  /// @param subject the package being built, for error messages
+  /// @param candidates the cutoff dates to try; evaluated only if there is something to resolve
   public ResolvedBuildRequirements resolve(
-      String subject, List<Requirement> requirements, CutoffCandidates choices, BuildToolConstraints limits) {
-    List<Requirement> asked =
+      String subject, List<Requirement> requirements, CutoffCandidates candidates, BuildToolConstraints constraints) {
+    List<Requirement> applicable =
         requirements.stream()
-            .filter(requirement -> applies(subject, requirement))
+            .filter(requirement -> appliesToInterpreter(subject, requirement))
             .distinct()
             .toList();
-    if (asked.isEmpty()) {
+    if (applicable.isEmpty()) {
       return ResolvedBuildRequirements.NONE;
     }
-    refuseUrls(subject, asked);
-    List<ResolutionCutoff> moments = new ArrayList<>(List.of(choices.first()));
-    for (int i = 0; i < moments.size(); i++) {
-      ResolutionCutoff asOf = moments.get(i).within(limits.settings().cooldown(), clock.instant());
-      switch (resolve(
-          asked,
+    rejectUrlRequirements(subject, applicable);
+    List<ResolutionCutoff> cutoffs = new ArrayList<>(List.of(candidates.first()));
+    for (int i = 0; i < cutoffs.size(); i++) {
+      ResolutionCutoff cutoff = cutoffs.get(i).applyCooldown(constraints.settings().cooldown(), clock.instant());
+      switch (resolveCached(
+          applicable,
           new Query(
-              texts(asked),
-              asOf.instant(),
-              limits.cutoffs(moments.get(i), clock.instant()),
-              limits))) {
-        case Resolution.Resolved(List<PinnedBuildRequirement> pins, SortedSet<ProjectName> undated) -> {
+              formatWithoutMarkers(applicable),
+              cutoff.instant(),
+              constraints.packageCutoffs(cutoffs.get(i), clock.instant()),
+              constraints))) {
+        case Resolution.Resolved(List<PinnedBuildRequirement> pins, SortedSet<ProjectName> undatedProjects) -> {
           return new ResolvedBuildRequirements(
-              asked,
-              pins.stream().map(pin -> limits.narrowed(subject, pin)).toList(),
-              Optional.of(asOf),
-              undated);
+              applicable,
+              pins.stream().map(pin -> constraints.restrictHashes(subject, pin)).toList(),
+              Optional.of(cutoff),
+              undatedProjects);
         }
-        case Resolution.Refused(UvError refusal, boolean atAnyTime) -> {
-          if (i == 0 && !atAnyTime) {
-            choices.all().stream().skip(1).forEach(moments::add);
-            moments.addAll(limits.laterThan(moments.getFirst(), index, clock.instant()));
-            moments.subList(1, moments.size()).sort(Comparator.comparing(ResolutionCutoff::instant));
-            moments.addAll(limits.lastResort(moments.getFirst(), index, clock.instant()));
+        case Resolution.Failed(UvError error, boolean fatal) -> {
+          if (i == 0 && !fatal) {
+            candidates.all().stream().skip(1).forEach(cutoffs::add);
+            cutoffs.addAll(constraints.fallbackCutoffs(cutoffs.getFirst(), index, clock.instant()));
+            cutoffs.subList(1, cutoffs.size()).sort(Comparator.comparing(ResolutionCutoff::instant));
+            cutoffs.addAll(constraints.lastResortCutoffs(cutoffs.getFirst(), index, clock.instant()));
           }
-          if (atAnyTime || i == moments.size() - 1) {
-            throw refusal.about(subject);
+          if (fatal || i == cutoffs.size() - 1) {
+            throw error.toException(subject);
           }
         }
       }
@@ -158,7 +161,7 @@ public final class BuildRequirementResolver {
     throw new IllegalArgumentException("no moment as of which to resolve");
   }
 
-  private boolean applies(String subject, Requirement requirement) {
+  private boolean appliesToInterpreter(String subject, Requirement requirement) {
     try {
       return requirement.appliesTo(interpreter.markers(), Set.of());
     } catch (IllegalArgumentException e) {
@@ -171,58 +174,59 @@ public final class BuildRequirementResolver {
     }
   }
 
-  private static void refuseUrls(String subject, List<Requirement> asked) {
-    List<String> urls =
-        asked.stream().filter(r -> r.url().isPresent()).map(r -> r.name().value()).toList();
-    if (!urls.isEmpty()) {
-      throw unresolved(
+  private static void rejectUrlRequirements(String subject, List<Requirement> requirements) {
+    List<String> urlRequirements =
+        requirements.stream().filter(requirement -> requirement.url().isPresent()).map(requirement -> requirement.name().value()).toList();
+    if (!urlRequirements.isEmpty()) {
+      throw resolutionError(
           subject,
-          "required from an address instead of an index: " + String.join(", ", urls),
+          "required from an address instead of an index: " + String.join(", ", urlRequirements),
           "such build tools have no hash and can change at any time");
     }
   }
 
-  private static List<String> texts(List<Requirement> asked) {
-    return asked.stream()
-        .map(r -> new Requirement(r.name(), r.extras(), r.specifier(), Optional.empty(), r.url()))
+  private static List<String> formatWithoutMarkers(List<Requirement> requirements) {
+    return requirements.stream()
+        .map(requirement -> new Requirement(requirement.name(), requirement.extras(), requirement.specifier(), Optional.empty(), requirement.url()))
         .map(Requirement::toString)
         .distinct()
         .sorted()
         .toList();
   }
 
-  private Resolution resolve(List<Requirement> asked, Query query) {
-    String question = question(query);
+  private Resolution resolveCached(List<Requirement> requirements, Query query) {
+    String fingerprint = fingerprint(query);
     return resolutions.get(
-        question,
+        fingerprint,
         () -> {
-          Optional<Resolution> remembered =
-              cachePolicy == CachePolicy.REFRESH ? Optional.empty() : remembered(question);
-          return remembered.isPresent() ? remembered.get() : ask(asked, query, question);
+          Optional<Resolution> cached =
+              cachePolicy == CachePolicy.REFRESH ? Optional.empty() : readCache(fingerprint);
+          return cached.isPresent() ? cached.get() : resolveAndCache(requirements, query, fingerprint);
         });
   }
 
-  /// Everything that the answer depends on.
-  private String question(Query query) {
+  /// Serializes every input that affects the resolution, for use in the cache key.
+  private String fingerprint(Query query) {
     IndexConfiguration configuration = uv.indexes().get();
     List<String> lines = new ArrayList<>(List.of("resolution 2", "uv " + uv.version()));
-    query.texts().forEach(text -> lines.add("requirement " + text));
-    query.limits().lines().forEach(text -> lines.add("constraint " + text));
-    query.limits().built().forEach(wheel -> lines.add("built " + wheel.pin()));
-    query.cutoffs().forEach((name, time) -> lines.add("cutoff " + name + " " + time));
-    lines.add("as-of " + query.asOf());
+    query.requirements().forEach(requirement -> lines.add("requirement " + requirement));
+    query.constraints().constraintLines().forEach(constraint -> lines.add("constraint " + constraint));
+    query.constraints().builtWheels().forEach(wheel -> lines.add("built " + wheel.toPin()));
+    query.packageCutoffs().forEach((name, time) -> lines.add("cutoff " + name + " " + time));
+    lines.add("as-of " + query.cutoff());
     lines.add("platform_release " + interpreter.markers().get("platform_release"));
     lines.add("platform_version " + interpreter.markers().get("platform_version"));
     lines.add(interpreter.fingerprint());
-    lines.add("no-index " + UvRunner.isWithoutIndex(configuration));
+    lines.add("no-index " + UvRunner.hasNoIndex(configuration));
     configuration.indexes().forEach(index -> lines.add("index " + index));
     lines.addAll(configuration.routes().shown());
-    configuration.findLinks().forEach(link -> lines.addAll(offered(link)));
+    configuration.findLinks().forEach(link -> lines.addAll(fingerprintFindLinks(link)));
     return String.join("\n", lines);
   }
 
-  /// What a find-links location offers, as far as it can be told without a network.
-  private static List<String> offered(URI location) {
+  /// Returns the cache key lines for a `--find-links` location, without using the network. For a
+  /// local location they include each file's name, size and modification time.
+  private static List<String> fingerprintFindLinks(URI location) {
     List<String> lines = new ArrayList<>(List.of("find-links " + new IndexUrl(location)));
     if ("file".equalsIgnoreCase(location.getScheme())) {
       Path path = Path.of(location);
@@ -237,134 +241,135 @@ public final class BuildRequirementResolver {
     return lines;
   }
 
-  /// An answer in which some projects have no upload times holds for a day: those without any date
-  /// are taken as of today.
-  private Digest key(String question, boolean dated) {
+  /// Returns the cache key of a resolution. If some projects lack upload times, the key expires at
+  /// midnight UTC, because a project that cannot be dated resolves to today's newest version.
+  private Digest cacheKey(String fingerprint, boolean hasUploadTimes) {
     return Digest.ofUtf8(
-        dated
-            ? question
-            : question + "\nguessed on " + clock.instant().truncatedTo(ChronoUnit.DAYS));
+        hasUploadTimes
+            ? fingerprint
+            : fingerprint + "\nguessed on " + clock.instant().truncatedTo(ChronoUnit.DAYS));
   }
 
-  private Optional<Resolution> remembered(String question) {
+  private Optional<Resolution> readCache(String fingerprint) {
     return store
-        .cachedText(key(question, /* dated= */ true))
-        .or(() -> store.cachedText(key(question, /* dated= */ false)))
+        .cachedText(cacheKey(fingerprint, /* hasUploadTimes= */ true))
+        .or(() -> store.cachedText(cacheKey(fingerprint, /* hasUploadTimes= */ false)))
         .flatMap(Resolution.Resolved::parse);
   }
 
-  private Resolution ask(List<Requirement> asked, Query query, String question) {
-    Instant asOf = query.asOf();
-    Resolution first =
-        Optional.of(plain)
-            .filter(_ -> query.limits().built().isEmpty())
-            .flatMap(fast -> fast.resolve(asked, asOf))
+  private Resolution resolveAndCache(List<Requirement> requirements, Query query, String fingerprint) {
+    Instant cutoff = query.cutoff();
+    Resolution resolution =
+        Optional.of(fastPath)
+            .filter(_ -> query.constraints().builtWheels().isEmpty())
+            .flatMap(resolver -> resolver.resolve(requirements, cutoff))
             .filter(pins ->
                 pins.stream()
                     .allMatch(pin ->
-                        query.limits().allows(pin) && !query.cutoffs().containsKey(pin.name())))
+                        query.constraints().allows(pin) && !query.packageCutoffs().containsKey(pin.name())))
             .<Resolution>map(pins -> new Resolution.Resolved(pins, new TreeSet<>()))
-            .orElseGet(() -> compile(query, Set.of(), List.of()));
-    if (!(first instanceof Resolution.Resolved newest)) {
-      return first;
+            .orElseGet(() -> resolveWithUv(query, Set.of(), List.of()));
+    if (!(resolution instanceof Resolution.Resolved newest)) {
+      return resolution;
     }
     Resolution.Resolved resolved =
-        asOf.isBefore(clock.instant().truncatedTo(ChronoUnit.DAYS))
-            ? backdated(newest, query)
+        cutoff.isBefore(clock.instant().truncatedTo(ChronoUnit.DAYS))
+            ? applyEstimatedDates(newest, query)
             : newest;
-    store.cache(key(question, resolved.undated().isEmpty()), resolved.text());
+    store.cache(cacheKey(fingerprint, resolved.undatedProjects().isEmpty()), resolved.serialize());
     return resolved;
   }
 
-  /// Limits each undated project to the version that its archives date before `asOf`. These dates
-  /// are guesses, so a limit that contradicts the requirements is dropped.
-  private Resolution.Resolved backdated(Resolution.Resolved newest, Query query) {
-    ReleaseDateFinder dates = new ReleaseDateFinder(store, index);
+  /// Emulates `--exclude-newer` for projects without upload times, by capping each at the newest
+  /// version whose archive timestamps precede the cutoff. Those dates are only estimates, so a cap
+  /// that conflicts with the requirements is dropped.
+  private Resolution.Resolved applyEstimatedDates(Resolution.Resolved newest, Query query) {
+    ReleaseDateFinder dateFinder = new ReleaseDateFinder(store, index);
     Resolution.Resolved best = newest;
-    List<String> limits = new ArrayList<>();
-    Set<ProjectName> limited = new HashSet<>();
-    Deque<PinnedBuildRequirement> open = new ArrayDeque<>(best.pins());
-    while (!open.isEmpty()) {
-      PinnedBuildRequirement pin = open.remove();
-      Instant asOf = query.cutoffs().getOrDefault(pin.name(), query.asOf());
-      if (!best.undated().contains(pin.name())
-          || dates.of(pin.release()).filter(asOf::isBefore).isEmpty()
-          || !limited.add(pin.name())) {
+    List<String> upperBounds = new ArrayList<>();
+    Set<ProjectName> boundedProjects = new HashSet<>();
+    Deque<PinnedBuildRequirement> queue = new ArrayDeque<>(best.pins());
+    while (!queue.isEmpty()) {
+      PinnedBuildRequirement pin = queue.remove();
+      Instant cutoff = query.packageCutoffs().getOrDefault(pin.name(), query.cutoff());
+      if (!best.undatedProjects().contains(pin.name())
+          || dateFinder.findDate(pin.release()).filter(cutoff::isBefore).isEmpty()
+          || !boundedProjects.add(pin.name())) {
         continue;
       }
-      Optional<Version> version = dates.newestAt(pin.name(), asOf);
+      Optional<Version> version = dateFinder.findNewestVersionAt(pin.name(), cutoff);
       if (version.isEmpty()) {
         continue;
       }
-      limits.add(pin.name().value() + "<=" + version.get().toString().replaceFirst("\\+.*", ""));
-      switch (compile(query, best.undated(), limits)) {
+      upperBounds.add(pin.name().value() + "<=" + version.get().toString().replaceFirst("\\+.*", ""));
+      switch (resolveWithUv(query, best.undatedProjects(), upperBounds)) {
         case Resolution.Resolved older -> {
           best = older;
-          open = new ArrayDeque<>(older.pins());
+          queue = new ArrayDeque<>(older.pins());
         }
-        case Resolution.Refused(UvError refusal, boolean atAnyTime) -> {
-          if (atAnyTime) {
-            throw refusal.about(pin.release().subject());
+        case Resolution.Failed(UvError error, boolean fatal) -> {
+          if (fatal) {
+            throw error.toException(pin.release().subject());
           }
-          limits.removeLast();
+          upperBounds.removeLast();
         }
       }
     }
     return best;
   }
 
-  private Resolution compile(Query query, Set<ProjectName> knownUndated, List<String> byDate) {
-    List<BuildToolWheel> built = query.limits().built();
-    List<String> limits = new ArrayList<>(byDate);
-    limits.addAll(query.limits().lines());
-    built.forEach(wheel ->
-        limits.add(
+  private Resolution resolveWithUv(Query query, Set<ProjectName> knownUndated, List<String> upperBounds) {
+    List<BuildToolWheel> builtWheels = query.constraints().builtWheels();
+    List<String> constraintLines = new ArrayList<>(upperBounds);
+    constraintLines.addAll(query.constraints().constraintLines());
+    builtWheels.forEach(wheel ->
+        constraintLines.add(
             wheel.name() + " @ " + store.withName(wheel.digest(), wheel.fileName()).toUri()));
-    SortedSet<ProjectName> undated = new TreeSet<>(knownUndated);
+    SortedSet<ProjectName> undatedProjects = new TreeSet<>(knownUndated);
     while (true) {
-      List<String> options = options(query, undated);
-      if (!limits.isEmpty()) {
-        Digest file = store.putText(String.join("\n", limits));
-        // uv splits this argument at spaces, which a URI does not have.
-        options.addAll(List.of("--constraints", store.path(file).toUri().toString()));
+      List<String> options = uvOptions(query, undatedProjects);
+      if (!constraintLines.isEmpty()) {
+        Digest constraintsFile = store.putText(String.join("\n", constraintLines));
+        // Pass a URI instead of a path, because uv splits this argument at spaces.
+        options.addAll(List.of("--constraints", store.path(constraintsFile).toUri().toString()));
       }
-      ChildProcess.Ended ended =
-          uv.compile(index, interpreter.hostLibraryPath(), options, query.texts());
-      if (ended.exitCode() == 0) {
-        Stream<String> pins =
-            ended.output().replace("\\\n", " ").lines().filter(line -> !line.matches("\\s*|#.*"));
-        return new Resolution.Resolved(pins.map(line -> pin(line, built)).toList(), undated);
+      ChildProcess.Ended result =
+          uv.compile(index, interpreter.hostLibraryPath(), options, query.requirements());
+      if (result.exitCode() == 0) {
+        Stream<String> pinLines =
+            result.output().replace("\\\n", " ").lines().filter(line -> !line.matches("\\s*|#.*"));
+        return new Resolution.Resolved(pinLines.map(line -> parsePin(line, builtWheels)).toList(), undatedProjects);
       }
-      UvError refusal = UvError.of(ended);
-      if (refusal.isFailure() || !undated.addAll(refusal.undated(index))) {
-        return new Resolution.Refused(refusal, refusal.isFailure());
+      UvError error = UvError.of(result);
+      if (error.isFatal() || !undatedProjects.addAll(error.findUndatedProjects(index))) {
+        return new Resolution.Failed(error, error.isFatal());
       }
     }
   }
 
-  private static PinnedBuildRequirement pin(String line, List<BuildToolWheel> built) {
-    return built.stream()
+  private static PinnedBuildRequirement parsePin(String line, List<BuildToolWheel> builtWheels) {
+    return builtWheels.stream()
         .filter(wheel -> line.startsWith(wheel.name() + " @ "))
         .findFirst()
-        .map(BuildToolWheel::pin)
+        .map(BuildToolWheel::toPin)
         .orElseGet(() -> PinnedBuildRequirement.parse(line));
   }
 
-  private List<String> options(Query query, SortedSet<ProjectName> undated) {
+  private List<String> uvOptions(Query query, SortedSet<ProjectName> undatedProjects) {
     List<String> options =
         new ArrayList<>(List.of("-", "--generate-hashes", "--no-header", "--no-annotate"));
-    options.addAll(UvTargetOptions.options(interpreter));
+    options.addAll(UvTargetOptions.forInterpreter(interpreter));
     options.addAll(
-        List.of("--format", "requirements.txt", "--exclude-newer", query.asOf().toString()));
-    SortedMap<ProjectName, Object> cutoffs = new TreeMap<>(query.cutoffs());
-    undated.forEach(name -> cutoffs.put(name, false));
-    cutoffs.forEach(
+        List.of("--format", "requirements.txt", "--exclude-newer", query.cutoff().toString()));
+    SortedMap<ProjectName, Object> packageCutoffs = new TreeMap<>(query.packageCutoffs());
+    undatedProjects.forEach(name -> packageCutoffs.put(name, false));
+    packageCutoffs.forEach(
         (name, cutoff) -> options.addAll(List.of("--exclude-newer-package", name + "=" + cutoff)));
     return options;
   }
 
-  /// The error for build requirements of `subject` that cannot be met.
-  public static AsamanException unresolved(String subject, String what, String hint) {
-    return new AsamanException(new Problem.Unresolved(subject, List.of(what), hint));
+  /// Returns the error for unsatisfiable build requirements of the package named by `subject`.
+  public static AsamanException resolutionError(String subject, String message, String hint) {
+    return new AsamanException(new Problem.Unresolved(subject, List.of(message), hint));
   }
 }

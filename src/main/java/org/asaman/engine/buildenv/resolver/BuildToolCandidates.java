@@ -18,92 +18,97 @@ import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 
-/// The releases of one build tool, sorted once, and uv's choice among them.
+/// Holds the releases of one build tool, and predicts for [FastPathResolver] which one uv would
+/// select.
 final class BuildToolCandidates {
-  /// @param wheel the only file of the pin that the interpreter can install
+  /// @param wheel the pinned release's only wheel that is compatible with the interpreter
   record Candidate(PinnedBuildRequirement pin, DistributionFile wheel) {}
 
-  private static final Pattern USUAL_FILE = Pattern.compile(".*\\.(whl|tar\\.gz|zip)");
-  private static final Pattern IGNORED_FILE = Pattern.compile(".*\\.(egg|exe|msi|rpm)");
+  private static final Pattern SUPPORTED_FILE_PATTERN = Pattern.compile(".*\\.(whl|tar\\.gz|zip)");
+  private static final Pattern IGNORED_FILE_PATTERN = Pattern.compile(".*\\.(egg|exe|msi|rpm)");
 
   private final ProjectName name;
-  private final Version python;
-  private final BestWheelSelector choice;
-  private final SortedMap<Version, List<DistributionFile>> newestFirst =
+  private final Version pythonVersion;
+  private final BestWheelSelector wheelSelector;
+  private final SortedMap<Version, List<DistributionFile>> releasesNewestFirst =
       new TreeMap<>(Comparator.reverseOrder());
-  private final List<String> unknownFiles = new ArrayList<>();
+  private final List<String> unparsedFileNames = new ArrayList<>();
 
-  BuildToolCandidates(IndexProjectListing project, Version python, BestWheelSelector choice) {
+  BuildToolCandidates(IndexProjectListing project, Version pythonVersion, BestWheelSelector wheelSelector) {
     this.name = project.name();
-    this.python = python;
-    this.choice = choice;
+    this.pythonVersion = pythonVersion;
+    this.wheelSelector = wheelSelector;
     for (DistributionFile file : project.files()) {
       Optional<Version> version = file.version(name);
       if (version.isPresent()) {
-        newestFirst.computeIfAbsent(version.get(), _ -> new ArrayList<>()).add(file);
-      } else if (!IGNORED_FILE.matcher(file.filename()).matches()) {
-        unknownFiles.add(file.filename());
+        releasesNewestFirst.computeIfAbsent(version.get(), _ -> new ArrayList<>()).add(file);
+      } else if (!IGNORED_FILE_PATTERN.matcher(file.filename()).matches()) {
+        unparsedFileNames.add(file.filename());
       }
     }
   }
 
-  /// The newest final release that had a usable wheel before `asOf`.
+  /// Returns the newest final release that matches `specifiers` and had a usable wheel before
+  /// `cutoff`.
   ///
-  /// @throws NeedsUvException if there is none, or if it or a newer one is unusual
-  Candidate newest(SpecifierSet allowed, Instant asOf) {
-    for (var release : newestFirst.entrySet()) {
+  /// @throws UvFallbackException if there is no such release, or if uv might choose differently, as
+  ///   with local versions or missing upload times
+  Candidate selectNewest(SpecifierSet specifiers, Instant cutoff) {
+    for (var release : releasesNewestFirst.entrySet()) {
       Version version = release.getKey();
       List<DistributionFile> files =
-          release.getValue().stream().filter(file -> existed(file, asOf)).toList();
+          release.getValue().stream().filter(file -> isUploadedBefore(file, cutoff)).toList();
       if (version.isPrerelease()
-          || files.stream().noneMatch(this::mayBeUsable)
-          || !allowed.contains(version)) {
+          || files.stream().noneMatch(this::isPossiblyUsableWheel)
+          || !specifiers.contains(version)) {
         continue;
       }
-      String spelling = version.toString();
-      UvFallbackException.unless(
+      String versionText = version.toString();
+      UvFallbackException.throwUnless(
           version.local().isEmpty()
-              && release.getValue().stream().allMatch(file -> isPlain(file, spelling))
-              && unknownFiles.stream().noneMatch(file -> file.contains(spelling)));
+              && release.getValue().stream().allMatch(file -> isSupportedByFastPath(file, versionText))
+              && unparsedFileNames.stream().noneMatch(file -> file.contains(versionText)));
       List<Hash> hashes = files.stream().map(file -> file.hashes().getFirst()).distinct().toList();
       PinnedBuildRequirement pin = new PinnedBuildRequirement(name, version, hashes);
-      List<DistributionFile> wheels = files.stream().filter(choice::fits).toList();
-      UvFallbackException.unless(wheels.size() == 1 && hashes.size() == files.size());
+      List<DistributionFile> wheels = files.stream().filter(wheelSelector::isCompatible).toList();
+      UvFallbackException.throwUnless(wheels.size() == 1 && hashes.size() == files.size());
       return new Candidate(pin, wheels.getFirst());
     }
     throw new UvFallbackException();
   }
 
-  /// uv compares whole milliseconds.
-  private static boolean existed(DistributionFile file, Instant asOf) {
+  /// Returns true if the file was uploaded before `cutoff`, comparing whole milliseconds as uv
+  /// does.
+  private static boolean isUploadedBefore(DistributionFile file, Instant cutoff) {
     return file.uploadTime()
         .orElseThrow(UvFallbackException::new)
-        .isBefore(asOf.truncatedTo(ChronoUnit.MILLIS));
+        .isBefore(cutoff.truncatedTo(ChronoUnit.MILLIS));
   }
 
-  /// Only a lower bound on Python surely makes uv skip a wheel.
-  private boolean mayBeUsable(DistributionFile file) {
+  /// Returns true for a wheel that uv might use. Only `>=` clauses of `Requires-Python` are
+  /// checked, since only a lower bound is certain to make uv skip a wheel.
+  private boolean isPossiblyUsableWheel(DistributionFile file) {
     return file.isWheel()
         && file.yanked().isEmpty()
-        && pythons(file).clauses().stream()
+        && requiresPython(file).clauses().stream()
             .filter(clause -> clause.operator() == Specifier.Operator.AT_LEAST)
-            .allMatch(clause -> Version.parse(clause.version()).compareTo(python) <= 0);
+            .allMatch(clause -> Version.parse(clause.version()).compareTo(pythonVersion) <= 0);
   }
 
-  private boolean isPlain(DistributionFile file, String spelling) {
+  private boolean isSupportedByFastPath(DistributionFile file, String versionText) {
     Version version =
         file.isWheel()
             ? WheelName.parse(file.filename()).version()
             : file.version(name).orElseThrow();
-    return USUAL_FILE.matcher(file.filename()).matches()
-        && version.toString().equals(spelling)
+    return SUPPORTED_FILE_PATTERN.matcher(file.filename()).matches()
+        && version.toString().equals(versionText)
         && file.yanked().isEmpty()
         && file.hashes().size() == 1
         && file.sha256().isPresent()
-        && pythons(file).contains(python);
+        && requiresPython(file).contains(pythonVersion);
   }
 
-  private static SpecifierSet pythons(DistributionFile file) {
+  private static SpecifierSet requiresPython(DistributionFile file) {
     return file.requiresPython().map(SpecifierSet::parse).orElse(SpecifierSet.ANY);
   }
 }

@@ -16,102 +16,106 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 
-/// What limits the choice of build tools, beside their requirements and the date.
+/// The constraints on resolving a package's build tools, apart from its build requirements and the
+/// cutoff date.
 ///
-/// @param built wheels that stand for their projects, in place of an index's
-/// @param configured the tools that the package's settings for asaman name
+/// @param builtWheels wheels built from source, which replace the index's wheels of those projects
+/// @param configuredTools requirements for the build tools listed in the package's asaman settings
 public record BuildToolConstraints(
     InstallerSettings settings,
     List<Constraint> constraints,
-    List<BuildToolWheel> built,
-    List<String> configured) {
-  /// The constraints as lines of a file for uv.
-  List<String> lines() {
+    List<BuildToolWheel> builtWheels,
+    List<String> configuredTools) {
+  /// Returns the constraints as lines of a uv constraints file.
+  List<String> constraintLines() {
     return constraints.stream()
         .map(Constraint::requirement)
-        .map(one -> one.name().value() + one.specifier())
+        .map(constraint -> constraint.name().value() + constraint.specifier())
         .toList();
   }
 
   boolean allows(PinnedBuildRequirement pin) {
-    return of(pin.name()).allMatch(one -> one.requirement().specifier().contains(pin.version()));
+    return constraintsFor(pin.name()).allMatch(constraint -> constraint.requirement().specifier().contains(pin.version()));
   }
 
-  public Stream<Constraint> of(ProjectName name) {
-    return constraints.stream().filter(one -> one.requirement().name().equals(name));
+  public Stream<Constraint> constraintsFor(ProjectName name) {
+    return constraints.stream().filter(constraint -> constraint.requirement().name().equals(name));
   }
 
-  /// The pin with only the hashes that the constraints allow.
-  PinnedBuildRequirement narrowed(String subject, PinnedBuildRequirement pin) {
-    if (built.stream().anyMatch(wheel -> wheel.name().equals(pin.name()))) {
+  /// Returns the pin with only the hashes that the constraints allow, and throws if none is left.
+  /// Pins of wheels built from source are returned unchanged.
+  PinnedBuildRequirement restrictHashes(String subject, PinnedBuildRequirement pin) {
+    if (builtWheels.stream().anyMatch(wheel -> wheel.name().equals(pin.name()))) {
       return pin;
     }
-    List<Hash> allowed =
+    List<Hash> allowedHashes =
         pin.hashes().stream()
             .filter(hash ->
-                of(pin.name())
-                    .allMatch(one -> one.hashes().isEmpty() || one.hashes().contains(hash)))
+                constraintsFor(pin.name())
+                    .allMatch(constraint -> constraint.hashes().isEmpty() || constraint.hashes().contains(hash)))
             .toList();
-    if (allowed.isEmpty()) {
-      throw BuildRequirementResolver.unresolved(
+    if (allowedHashes.isEmpty()) {
+      throw BuildRequirementResolver.resolutionError(
           subject,
           pin.release().subject() + ": no file has a hash of its build constraint",
           "check the constraint and the index");
     }
-    return new PinnedBuildRequirement(pin.name(), pin.version(), allowed);
+    return new PinnedBuildRequirement(pin.name(), pin.version(), allowedHashes);
   }
 
-  /// The cutoff of each tool that has another one than the rest.
-  SortedMap<ProjectName, Instant> cutoffs(ResolutionCutoff moment, Instant now) {
+  /// Returns the cutoff date of each tool whose per-package `exclude-newer` setting makes it differ
+  /// from the global cutoff.
+  SortedMap<ProjectName, Instant> packageCutoffs(ResolutionCutoff cutoff, Instant now) {
     SortedMap<ProjectName, Instant> cutoffs = new TreeMap<>();
     settings
         .cooldowns()
-        .forEach((name, cooldown) -> cutoffs.put(name, moment.within(cooldown, now).instant()));
-    cutoffs.values().removeIf(moment.within(settings.cooldown(), now).instant()::equals);
+        .forEach((name, cooldown) -> cutoffs.put(name, cutoff.applyCooldown(cooldown, now).instant()));
+    cutoffs.values().removeIf(cutoff.applyCooldown(settings.cooldown(), now).instant()::equals);
     return cutoffs;
   }
 
-  /// A setting may ask for a tool that is newer than the source. These are the days on which such
-  /// tools were first complete, and then today.
-  List<ResolutionCutoff> laterThan(ResolutionCutoff first, IndexClient index, Instant now) {
-    List<Requirement> wanted =
+  /// Returns later cutoff dates to try if resolution fails, since uv or pip settings may require a
+  /// tool that is newer than the sdist. Each date is one to two days after such a tool's first
+  /// upload, so that all its files are available. The last date is today.
+  List<ResolutionCutoff> fallbackCutoffs(ResolutionCutoff firstCutoff, IndexClient index, Instant now) {
+    List<Requirement> requirements =
         Stream.concat(
                 constraints.stream().map(Constraint::requirement),
                 settings.extraRequires().stream().map(Requirement::parse))
             .toList();
-    return wanted.isEmpty() && built.isEmpty() ? List.of() : days(wanted, first, index, now);
+    return requirements.isEmpty() && builtWheels.isEmpty() ? List.of() : laterCutoffsFor(requirements, firstCutoff, index, now);
   }
 
-  /// The same for the settings for asaman. These days come after all others, so they change no
-  /// build that works without them.
-  List<ResolutionCutoff> lastResort(ResolutionCutoff first, IndexClient index, Instant now) {
-    return configured.isEmpty()
+  /// Like [#fallbackCutoffs], but for the tools listed in asaman's own settings. These dates are
+  /// tried last, so they cannot change a build that resolves without them.
+  List<ResolutionCutoff> lastResortCutoffs(ResolutionCutoff firstCutoff, IndexClient index, Instant now) {
+    return configuredTools.isEmpty()
         ? List.of()
-        : days(configured.stream().map(Requirement::parse).toList(), first, index, now);
+        : laterCutoffsFor(configuredTools.stream().map(Requirement::parse).toList(), firstCutoff, index, now);
   }
 
-  private static List<ResolutionCutoff> days(
-      List<Requirement> wanted, ResolutionCutoff first, IndexClient index, Instant now) {
-    if (first.reason() == ResolutionCutoff.Reason.ASKED) {
+  private static List<ResolutionCutoff> laterCutoffsFor(
+      List<Requirement> requirements, ResolutionCutoff firstCutoff, IndexClient index, Instant now) {
+    if (firstCutoff.reason() == ResolutionCutoff.Reason.ASKED) {
       return List.of();
     }
-    Stream<ResolutionCutoff> days =
-        wanted.stream()
-            .flatMap(one -> firstUpload(one, index).stream())
+    Stream<ResolutionCutoff> cutoffs =
+        requirements.stream()
+            .flatMap(requirement -> findFirstUploadTime(requirement, index).stream())
             .map(time -> time.plus(Duration.ofDays(2)).truncatedTo(ChronoUnit.DAYS))
             .filter(now::isAfter)
             .distinct()
             .sorted()
             .map(time -> new ResolutionCutoff(time, ResolutionCutoff.Reason.INSTALLER));
-    return Stream.concat(days, Stream.of(ResolutionCutoff.today(now)))
-        .filter(day -> day.instant().isAfter(first.instant()))
+    return Stream.concat(cutoffs, Stream.of(ResolutionCutoff.today(now)))
+        .filter(cutoff -> cutoff.instant().isAfter(firstCutoff.instant()))
         .toList();
   }
 
-  private static Optional<Instant> firstUpload(Requirement wanted, IndexClient index) {
-    return index.files(wanted.name()).stream()
+  private static Optional<Instant> findFirstUploadTime(Requirement requirement, IndexClient index) {
+    return index.files(requirement.name()).stream()
         .filter(
-            file -> file.version(wanted.name()).filter(wanted.specifier()::contains).isPresent())
+            file -> file.version(requirement.name()).filter(requirement.specifier()::contains).isPresent())
         .flatMap(file -> file.uploadTime().stream())
         .min(Comparator.naturalOrder());
   }

@@ -16,15 +16,15 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
 
-/// The wheels that an index offers for pins, each fetched once and checked against its hash.
+/// Downloads the wheel of each pinned build requirement once, and verifies its hash.
 ///
-/// Which file was taken is remembered: doing it again needs no network.
+/// The choice of file is cached too, so later runs need no network.
 public final class BuildToolDownloader implements BuildToolWheelProvider {
   private final CacheStore store;
   private final IndexClient index;
   private final Interpreter interpreter;
-  private final BestWheelSelector choice;
-  private final Function<PinnedBuildRequirement, Optional<List<DistributionFile>>> known;
+  private final BestWheelSelector wheelSelector;
+  private final Function<PinnedBuildRequirement, Optional<List<DistributionFile>>> lockedFileLookup;
   private final OnceMap<PinnedBuildRequirement, BuildToolWheel> wheels = new OnceMap<>();
 
   public BuildToolDownloader(CacheStore store, IndexClient index, Interpreter interpreter) {
@@ -35,88 +35,91 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
       CacheStore store,
       IndexClient index,
       Interpreter interpreter,
-      BestWheelSelector choice,
-      Function<PinnedBuildRequirement, Optional<List<DistributionFile>>> known) {
+      BestWheelSelector wheelSelector,
+      Function<PinnedBuildRequirement, Optional<List<DistributionFile>>> lockedFileLookup) {
     this.store = store;
     this.index = index;
     this.interpreter = interpreter;
-    this.choice = choice;
-    this.known = known;
+    this.wheelSelector = wheelSelector;
+    this.lockedFileLookup = lockedFileLookup;
   }
 
-  /// The same index, with files of pins that are known without asking it, as from a lock.
-  public BuildToolDownloader knowing(Function<PinnedBuildRequirement, Optional<List<DistributionFile>>> files) {
-    return new BuildToolDownloader(store, index, interpreter, choice, files);
+  /// Returns a downloader that first looks up a pin's files in `lookup`, such as a build lock, and
+  /// queries the index only if that returns empty.
+  public BuildToolDownloader withLockedFiles(Function<PinnedBuildRequirement, Optional<List<DistributionFile>>> lookup) {
+    return new BuildToolDownloader(store, index, interpreter, wheelSelector, lookup);
   }
 
-  /// The same wheels, each only if the index has it under its name.
-  public BuildToolWheelProvider checkedBy(PinnedFileCheck files, PinFile from) {
+  /// Returns a provider that also checks that the index lists each wheel under its file name. A URL
+  /// and hash from `pinFile` alone could point to any file.
+  public BuildToolWheelProvider withIndexCheck(PinnedFileCheck fileCheck, PinFile pinFile) {
     return (subject, pin) -> {
-      BuildToolWheel wheel = of(subject, pin);
-      Optional<URI> address =
-          known
+      BuildToolWheel wheel = fetch(subject, pin);
+      Optional<URI> url =
+          lockedFileLookup
               .apply(pin)
-              .flatMap(locked ->
-                  locked.stream()
+              .flatMap(lockedFiles ->
+                  lockedFiles.stream()
                       .filter(file -> file.filename().equals(wheel.fileName()))
                       .findFirst())
               .map(DistributionFile::url);
-      files.require(
-          new PinnedFileCheck.Pin(from, pin.release(), wheel.fileName(), wheel.digest(), address));
+      fileCheck.require(
+          new PinnedFileCheck.Pin(pinFile, pin.release(), wheel.fileName(), wheel.digest(), url));
       return wheel;
     };
   }
 
   @Override
-  public BuildToolWheel of(String subject, PinnedBuildRequirement pin) {
+  public BuildToolWheel fetch(String subject, PinnedBuildRequirement pin) {
     try {
-      return wheels.get(pin, () -> make(subject, pin));
+      return wheels.get(pin, () -> findOrDownload(subject, pin));
     } catch (AsamanException e) {
       throw e.about(subject);
     }
   }
 
-  private BuildToolWheel make(String subject, PinnedBuildRequirement pin) {
-    Optional<List<DistributionFile>> locked = known.apply(pin);
-    Digest key = key(pin, locked.orElse(List.of()));
-    return remembered(pin, key)
+  private BuildToolWheel findOrDownload(String subject, PinnedBuildRequirement pin) {
+    Optional<List<DistributionFile>> lockedFiles = lockedFileLookup.apply(pin);
+    Digest key = cacheKey(pin, lockedFiles.orElse(List.of()));
+    return readCache(pin, key)
         .orElseGet(() -> {
           DistributionFile file =
-              choose(subject, pin, locked.orElseGet(() -> listed(subject, pin)));
+              selectWheel(subject, pin, lockedFiles.orElseGet(() -> listMatchingFiles(subject, pin)));
           Digest digest =
               file.content()
                   .filter(_ -> file.hashes().stream().anyMatch(pin.hashes()::contains))
                   .filter(store::has)
-                  .orElseGet(() -> download(pin, file, locked.isPresent()));
+                  .orElseGet(() -> download(pin, file, lockedFiles.isPresent()));
           store.cache(key, file.filename() + "\n" + digest);
-          return wheel(pin, file.filename(), digest);
+          return indexWheel(pin, file.filename(), digest);
         });
   }
 
-  private static BuildToolWheel wheel(PinnedBuildRequirement pin, String fileName, Digest digest) {
+  private static BuildToolWheel indexWheel(PinnedBuildRequirement pin, String fileName, Digest digest) {
     return new BuildToolWheel(pin.name(), pin.version(), fileName, digest, BuildToolWheel.Origin.INDEX);
   }
 
-  private DistributionFile choose(String subject, PinnedBuildRequirement pin, List<DistributionFile> files) {
-    return choice
-        .best(pin.release(), files)
+  private DistributionFile selectWheel(String subject, PinnedBuildRequirement pin, List<DistributionFile> files) {
+    return wheelSelector
+        .select(pin.release(), files)
         .orElseThrow(() ->
-            BuildRequirementResolver.unresolved(
+            BuildRequirementResolver.resolutionError(
                 subject,
                 pin.name() + " " + pin.version() + " has no wheel for this interpreter",
                 "use a Python that it has a wheel for (--python), or a later --exclude-newer DATE"));
   }
 
-  /// The files that an index offers now and that may have a hash of the pin.
-  private List<DistributionFile> listed(String subject, PinnedBuildRequirement pin) {
+  /// Returns the files currently on the index that may match one of the pin's hashes, and throws if
+  /// there are none.
+  private List<DistributionFile> listMatchingFiles(String subject, PinnedBuildRequirement pin) {
     Optional<IndexProjectListing> project = index.project(pin.name());
     List<DistributionFile> files =
         project.stream()
-            .flatMap(found -> found.files().stream())
+            .flatMap(listing -> listing.files().stream())
             .filter(file -> file.mayHave(pin.hashes()))
             .toList();
     if (files.isEmpty()) {
-      throw BuildRequirementResolver.unresolved(
+      throw BuildRequirementResolver.resolutionError(
           subject,
           pin.name() + " " + pin.version() + ": no file has a hash that was resolved",
           project.isEmpty()
@@ -127,15 +130,16 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
     return files;
   }
 
-  /// A file of a lock must have all its hashes, wherever it is found; one that is listed now, one
-  /// that was resolved and all that the index states.
-  private Digest download(PinnedBuildRequirement pin, DistributionFile file, boolean locked) {
-    return locked
+  /// Downloads and verifies a file. A file from a lock must match all its locked hashes, wherever
+  /// it is downloaded from. Any other file must match one of the pin's hashes and every hash that
+  /// the index lists for it.
+  private Digest download(PinnedBuildRequirement pin, DistributionFile file, boolean fromLock) {
+    return fromLock
         ? index.exclusively(pin.name(), () -> index.downloadKnown(pin.name(), file, store))
         : index.download(file, pin.hashes(), store);
   }
 
-  private Optional<BuildToolWheel> remembered(PinnedBuildRequirement pin, Digest key) {
+  private Optional<BuildToolWheel> readCache(PinnedBuildRequirement pin, Digest key) {
     return store
         .cachedText(key)
         .map(value -> value.split("\n", -1))
@@ -143,17 +147,17 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
         .flatMap(fields ->
             Digest.tryParse(fields[1])
                 .filter(store::has)
-                .map(digest -> wheel(pin, fields[0], digest)));
+                .map(digest -> indexWheel(pin, fields[0], digest)));
   }
 
-  /// Which wheel fits depends on the interpreter and the C library, and for a lock on which names
-  /// it gives to which hashes.
-  private Digest key(PinnedBuildRequirement pin, List<DistributionFile> locked) {
-    List<String> facts =
+  /// Returns the cache key for the wheel selected for a pin. The selection depends on the
+  /// interpreter, the libc, and the lock's mapping of file names to hashes.
+  private Digest cacheKey(PinnedBuildRequirement pin, List<DistributionFile> lockedFiles) {
+    List<String> keyParts =
         new ArrayList<>(
             List.of(
                 "wheel of pin 2", pin.toString(), interpreter.libc(), interpreter.fingerprint()));
-    locked.forEach(file -> facts.add(file.filename() + " " + file.hashes()));
-    return Digest.ofUtf8(String.join("\n", facts));
+    lockedFiles.forEach(file -> keyParts.add(file.filename() + " " + file.hashes()));
+    return Digest.ofUtf8(String.join("\n", keyParts));
   }
 }

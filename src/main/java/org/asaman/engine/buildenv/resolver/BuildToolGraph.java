@@ -16,108 +16,111 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.wheel.WheelMetadataReader;
 
-/// Follows requirements through the pinned build tools of one package, by the metadata of their
-/// wheels.
+/// Walks the dependency graph of one package's pinned build tools, using their wheel metadata, to
+/// find unused pins and unsatisfied requirements.
 public final class BuildToolGraph {
-  private static final Pattern NAME =
+  private static final Pattern NAME_AND_MARKER_PATTERN =
       Pattern.compile("\\s*([A-Za-z0-9](?:[\\w.-]*[A-Za-z0-9])?)[^;]*(;.*)?");
 
-  private final List<BuildToolWheel> pinned;
-  private final Function<BuildToolWheel, List<Requirement>> dependencies;
+  private final List<BuildToolWheel> pinnedTools;
+  private final Function<BuildToolWheel, List<Requirement>> dependenciesOf;
   private final Map<String, String> markers;
-  private final Set<Requirement> followed = new HashSet<>();
-  private final Set<BuildToolWheel> reached = new HashSet<>();
-  private final List<Requirement> unmet = new ArrayList<>();
-  private final List<Evaluation> evaluations = new ArrayList<>();
+  private final Set<Requirement> visited = new HashSet<>();
+  private final Set<BuildToolWheel> reachable = new HashSet<>();
+  private final List<Requirement> unsatisfied = new ArrayList<>();
+  private final List<MarkerEvaluation> evaluations = new ArrayList<>();
 
   /// A requirement, with the extras that its marker was evaluated for.
-  private record Evaluation(Requirement requirement, Set<String> extras) {
-    /// A marker that compares what cannot be compared does not apply.
+  private record MarkerEvaluation(Requirement requirement, Set<String> extras) {
+    /// Returns true if the requirement's marker matches. A marker with an invalid comparison counts
+    /// as false.
     boolean appliesTo(Map<String, String> markers) {
       return ExceptionTranslator.parse(() -> requirement.appliesTo(markers, extras)).orElse(false);
     }
   }
 
   public BuildToolGraph(
-      List<BuildToolWheel> pinned,
-      Function<BuildToolWheel, List<Requirement>> dependencies,
+      List<BuildToolWheel> pinnedTools,
+      Function<BuildToolWheel, List<Requirement>> dependenciesOf,
       Map<String, String> markers) {
-    this.pinned = pinned;
-    this.dependencies = dependencies;
+    this.pinnedTools = pinnedTools;
+    this.dependenciesOf = dependenciesOf;
     this.markers = markers;
   }
 
-  /// What a wheel requires. uv accepts old specifiers such as `>=3.*`, which allow any version
-  /// here.
-  public static List<Requirement> dependencies(Path wheel) {
+  /// Reads a wheel's `Requires-Dist` entries. Invalid legacy specifiers such as `>=3.*`, which uv
+  /// accepts, are treated as allowing any version.
+  public static List<Requirement> readDependencies(Path wheel) {
     return WheelMetadataReader.of(wheel).all("Requires-Dist").stream()
         .flatMap(
-            text -> parse(text).or(() -> parse(NAME.matcher(text).replaceFirst("$1$2"))).stream())
+            text -> tryParse(text).or(() -> tryParse(NAME_AND_MARKER_PATTERN.matcher(text).replaceFirst("$1$2"))).stream())
         .toList();
   }
 
-  private static Optional<Requirement> parse(String text) {
+  private static Optional<Requirement> tryParse(String text) {
     return ExceptionTranslator.parse(() -> Requirement.parse(text));
   }
 
-  /// Follows requirements that the tools must meet.
-  public void require(List<Requirement> requirements) {
-    Deque<Requirement> open = new ArrayDeque<>(applying(requirements, Set.of()));
-    while (!open.isEmpty()) {
-      Requirement next = open.remove();
-      if (followed.add(next)) {
-        meeting(next)
+  /// Marks the tools that these requirements transitively need as reachable, and records each
+  /// requirement that no pinned tool satisfies.
+  public void addRequired(List<Requirement> requirements) {
+    Deque<Requirement> queue = new ArrayDeque<>(filterByMarkers(requirements, Set.of()));
+    while (!queue.isEmpty()) {
+      Requirement requirement = queue.remove();
+      if (visited.add(requirement)) {
+        findMatchingTool(requirement)
             .ifPresentOrElse(
                 tool -> {
-                  reached.add(tool);
-                  open.addAll(applying(dependencies.apply(tool), next.extras()));
+                  reachable.add(tool);
+                  queue.addAll(filterByMarkers(dependenciesOf.apply(tool), requirement.extras()));
                 },
-                () -> unmet.add(next));
+                () -> unsatisfied.add(requirement));
       }
     }
   }
 
-  /// Follows those that a tool meets, and returns whether that led to more tools.
-  public boolean allow(List<Requirement> requirements) {
-    int before = reached.size();
-    require(requirements.stream().filter(one -> meeting(one).isPresent()).toList());
-    return reached.size() > before;
+  /// Like [#addRequired], but skips the given requirements that no pinned tool satisfies. Returns
+  /// true if more tools became reachable.
+  public boolean addOptional(List<Requirement> requirements) {
+    int previousSize = reachable.size();
+    addRequired(requirements.stream().filter(requirement -> findMatchingTool(requirement).isPresent()).toList());
+    return reachable.size() > previousSize;
   }
 
-  private Optional<BuildToolWheel> meeting(Requirement requirement) {
-    return pinned.stream()
+  private Optional<BuildToolWheel> findMatchingTool(Requirement requirement) {
+    return pinnedTools.stream()
         .filter(tool ->
             tool.name().equals(requirement.name())
                 && requirement.specifier().contains(tool.version()))
         .findFirst();
   }
 
-  private List<Requirement> applying(List<Requirement> requirements, Set<String> extras) {
-    List<Evaluation> added =
-        requirements.stream().map(requirement -> new Evaluation(requirement, extras)).toList();
-    evaluations.addAll(added);
-    return added.stream()
+  private List<Requirement> filterByMarkers(List<Requirement> requirements, Set<String> extras) {
+    List<MarkerEvaluation> newEvaluations =
+        requirements.stream().map(requirement -> new MarkerEvaluation(requirement, extras)).toList();
+    evaluations.addAll(newEvaluations);
+    return newEvaluations.stream()
         .filter(evaluation -> evaluation.appliesTo(markers))
-        .map(Evaluation::requirement)
+        .map(MarkerEvaluation::requirement)
         .toList();
   }
 
-  /// Returns the requirements seen so far whose markers give another result in another environment.
-  public Stream<Requirement> differingIn(Map<String, String> otherMarkers) {
+  /// Returns the requirements seen so far whose markers evaluate differently under `otherMarkers`.
+  public Stream<Requirement> requirementsDifferingIn(Map<String, String> otherMarkers) {
     return evaluations.stream()
         .filter(evaluation -> evaluation.appliesTo(markers) != evaluation.appliesTo(otherMarkers))
-        .map(Evaluation::requirement);
+        .map(MarkerEvaluation::requirement);
   }
 
-  public List<BuildToolWheel> reached() {
-    return pinned.stream().filter(reached::contains).toList();
+  public List<BuildToolWheel> reachableTools() {
+    return pinnedTools.stream().filter(reachable::contains).toList();
   }
 
-  public List<BuildToolWheel> unreached() {
-    return pinned.stream().filter(tool -> !reached.contains(tool)).toList();
+  public List<BuildToolWheel> unreachableTools() {
+    return pinnedTools.stream().filter(tool -> !reachable.contains(tool)).toList();
   }
 
-  public List<Requirement> unmet() {
-    return List.copyOf(unmet);
+  public List<Requirement> unsatisfiedRequirements() {
+    return List.copyOf(unsatisfied);
   }
 }

@@ -19,12 +19,13 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelMetadataReader;
 import org.asaman.formats.wheel.WheelName;
 
-/// The dependencies of a build tool's wheel, where uv surely reads the same ones.
+/// The dependency metadata of a build tool's wheel, for [FastPathResolver]. Methods throw
+/// [UvFallbackException] for anything that uv might interpret differently.
 record BuildToolMetadata(ProjectName name, List<Requirement> requirements, Set<String> extras) {
-  private static final int MOST_BYTES = 1 << 20;
-  private static final Pattern REQUIRES =
+  private static final int MAX_METADATA_BYTES = 1 << 20;
+  private static final Pattern REQUIRES_DIST_PATTERN =
       Pattern.compile("\nRequires-Dist", Pattern.CASE_INSENSITIVE);
-  private static final Pattern PLAIN_COMPARISON =
+  private static final Pattern SUPPORTED_COMPARISON_PATTERN =
       Pattern.compile(
           "python_version ([<>]=?|[=!]=) \"\\d+(\\.\\d+)?\""
               + "|python_full_version ([<>]=?|[=!]=) \"\\d+(\\.\\d+){0,2}\""
@@ -32,24 +33,28 @@ record BuildToolMetadata(ProjectName name, List<Requirement> requirements, Set<S
               + "|platform_(system|machine|python_implementation)) [=!]= \"\\w+\""
               + "|extra == \"\\w([\\w-]*\\w)?\"");
 
-  /// @throws NeedsUvException if the wheel disagrees with its index, or is for another Python
-  static BuildToolMetadata read(Path wheel, DistributionFile listed, Version python) {
-    byte[] content = WheelMetadataReader.content(wheel, MOST_BYTES).orElseThrow(UvFallbackException::new);
+  /// Reads the wheel's `METADATA` file.
+  ///
+  /// @throws UvFallbackException if the metadata contradicts the index entry or excludes this
+  ///   Python version
+  static BuildToolMetadata read(Path wheel, DistributionFile indexEntry, Version pythonVersion) {
+    byte[] content = WheelMetadataReader.content(wheel, MAX_METADATA_BYTES).orElseThrow(UvFallbackException::new);
     MetadataHeaders headers = MetadataHeaders.parse(content);
-    WheelName name = WheelName.parse(listed.filename());
+    WheelName name = WheelName.parse(indexEntry.filename());
     List<String> requirements = headers.all("Requires-Dist");
-    // uv reads on after a malformed line.
-    long mentioned =
-        REQUIRES.matcher(new String(content, StandardCharsets.ISO_8859_1)).results().count();
-    UvFallbackException.unless(
-        content.length < MOST_BYTES
-            && mentioned == requirements.size()
-            && listed.metadata().stream()
+    // Unlike our parser, uv continues after a malformed line, so check that no `Requires-Dist`
+    // header was missed.
+    long requiresDistCount =
+        REQUIRES_DIST_PATTERN.matcher(new String(content, StandardCharsets.ISO_8859_1)).results().count();
+    UvFallbackException.throwUnless(
+        content.length < MAX_METADATA_BYTES
+            && requiresDistCount == requirements.size()
+            && indexEntry.metadata().stream()
                 .allMatch(hash -> hash.hex().equals(Digest.of(content).hash()))
             && ProjectName.of(headers.required("Name")).equals(name.name())
             && Version.parse(headers.required("Version")).equals(name.version())
             && headers.all("Requires-Python").stream()
-                .allMatch(text -> SpecifierSet.parse(text).contains(python)));
+                .allMatch(text -> SpecifierSet.parse(text).contains(pythonVersion)));
     return new BuildToolMetadata(
         name.name(),
         requirements.stream().map(Requirement::parse).toList(),
@@ -58,26 +63,27 @@ record BuildToolMetadata(ProjectName name, List<Requirement> requirements, Set<S
             .collect(Collectors.toSet()));
   }
 
-  /// The requirements that apply to an interpreter with these extras.
-  List<Requirement> dependencies(Map<String, String> markers, Set<String> wanted) {
-    UvFallbackException.unless(wanted.stream().map(ProjectName::normalise).allMatch(extras::contains));
-    List<Requirement> applying = new ArrayList<>();
+  /// Returns the requirements that apply under the given marker values and extras.
+  List<Requirement> dependencies(Map<String, String> markers, Set<String> requestedExtras) {
+    UvFallbackException.throwUnless(requestedExtras.stream().map(ProjectName::normalise).allMatch(extras::contains));
+    List<Requirement> dependencies = new ArrayList<>();
     for (Requirement requirement : requirements) {
-      UvFallbackException.unless(requirement.marker().map(BuildToolMetadata::isPlain).orElse(true));
-      if (requirement.appliesTo(markers, wanted)) {
-        UvFallbackException.unless(!requirement.name().equals(name));
-        applying.add(requirement);
+      UvFallbackException.throwUnless(requirement.marker().map(BuildToolMetadata::isSupportedMarker).orElse(true));
+      if (requirement.appliesTo(markers, requestedExtras)) {
+        UvFallbackException.throwUnless(!requirement.name().equals(name));
+        dependencies.add(requirement);
       }
     }
-    return applying;
+    return dependencies;
   }
 
-  /// uv and `packaging` disagree on rarer comparisons.
-  private static boolean isPlain(Marker marker) {
+  /// Returns true if the marker uses only common comparisons. uv and Python's `packaging` library
+  /// evaluate rarer ones differently.
+  private static boolean isSupportedMarker(Marker marker) {
     return switch (marker) {
-      case Marker.Sequence sequence -> sequence.parts().stream().allMatch(BuildToolMetadata::isPlain);
+      case Marker.Sequence sequence -> sequence.parts().stream().allMatch(BuildToolMetadata::isSupportedMarker);
       case Marker.Comparison comparison ->
-          PLAIN_COMPARISON.matcher(comparison.toString()).matches();
+          SUPPORTED_COMPARISON_PATTERN.matcher(comparison.toString()).matches();
     };
   }
 }

@@ -8,35 +8,37 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
 
-/// The wheel of one build requirement that is installed: a file of the store, and where it is from.
+/// A cached wheel that is installed into a build environment to satisfy a build requirement.
 public record BuildToolWheel(
     ProjectName name, Version version, String fileName, Digest digest, Origin origin) {
-  public static final Comparator<BuildToolWheel> ORDER =
+  public static final Comparator<BuildToolWheel> BY_NAME =
       Comparator.comparing(BuildToolWheel::name).thenComparing(BuildToolWheel::fileName);
 
+  /// The provenance of a build tool's wheel. The constant names are stored in build records.
   public enum Origin {
-    /// Whoever uploaded it to the index.
+    /// The wheel was downloaded from a package index.
     INDEX,
-    /// This program, from its locked sdist.
+    /// asaman built the wheel from its locked sdist.
     SOURCE,
-    /// As `INDEX`; taken only to break a cycle of packages that need each other to be built.
+    /// The wheel was downloaded from an index, only to bootstrap a cycle of build dependencies.
     SEED,
-    /// As `INDEX`; the user allows it in a chain that is built from source otherwise.
+    /// The wheel was downloaded from an index, because the user exempted it from building all build
+    /// tools from source.
     ALLOWED;
 
-    /// As records spell it.
+    /// Returns the lowercase name used in build records.
     @Override
     public String toString() {
       return name().toLowerCase(Locale.ROOT);
     }
   }
 
-  public BuildToolWheel from(Origin other) {
-    return new BuildToolWheel(name, version, fileName, digest, other);
+  public BuildToolWheel withOrigin(Origin newOrigin) {
+    return new BuildToolWheel(name, version, fileName, digest, newOrigin);
   }
 
-  /// The pin that only this wheel meets.
-  public PinnedBuildRequirement pin() {
+  /// Returns a pin whose hash matches only this wheel.
+  public PinnedBuildRequirement toPin() {
     return new PinnedBuildRequirement(name, version, List.of(Hash.sha256(digest.hash())));
   }
 }

@@ -2,14 +2,17 @@ package org.asaman.engine.buildenv.resolver;
 
 import java.util.List;
 
-/// Gives the wheels that stand for the pins of one package: from an index, or built here.
+/// Provides the wheels for a package's pinned build requirements, either downloaded or built from
+/// source.
 @FunctionalInterface
 public interface BuildToolWheelProvider {
 
-  /// The wheel that stands for a pin, in the store.
-  BuildToolWheel of(String subject, PinnedBuildRequirement pin);
+  /// Returns the wheel for a pin, after making sure that it is in the cache.
+  ///
+  /// @param subject the package being built, for error messages
+  BuildToolWheel fetch(String subject, PinnedBuildRequirement pin);
 
-  default List<BuildToolWheel> of(String subject, List<PinnedBuildRequirement> pins) {
-    return pins.stream().map(pin -> of(subject, pin)).toList();
+  default List<BuildToolWheel> fetchAll(String subject, List<PinnedBuildRequirement> pins) {
+    return pins.stream().map(pin -> fetch(subject, pin)).toList();
   }
 }

@@ -2,13 +2,13 @@ package org.asaman.engine.buildenv.resolver;
 
 import java.util.List;
 
-/// The moments as of which build requirements may be resolved, in the order in which they are
-/// tried.
+/// The cutoff dates (`--exclude-newer`) to try, in order, when resolving build requirements.
 public interface CutoffCandidates {
-  /// At least one. It may wait for the upload times of other packages.
+  /// Returns all cutoff dates, at least one. May block until the upload times of other packages are
+  /// known.
   List<ResolutionCutoff> all();
 
-  /// Most packages need no other.
+  /// Returns the preferred cutoff date, which is the only one that most packages need.
   default ResolutionCutoff first() {
     return all().getFirst();
   }

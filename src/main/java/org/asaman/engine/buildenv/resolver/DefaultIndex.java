@@ -16,32 +16,32 @@ import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// The index that installers use when none is configured. uv knows its address.
-public record DefaultIndex(Path uv, HostFileCache files) implements Supplier<IndexUrl> {
-  private static final Pattern ADDRESS =
+/// Supplies the URL of the index that installers use when none is configured, by querying uv.
+public record DefaultIndex(Path uv, HostFileCache hostFileCache) implements Supplier<IndexUrl> {
+  private static final Pattern DEFAULT_INDEX_PATTERN =
       Pattern.compile("--default-index\\s.*?(https://[\\w.-]+/simple)\\b", Pattern.DOTALL);
 
   @Override
   public IndexUrl get() {
     return IndexUrl.of(
-        files.answer(
-            "default index of " + uv, () -> new HostFileCache.Answer(ask(), Optional.of(List.of(uv)))));
+        hostFileCache.answer(
+            "default index of " + uv, () -> new HostFileCache.Answer(readUrlFromUvHelp(), Optional.of(List.of(uv)))));
   }
 
-  /// The help needs no interpreter, cache or network.
-  private String ask() {
+  /// Extracts the URL from uv's `--help` output, which needs no interpreter, cache or network.
+  private String readUrlFromUvHelp() {
     List<String> command = List.of(uv.toString(), "pip", "compile", "--help");
     try {
-      Matcher address =
-          ADDRESS.matcher(
+      Matcher matcher =
+          DEFAULT_INDEX_PATTERN.matcher(
               new ChildProcess(command, Map.of(), Path.of(""), "", Duration.ofSeconds(30))
                   .run()
                   .output());
-      if (address.find()) {
-        return address.group(1);
+      if (matcher.find()) {
+        return matcher.group(1);
       }
     } catch (IOException | TimeoutException e) {
-      throw UvRunner.cannotStart(uv, e);
+      throw UvRunner.launchError(uv, e);
     }
     throw new AsamanException(
         new Problem.BadTool(uv.toString(), "names no default index", "pass --index-url URL"));

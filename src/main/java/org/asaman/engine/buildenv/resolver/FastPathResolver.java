@@ -29,79 +29,81 @@ import org.asaman.formats.requirements.Specifier;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
 
-/// Gives uv's answer without starting uv, where no search is needed.
+/// Computes the same resolution as uv without starting it, in cases that need no backtracking.
 ///
-/// Each requested tool gets the newest release that the request allows, and every dependency on it
-/// must accept that. For any other tool, each dependency on it must lead to the same newest
-/// release. Then the order of uv's decisions cannot matter.
+/// Each direct requirement gets its newest matching release, which every dependent must accept. For
+/// a transitive dependency, all requirements on it must select the same newest release. Under these
+/// conditions, the order of uv's decisions cannot affect the result.
 final class FastPathResolver {
-  /// Limits the downloads that an index can cause.
-  private static final int MOST_TOOLS = 64;
+  /// Limits the number of downloads that an index can trigger through dependency metadata.
+  private static final int MAX_TOOLS = 64;
 
   private final IndexClient index;
   private final CacheStore store;
   private final Interpreter interpreter;
-  private final BestWheelSelector choice;
-  private final OnceMap<ProjectName, BuildToolCandidates> releases = new OnceMap<>();
-  private final OnceMap<DistributionFile, BuildToolMetadata> metadata = new OnceMap<>();
+  private final BestWheelSelector wheelSelector;
+  private final OnceMap<ProjectName, BuildToolCandidates> candidatesCache = new OnceMap<>();
+  private final OnceMap<DistributionFile, BuildToolMetadata> metadataCache = new OnceMap<>();
 
   FastPathResolver(IndexClient index, CacheStore store, Interpreter interpreter) {
     this.index = index;
     this.store = store;
     this.interpreter = interpreter;
-    this.choice = new BestWheelSelector(interpreter::tags);
+    this.wheelSelector = new BestWheelSelector(interpreter::tags);
   }
 
-  /// Pins in the order of their names. Empty if uv must decide, or must explain an error.
+  /// Returns the pins sorted by name, or empty if uv is needed to resolve the requirements or to
+  /// explain an error.
   ///
-  /// @param asked requirements that apply to the interpreter
-  Optional<List<PinnedBuildRequirement>> resolve(List<Requirement> asked, Instant asOf) {
-    if (!UvTargetOptions.isExact(interpreter) || !interpreter.isStable()) {
+  /// @param requirements requirements whose markers match the interpreter
+  Optional<List<PinnedBuildRequirement>> resolve(List<Requirement> requirements, Instant cutoff) {
+    if (!UvTargetOptions.describesExactly(interpreter) || !interpreter.isStable()) {
       return Optional.empty();
     }
     try {
-      return Optional.of(pins(asked, asOf));
+      return Optional.of(resolveGreedily(requirements, cutoff));
     } catch (UvFallbackException | AsamanException | SetupException | IllegalArgumentException _) {
       return Optional.empty();
     }
   }
 
-  private List<PinnedBuildRequirement> pins(List<Requirement> asked, Instant asOf) {
-    Map<ProjectName, SpecifierSet> requested = new HashMap<>();
-    asked.forEach(one -> requested.merge(one.name(), one.specifier(), SpecifierSet::and));
-    Function<Requirement, BuildToolCandidates.Candidate> newest =
-        one ->
-            releases(one.name()).newest(requested.getOrDefault(one.name(), one.specifier()), asOf);
+  private List<PinnedBuildRequirement> resolveGreedily(List<Requirement> requirements, Instant cutoff) {
+    Map<ProjectName, SpecifierSet> directSpecifiers = new HashMap<>();
+    requirements.forEach(requirement -> directSpecifiers.merge(requirement.name(), requirement.specifier(), SpecifierSet::and));
+    Function<Requirement, BuildToolCandidates.Candidate> selectNewest =
+        requirement ->
+            fetchCandidates(requirement.name()).selectNewest(directSpecifiers.getOrDefault(requirement.name(), requirement.specifier()), cutoff);
     SortedMap<ProjectName, PinnedBuildRequirement> pins = new TreeMap<>();
-    Set<ProjectName> begun = new HashSet<>();
+    Set<ProjectName> prefetchedProjects = new HashSet<>();
     Set<Requirement> seen = new HashSet<>();
-    Deque<Requirement> open = new ArrayDeque<>();
-    try (ExecutorService downloads = Executors.newVirtualThreadPerTaskExecutor()) {
-      Consumer<Requirement> add =
-          one -> {
-            UvFallbackException.unless(isPlain(one) && begun.size() < MOST_TOOLS);
-            if (seen.add(one)) {
-              open.add(one);
+    Deque<Requirement> queue = new ArrayDeque<>();
+    try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
+      Consumer<Requirement> enqueue =
+          requirement -> {
+            UvFallbackException.throwUnless(isSupported(requirement) && prefetchedProjects.size() < MAX_TOOLS);
+            if (seen.add(requirement)) {
+              queue.add(requirement);
             }
-            if (begun.add(one.name())) {
-              // The loop below meets the same result or failure.
-              Future<?> _ = downloads.submit(() -> metadata(newest.apply(one).wheel()));
+            if (prefetchedProjects.add(requirement.name())) {
+              // Prefetch the metadata. The future can be ignored, since the loop below gets the
+              // same result or exception.
+              Future<?> _ = executor.submit(() -> fetchMetadata(selectNewest.apply(requirement).wheel()));
             }
           };
-      asked.forEach(add);
-      while (!open.isEmpty()) {
-        Requirement next = open.remove();
-        BuildToolCandidates.Candidate candidate = newest.apply(next);
-        PinnedBuildRequirement pin = pins.computeIfAbsent(next.name(), _ -> candidate.pin());
-        UvFallbackException.unless(
-            pin.equals(candidate.pin()) && next.specifier().contains(pin.version()));
-        metadata(candidate.wheel()).dependencies(interpreter.markers(), next.extras()).forEach(add);
+      requirements.forEach(enqueue);
+      while (!queue.isEmpty()) {
+        Requirement requirement = queue.remove();
+        BuildToolCandidates.Candidate candidate = selectNewest.apply(requirement);
+        PinnedBuildRequirement pin = pins.computeIfAbsent(requirement.name(), _ -> candidate.pin());
+        UvFallbackException.throwUnless(
+            pin.equals(candidate.pin()) && requirement.specifier().contains(pin.version()));
+        fetchMetadata(candidate.wheel()).dependencies(interpreter.markers(), requirement.extras()).forEach(enqueue);
       }
     }
     return List.copyOf(pins.values());
   }
 
-  private static boolean isPlain(Requirement requirement) {
+  private static boolean isSupported(Requirement requirement) {
     return requirement.url().isEmpty()
         && requirement.specifier().clauses().stream()
             .noneMatch(clause ->
@@ -111,23 +113,23 @@ final class FastPathResolver {
                         .isPresent());
   }
 
-  private BuildToolCandidates releases(ProjectName name) {
-    return releases.get(
+  private BuildToolCandidates fetchCandidates(ProjectName name) {
+    return candidatesCache.get(
         name,
         () ->
             new BuildToolCandidates(
-                index.onOnlyIndex(name).orElseThrow(UvFallbackException::new), python(), choice));
+                index.onOnlyIndex(name).orElseThrow(UvFallbackException::new), pythonVersion(), wheelSelector));
   }
 
-  private BuildToolMetadata metadata(DistributionFile wheel) {
-    return metadata.get(
+  private BuildToolMetadata fetchMetadata(DistributionFile wheel) {
+    return metadataCache.get(
         wheel,
         () ->
             BuildToolMetadata.read(
-                store.path(index.download(wheel, List.of(), store)), wheel, python()));
+                store.path(index.download(wheel, List.of(), store)), wheel, pythonVersion()));
   }
 
-  private Version python() {
+  private Version pythonVersion() {
     return Version.parse(interpreter.version());
   }
 }

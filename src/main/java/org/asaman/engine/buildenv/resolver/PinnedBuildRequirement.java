@@ -7,8 +7,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
-/// One build requirement at the version that was resolved, with the hashes of all files that may
-/// stand for it.
+/// A build requirement pinned to an exact version, with the hashes of all acceptable files.
 public record PinnedBuildRequirement(ProjectName name, Version version, List<Hash> hashes) {
 
   public PinnedBuildRequirement {
@@ -18,12 +17,12 @@ public record PinnedBuildRequirement(ProjectName name, Version version, List<Has
     }
   }
 
-  /// Reads what [#toString] gives: `name==version --hash=sha256:… --hash=sha256:…`.
+  /// Parses the format of [#toString]: `name==version --hash=sha256:… --hash=sha256:…`.
   public static PinnedBuildRequirement parse(String line) {
-    List<String> words = List.of(line.strip().split("\\s+", -1));
-    Release release = Release.parse(words.getFirst());
+    List<String> tokens = List.of(line.strip().split("\\s+", -1));
+    Release release = Release.parse(tokens.getFirst());
     List<Hash> hashes =
-        words.stream().skip(1).map(w -> Hash.parse(w.substring("--hash=".length()))).toList();
+        tokens.stream().skip(1).map(token -> Hash.parse(token.substring("--hash=".length()))).toList();
     return new PinnedBuildRequirement(release.name(), release.version(), hashes);
   }
 
@@ -31,9 +30,9 @@ public record PinnedBuildRequirement(ProjectName name, Version version, List<Has
     return new Release(name, version);
   }
 
-  /// The pin as a line of a requirements file.
+  /// Formats the pin as a line of a requirements file.
   @Override
   public String toString() {
-    return release() + hashes.stream().map(h -> " --hash=" + h).collect(Collectors.joining());
+    return release() + hashes.stream().map(hash -> " --hash=" + hash).collect(Collectors.joining());
   }
 }

@@ -8,34 +8,37 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import org.asaman.formats.resource.Resource;
 
-/// When each minor version of Python was first released: nothing older was made for it.
+/// The first release date of each minor Python version. Build tools older than that date were not
+/// written for that version.
 public final class PythonReleaseDates {
-  /// The end of the day of each first release, the oldest first.
-  private static final SequencedMap<String, Instant> FIRST = read();
+  /// Maps each minor version to the end of its release day in UTC, oldest first.
+  private static final SequencedMap<String, Instant> RELEASE_DATES = readTable();
 
   private PythonReleaseDates() {}
 
-  private static SequencedMap<String, Instant> read() {
-    SequencedMap<String, Instant> first = new LinkedHashMap<>();
+  private static SequencedMap<String, Instant> readTable() {
+    SequencedMap<String, Instant> dates = new LinkedHashMap<>();
     for (String line : Resource.lines("engine/environment/python-releases.txt").toList()) {
-      String[] words = line.split(" ");
-      first.put(
-          words[0], LocalDate.parse(words[1]).plusDays(1).atStartOfDay().toInstant(ZoneOffset.UTC));
+      String[] fields = line.split(" ");
+      dates.put(
+          fields[0], LocalDate.parse(fields[1]).plusDays(1).atStartOfDay().toInstant(ZoneOffset.UTC));
     }
-    return first;
+    return dates;
   }
 
-  /// The end of the day of the first release; empty for a version that is not in the table.
-  public static Optional<Instant> first(String minorVersion) {
-    return Optional.ofNullable(FIRST.get(minorVersion));
+  /// Returns the end of the day (UTC) on which a version such as `3.12` was first released, or
+  /// empty if the version is unknown.
+  public static Optional<Instant> releaseDate(String minorVersion) {
+    return Optional.ofNullable(RELEASE_DATES.get(minorVersion));
   }
 
-  /// The newest minor version at a moment; the oldest in the table for any time before that.
-  public static String newestAt(Instant moment) {
-    return FIRST.reversed().entrySet().stream()
-        .filter(minor -> minor.getValue().isBefore(moment))
+  /// Returns the newest minor version released before `time`, or the oldest known version if there
+  /// is none.
+  public static String newestVersionAt(Instant time) {
+    return RELEASE_DATES.reversed().entrySet().stream()
+        .filter(entry -> entry.getValue().isBefore(time))
         .findFirst()
-        .orElse(FIRST.firstEntry())
+        .orElse(RELEASE_DATES.firstEntry())
         .getKey();
   }
 }

@@ -26,58 +26,62 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
-/// Tells when releases were made. Where an index states no upload times, it guesses from the
-/// timestamps in their archives.
+/// Finds the dates of releases. If the index has no upload times, a date is estimated from the
+/// timestamps inside the release's archives.
 public record ReleaseDateFinder(CacheStore store, IndexClient index) {
-  /// Tools write fixed times before this one (2007): 1970, 1980 and 2006.
-  private static final long EARLIEST = 1167609600L;
+  /// The start of 2007 in epoch seconds. Earlier timestamps are ignored, because tools write
+  /// placeholder dates in 1970, 1980 and 2006.
+  private static final long MIN_PLAUSIBLE_TIMESTAMP = 1167609600L;
 
-  /// The fixed times of asaman (2011), of Flit and Poetry (2016), and of Hatchling (2020-02-02).
-  private static final Set<Long> FIXED = Set.of(1309379016L, 1309379017L, 1451606400L, 1580601600L);
+  /// The constant archive timestamps written by asaman (2011), Flit and Poetry (2016), and
+  /// Hatchling (2020-02-02).
+  private static final Set<Long> PLACEHOLDER_TIMESTAMPS = Set.of(1309379016L, 1309379017L, 1451606400L, 1580601600L);
 
-  /// The most releases that one search downloads.
-  private static final int MOST_PROBES = 16;
+  /// The maximum number of releases that one binary search downloads.
+  private static final int MAX_PROBES = 16;
 
-  /// The newest of these times, in seconds since 1970, that can have come from a clock.
-  public static Optional<Instant> newest(Stream<Long> times) {
+  /// Returns the newest timestamp, ignoring known placeholders and times more than a day in the
+  /// future.
+  public static Optional<Instant> newestPlausibleTime(Stream<Long> epochSeconds) {
     long tomorrow = Instant.now().plus(Duration.ofDays(1)).getEpochSecond();
-    return times
-        .filter(time -> time > EARLIEST && time < tomorrow && !FIXED.contains(time))
+    return epochSeconds
+        .filter(time -> time > MIN_PLAUSIBLE_TIMESTAMP && time < tomorrow && !PLACEHOLDER_TIMESTAMPS.contains(time))
         .max(Comparator.naturalOrder())
         .map(Instant::ofEpochSecond);
   }
 
-  /// Empty if neither the index nor the archives have a date.
-  Optional<Instant> of(Release release) {
-    return date(releases(release.name()).getOrDefault(release.version(), List.of()));
+  /// Returns the release's date, or empty if neither the index nor its archives provide one.
+  Optional<Instant> findDate(Release release) {
+    return releaseDate(listReleases(release.name()).getOrDefault(release.version(), List.of()));
   }
 
-  /// The newest final version that had a wheel at a moment. Assumes that higher versions are newer.
-  public Optional<Version> newestAt(ProjectName name, Instant moment) {
-    List<Map.Entry<Version, List<DistributionFile>>> open =
-        releases(name).entrySet().stream()
+  /// Returns the newest final version that had a wheel before `cutoff`. Uses a binary search, which
+  /// assumes that higher versions were released later.
+  public Optional<Version> findNewestVersionAt(ProjectName name, Instant cutoff) {
+    List<Map.Entry<Version, List<DistributionFile>>> candidates =
+        listReleases(name).entrySet().stream()
             .filter(release -> !release.getKey().isPrerelease())
             .filter(release ->
                 release.getValue().stream()
                     .anyMatch(file -> file.isWheel() && file.yanked().isEmpty()))
             .collect(Collectors.toCollection(ArrayList::new));
-    Optional<Version> found = Optional.empty();
-    for (int probes = 0; probes < MOST_PROBES && !open.isEmpty(); probes++) {
-      int middle = open.size() / 2;
-      Optional<Instant> date = date(open.get(middle).getValue());
+    Optional<Version> newestVersion = Optional.empty();
+    for (int probes = 0; probes < MAX_PROBES && !candidates.isEmpty(); probes++) {
+      int middle = candidates.size() / 2;
+      Optional<Instant> date = releaseDate(candidates.get(middle).getValue());
       if (date.isEmpty()) {
-        open.remove(middle);
-      } else if (date.get().isBefore(moment)) {
-        found = Optional.of(open.get(middle).getKey());
-        open.subList(0, middle + 1).clear();
+        candidates.remove(middle);
+      } else if (date.get().isBefore(cutoff)) {
+        newestVersion = Optional.of(candidates.get(middle).getKey());
+        candidates.subList(0, middle + 1).clear();
       } else {
-        open.subList(middle, open.size()).clear();
+        candidates.subList(middle, candidates.size()).clear();
       }
     }
-    return found;
+    return newestVersion;
   }
 
-  private SortedMap<Version, List<DistributionFile>> releases(ProjectName name) {
+  private SortedMap<Version, List<DistributionFile>> listReleases(ProjectName name) {
     SortedMap<Version, List<DistributionFile>> releases = new TreeMap<>();
     for (DistributionFile file : index.files(name)) {
       file.version(name)
@@ -87,38 +91,39 @@ public record ReleaseDateFinder(CacheStore store, IndexClient index) {
     return releases;
   }
 
-  private Optional<Instant> date(List<DistributionFile> files) {
+  private Optional<Instant> releaseDate(List<DistributionFile> files) {
     return files.stream()
         .flatMap(file -> file.uploadTime().stream())
         .min(Comparator.naturalOrder())
-        .or(() -> files.stream().filter(DistributionFile::isWheel).findFirst().flatMap(this::guess))
-        .or(() -> files.stream().filter(file -> !file.isWheel()).findFirst().flatMap(this::guess));
+        .or(() -> files.stream().filter(DistributionFile::isWheel).findFirst().flatMap(this::estimateDate))
+        .or(() -> files.stream().filter(file -> !file.isWheel()).findFirst().flatMap(this::estimateDate));
   }
 
-  private Optional<Instant> guess(DistributionFile file) {
+  private Optional<Instant> estimateDate(DistributionFile file) {
     Digest key = Digest.ofUtf8("newest timestamp in " + file + " " + file.hashes());
-    Optional<String> known = store.cachedText(key);
-    if (known.isPresent()) {
-      return known.filter(text -> !text.equals("none")).map(Instant::parse);
+    Optional<String> cached = store.cachedText(key);
+    if (cached.isPresent()) {
+      return cached.filter(text -> !text.equals("none")).map(Instant::parse);
     }
     try {
-      Optional<Instant> date = read(file, index.download(file, List.of(), store));
+      Optional<Instant> date = readNewestTimestamp(file, index.download(file, List.of(), store));
       store.cache(key, date.map(Instant::toString).orElse("none"));
       return date;
     } catch (AsamanException e) {
       if (e.problem() instanceof Problem.BadArchive || e.problem() instanceof Problem.NotFound) {
-        return Optional.empty(); // a broken release must not stop the search for another
+        // A broken release must not abort the search through the other releases.
+        return Optional.empty();
       }
       throw e;
     }
   }
 
-  private Optional<Instant> read(DistributionFile file, Digest content) {
+  private Optional<Instant> readNewestTimestamp(DistributionFile file, Digest content) {
     if (!file.isWheel()) {
-      return newest(SdistListing.read(file.filename(), content, store).times());
+      return newestPlausibleTime(SdistListing.read(file.filename(), content, store).times());
     }
     try (ZipArchive wheel = ZipArchive.open(store.path(content), ArchiveLimits.DEFAULT)) {
-      return newest(
+      return newestPlausibleTime(
           wheel.members().stream().map(member -> member.modifiedTime().toEpochSecond(ZoneOffset.UTC)));
     }
   }

@@ -13,28 +13,32 @@ import java.util.stream.Stream;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.Cooldown;
 
-/// The moment as of which build requirements are resolved, and why that one.
+/// The cutoff date for resolving build requirements, and the reason it was chosen.
 ///
-/// Only what was uploaded before it is taken.
+/// As with uv's `--exclude-newer`, only files uploaded before the cutoff are considered.
 public record ResolutionCutoff(Instant instant, Reason reason) {
 
+  /// The origin of a cutoff date. The constant names are stored in build locks and build records.
   public enum Reason {
-    /// The user named it.
+    /// The user specified the cutoff explicitly.
     ASKED,
-    /// The index states it as the upload time of the package's own sdist.
+    /// The cutoff is the upload time of the package's sdist, according to the index.
     UPLOAD_TIME,
-    /// The sdist is older than the interpreter, whose first release it is.
+    /// The cutoff is the release date of the minor Python version, because the sdist is older than
+    /// that.
     INTERPRETER_RELEASE,
-    /// Nothing resolved as of the package's own date: it is the newest upload time in the file.
+    /// The cutoff is the newest sdist upload time in the requirements file, because resolution
+    /// failed at the package's own date.
     NEWEST_IN_FILE,
-    /// It is the time of the commit that a release is made of.
+    /// The cutoff is the time of the commit that is being built.
     COMMIT,
-    /// A cooldown asks for an earlier one, or a build constraint for a later one.
+    /// A setting moved the cutoff: earlier for a cooldown (`exclude-newer`), or later for a build
+    /// constraint.
     INSTALLER,
-    /// No index knows the sdist or its upload time: it is the beginning of this day (UTC).
+    /// The cutoff is the start of today (UTC), because no index has an upload time for the sdist.
     TODAY;
 
-    /// Reads what [#toString] gives.
+    /// Parses the lowercase name that [#toString] returns.
     public static Reason parse(String text) {
       return Stream.of(values())
           .filter(reason -> reason.toString().equals(text))
@@ -42,15 +46,15 @@ public record ResolutionCutoff(Instant instant, Reason reason) {
           .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is none of the reasons"));
     }
 
-    /// As records and locks spell it.
+    /// Returns the lowercase name used in build locks and build records.
     @Override
     public String toString() {
       return name().toLowerCase(Locale.ROOT);
     }
   }
 
-  /// A moment that the user names: an ISO date (its beginning in UTC) or an ISO date and time with
-  /// its offset.
+  /// Parses a user-specified cutoff: an ISO date, meaning the start of that day in UTC, or an ISO
+  /// date and time with an offset.
   public static ResolutionCutoff parse(String text) {
     try {
       Instant instant =
@@ -64,51 +68,54 @@ public record ResolutionCutoff(Instant instant, Reason reason) {
     }
   }
 
-  /// The same, or a duration such as `7 days`, which counts back from the beginning of the day.
+  /// Parses an ISO date or timestamp, or a duration such as `7 days` that counts back from the
+  /// start of today (UTC).
   public static ResolutionCutoff parse(String text, Instant now) {
     return Cooldown.duration(text)
         .map(age -> new ResolutionCutoff(today(now).instant.minus(age), Reason.ASKED))
         .orElseGet(() -> parse(text));
   }
 
-  /// The moments to try in turn, for a package without a date of the user's.
+  /// Returns the cutoff dates to try, in order, when the user has not specified one.
   ///
-  /// @param uploaded when the index got the package's sdist
-  /// @param newestInFile the newest upload time of all sdists of the requirements file
-  public static List<ResolutionCutoff> choices(
-      Optional<Instant> uploaded,
-      Optional<Instant> newestInFile,
+  /// @param uploadTime the upload time of the package's sdist
+  /// @param newestUploadTime the newest upload time among all sdists in the requirements file
+  public static List<ResolutionCutoff> candidates(
+      Optional<Instant> uploadTime,
+      Optional<Instant> newestUploadTime,
       Interpreter interpreter,
       Instant now) {
-    if (uploaded.isEmpty()) {
+    if (uploadTime.isEmpty()) {
       return List.of(today(now));
     }
-    ResolutionCutoff own = new ResolutionCutoff(uploaded.get(), Reason.UPLOAD_TIME);
+    ResolutionCutoff uploadCutoff = new ResolutionCutoff(uploadTime.get(), Reason.UPLOAD_TIME);
     ResolutionCutoff first =
-        PythonReleaseDates.first(interpreter.minorVersion())
-            .filter(own.instant()::isBefore)
-            .map(release -> new ResolutionCutoff(release, Reason.INTERPRETER_RELEASE))
-            .orElse(own);
-    return newestInFile
+        PythonReleaseDates.releaseDate(interpreter.minorVersion())
+            .filter(uploadCutoff.instant()::isBefore)
+            .map(releaseDate -> new ResolutionCutoff(releaseDate, Reason.INTERPRETER_RELEASE))
+            .orElse(uploadCutoff);
+    return newestUploadTime
         .filter(first.instant()::isBefore)
         .map(newest -> List.of(first, new ResolutionCutoff(newest, Reason.NEWEST_IN_FILE)))
         .orElse(List.of(first));
   }
 
-  /// The moment for a release of a commit. Tools that are older than the interpreter may not run on
-  /// it.
-  public static ResolutionCutoff ofCommit(Instant time, Interpreter interpreter) {
-    ResolutionCutoff first = choices(Optional.of(time), Optional.empty(), interpreter, time).getFirst();
-    return first.reason == Reason.UPLOAD_TIME ? new ResolutionCutoff(time, Reason.COMMIT) : first;
+  /// Returns the cutoff for building a commit: the commit time, but no earlier than the Python
+  /// version's release, since older tools may not run on it.
+  public static ResolutionCutoff ofCommit(Instant commitTime, Interpreter interpreter) {
+    ResolutionCutoff first = candidates(Optional.of(commitTime), Optional.empty(), interpreter, commitTime).getFirst();
+    return first.reason == Reason.UPLOAD_TIME ? new ResolutionCutoff(commitTime, Reason.COMMIT) : first;
   }
 
   public static ResolutionCutoff today(Instant now) {
     return new ResolutionCutoff(now.truncatedTo(ChronoUnit.DAYS), Reason.TODAY);
   }
 
-  /// This moment or, if the cooldown forbids that, an earlier one. A date of the user's stays.
-  public ResolutionCutoff within(Cooldown cooldown, Instant now) {
-    // A release counts from its commit, so that it gets the same tools next week.
+  /// Returns this cutoff, moved earlier if the cooldown (minimum release age) requires it. A
+  /// user-specified cutoff is never moved.
+  public ResolutionCutoff applyCooldown(Cooldown cooldown, Instant now) {
+    // When building a commit, count the cooldown back from the commit time, so that a later build
+    // gets the same tools.
     Instant cutoff = cooldown.cutoff(reason == Reason.COMMIT ? instant : today(now).instant);
     if (reason == Reason.ASKED || !cutoff.isBefore(instant)) {
       return this;

@@ -14,17 +14,18 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 
-/// What a package needs to be built, resolved.
+/// The result of resolving a package's build requirements.
 ///
-/// @param asked the requirements, those that do not apply to the interpreter left out
-/// @param pins all that has to be installed, by name
-/// @param asOf the moment that was used; empty when there was nothing to resolve
-/// @param undated projects whose index states no upload times: their dates are guesses
+/// @param requirements the direct requirements whose markers match the interpreter
+/// @param pins all packages to install, sorted by name
+/// @param cutoff the cutoff date that was used, or empty if there was nothing to resolve
+/// @param undatedProjects projects without upload times on their index, whose release dates are
+///   estimates
 public record ResolvedBuildRequirements(
-    List<Requirement> asked,
+    List<Requirement> requirements,
     List<PinnedBuildRequirement> pins,
-    Optional<ResolutionCutoff> asOf,
-    SortedSet<ProjectName> undated) {
+    Optional<ResolutionCutoff> cutoff,
+    SortedSet<ProjectName> undatedProjects) {
   public static final ResolvedBuildRequirements NONE =
       new ResolvedBuildRequirements(List.of(), List.of(), Optional.empty(), new TreeSet<>());
 
@@ -32,68 +33,69 @@ public record ResolvedBuildRequirements(
     pins = pins.stream().sorted(Comparator.comparing(PinnedBuildRequirement::name)).toList();
   }
 
-  /// Exactly these tools.
+  /// Wraps existing pins, without requirements or a cutoff date.
   public static ResolvedBuildRequirements of(List<PinnedBuildRequirement> pins) {
     return new ResolvedBuildRequirements(List.of(), pins, Optional.empty(), new TreeSet<>());
   }
 
-  /// Whether an environment of these pins holds all of `more` that applies to the interpreter.
+  /// Returns true if the pins satisfy every additional requirement whose marker matches.
   ///
-  /// An extra counts as held only where it was asked for itself: what it stands for is unknown
-  /// here.
-  public boolean satisfy(List<Requirement> more, Map<String, String> markers) {
-    return more.stream()
+  /// An extra counts as satisfied only if the original requirements requested it too, because its
+  /// dependencies are not known here.
+  public boolean satisfiesAll(List<Requirement> additionalRequirements, Map<String, String> markers) {
+    return additionalRequirements.stream()
         .filter(requirement -> requirement.appliesTo(markers, Set.of()))
         .allMatch(this::satisfies);
   }
 
   private boolean satisfies(Requirement requirement) {
-    Set<ProjectName> askedExtras =
-        asked.stream()
+    Set<ProjectName> requestedExtras =
+        requirements.stream()
             .filter(other -> other.name().equals(requirement.name()))
             .flatMap(other -> other.extras().stream())
             .map(ProjectName::of)
             .collect(Collectors.toSet());
-    return requirement.extras().stream().map(ProjectName::of).allMatch(askedExtras::contains)
+    return requirement.extras().stream().map(ProjectName::of).allMatch(requestedExtras::contains)
         && requirement.url().isEmpty()
         && pins.stream()
             .filter(pin -> pin.name().equals(requirement.name()))
             .anyMatch(pin -> requirement.specifier().contains(pin.version()));
   }
 
-  /// Names the build tools that the date may not hold for.
-  public List<String> dateWarnings(IndexClient index) {
-    return Stream.concat(dateWarning().stream(), linkWarning(index).stream()).toList();
+  /// Returns warnings about build tools that may be newer than the cutoff date.
+  public List<String> cutoffWarnings(IndexClient index) {
+    return Stream.concat(missingUploadTimeWarning().stream(), findLinksWarning(index).stream()).toList();
   }
 
-  /// A warning if the date may not hold for some tools.
-  public Optional<String> dateWarning() {
-    List<String> guessed =
+  /// Returns a warning if some tools lack upload times, and so may be newer than the cutoff date.
+  public Optional<String> missingUploadTimeWarning() {
+    List<String> undatedReleases =
         pins.stream()
-            .filter(pin -> undated.contains(pin.name()))
+            .filter(pin -> undatedProjects.contains(pin.name()))
             .map(pin -> pin.release().subject())
             .toList();
-    return asOf.filter(date -> date.reason() != ResolutionCutoff.Reason.TODAY && !guessed.isEmpty())
+    return cutoff.filter(date -> date.reason() != ResolutionCutoff.Reason.TODAY && !undatedReleases.isEmpty())
         .map(date ->
             "the index has no upload time for "
-                + String.join(", ", guessed)
+                + String.join(", ", undatedReleases)
                 + "; asaman guessed from the archives, so its build tools may be newer than "
                 + (date.reason() == ResolutionCutoff.Reason.ASKED ? "--exclude-newer " : "")
                 + date.instant().toString().substring(0, 10));
   }
 
-  /// A warning if the user set a date, which uv does not apply to files from `--find-links`.
-  public Optional<String> linkWarning(IndexClient index) {
-    return asOf.filter(date -> date.reason() == ResolutionCutoff.Reason.ASKED)
+  /// Returns a warning if the user set a cutoff date and some tools come from `--find-links`, where
+  /// uv does not apply it.
+  public Optional<String> findLinksWarning(IndexClient index) {
+    return cutoff.filter(date -> date.reason() == ResolutionCutoff.Reason.ASKED)
         .map(_ ->
             pins.stream()
                 .map(PinnedBuildRequirement::release)
                 .filter(index::isLinked)
                 .map(Release::subject)
                 .toList())
-        .filter(linked -> !linked.isEmpty())
-        .map(linked ->
+        .filter(findLinksReleases -> !findLinksReleases.isEmpty())
+        .map(findLinksReleases ->
             "--exclude-newer does not apply to build tools from --find-links: "
-                + String.join(", ", linked));
+                + String.join(", ", findLinksReleases));
   }
 }

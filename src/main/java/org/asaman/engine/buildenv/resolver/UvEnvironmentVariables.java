@@ -12,15 +12,17 @@ import java.util.stream.Collectors;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.IndexConfiguration;
 
-/// All of the environment that uv gets: the indexes and how they are reached. The netrc file is no
-/// part of it, as uv gives its logins to every host that a page links to.
-record UvEnvironmentVariables(IndexConfiguration configuration, Map<String, String> caller) {
+/// Builds the complete environment of a uv process, including indexes, proxies and certificates.
+/// The netrc file is withheld, because uv would send its credentials to any host that an index page
+/// links to.
+record UvEnvironmentVariables(IndexConfiguration configuration, Map<String, String> userEnvironment) {
 
-  /// uv waits so long between them that these take as long as pip's own five.
-  private static final int MOST_RETRIES = 3;
+  /// uv backs off for longer than pip, so three retries take as long as pip's default of five.
+  private static final int MAX_RETRIES = 3;
 
-  /// What uv needs to install files: of its own configuration nothing.
-  static SortedMap<String, String> offline(Path home) {
+  /// Returns the minimal environment for installing local wheels, with uv's configuration files
+  /// disabled.
+  static SortedMap<String, String> forInstall(Path home) {
     return new TreeMap<>(
         Map.of(
             "PATH", "/usr/bin:/bin",
@@ -34,35 +36,37 @@ record UvEnvironmentVariables(IndexConfiguration configuration, Map<String, Stri
             "UV_KEYRING_PROVIDER", "disabled"));
   }
 
-  SortedMap<String, String> variables(Path home, Path cache) {
-    SortedMap<String, String> variables = offline(home);
-    variables.put("PATH", caller.getOrDefault("PATH", "/usr/bin:/bin"));
+  SortedMap<String, String> forResolve(Path home, Path cache) {
+    SortedMap<String, String> variables = forInstall(home);
+    variables.put("PATH", userEnvironment.getOrDefault("PATH", "/usr/bin:/bin"));
     variables.put("UV_CACHE_DIR", cache.toString());
     variables.put(
         "UV_HTTP_TIMEOUT", Long.toString(Math.max(1, configuration.timeout().toSeconds())));
     variables.put(
-        "UV_HTTP_RETRIES", Integer.toString(Math.min(MOST_RETRIES, configuration.retries())));
-    indexes(variables);
-    certificates(variables, configuration.trust().file(caller, home));
-    proxies(variables);
+        "UV_HTTP_RETRIES", Integer.toString(Math.min(MAX_RETRIES, configuration.retries())));
+    addIndexes(variables);
+    addCertificates(variables, configuration.trust().file(userEnvironment, home));
+    addProxies(variables);
     return variables;
   }
 
-  /// With a relay as the only index. Its address changes, so uv's cache is not kept. The relay does
-  /// the waiting and retrying.
-  SortedMap<String, String> through(IndexUrl relay, Path home) {
-    SortedMap<String, String> variables = variables(home, home.resolve("cache"));
+  /// Returns the environment for resolving with asaman's local proxy as the only index. uv gets a
+  /// temporary cache, since the proxy's URL changes, and a long timeout, since the proxy handles
+  /// timeouts and retries.
+  SortedMap<String, String> forIndexProxy(IndexUrl proxyUrl, Path home) {
+    SortedMap<String, String> variables = forResolve(home, home.resolve("cache"));
     variables.remove("UV_INDEX");
-    variables.put("UV_DEFAULT_INDEX", relay.url().toString());
+    variables.put("UV_DEFAULT_INDEX", proxyUrl.url().toString());
     variables.put("UV_HTTP_TIMEOUT", "900");
-    String direct = variables.getOrDefault("NO_PROXY", variables.getOrDefault("no_proxy", ""));
-    variables.put("NO_PROXY", relay.url().getHost() + "," + direct);
+    String noProxy = variables.getOrDefault("NO_PROXY", variables.getOrDefault("no_proxy", ""));
+    variables.put("NO_PROXY", proxyUrl.url().getHost() + "," + noProxy);
     return variables;
   }
 
-  /// uv asks its "default index" last of all, so that is the last of ours.
-  void indexes(SortedMap<String, String> variables) {
-    if (UvRunner.isWithoutIndex(configuration)) {
+  /// Adds the index URLs. The last one becomes `UV_DEFAULT_INDEX`, because uv queries its default
+  /// index last.
+  void addIndexes(SortedMap<String, String> variables) {
+    if (UvRunner.hasNoIndex(configuration)) {
       return;
     }
     List<IndexUrl> indexes = configuration.indexes();
@@ -76,13 +80,13 @@ record UvEnvironmentVariables(IndexConfiguration configuration, Map<String, Stri
     }
   }
 
-  private void certificates(SortedMap<String, String> variables, Optional<Path> authorities) {
-    authorities.ifPresent(path ->
+  private void addCertificates(SortedMap<String, String> variables, Optional<Path> caCertificates) {
+    caCertificates.ifPresent(path ->
         variables.put(Files.isDirectory(path) ? "SSL_CERT_DIR" : "SSL_CERT_FILE", path.toString()));
     configuration.clientCert().ifPresent(path -> variables.put("SSL_CLIENT_CERT", path.toString()));
   }
 
-  private void proxies(SortedMap<String, String> variables) {
+  private void addProxies(SortedMap<String, String> variables) {
     configuration
         .proxy()
         .map(URI::toString)
@@ -91,17 +95,17 @@ record UvEnvironmentVariables(IndexConfiguration configuration, Map<String, Stri
                 List.of("http_proxy", "https_proxy", "all_proxy")
                     .forEach(name -> variables.put(name, proxy)),
             () ->
-                caller.forEach((name, value) -> {
+                userEnvironment.forEach((name, value) -> {
                   if (name.matches("(?i)(http|https|all|no)_proxy") && !value.isBlank()) {
                     variables.put(name, value);
                   }
                 }));
   }
 
-  SortedMap<String, String> network() {
+  SortedMap<String, String> networkVariables() {
     SortedMap<String, String> variables = new TreeMap<>();
-    certificates(variables, configuration.trust().file(caller));
-    proxies(variables);
+    addCertificates(variables, configuration.trust().file(userEnvironment));
+    addProxies(variables);
     return variables;
   }
 }

@@ -13,32 +13,34 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 
-/// Why uv refused, in its own words, without colours, credentials and what only its own users could
-/// do about it.
+/// The error output of a failed uv command. [#toException] strips color codes, credentials, and
+/// advice that applies only to running uv directly.
 ///
-/// Where uv words something differently, its exit code and the files that it names still decide.
-public record UvError(String errors, int exitCode) {
-  /// uv's exit code when it could look at everything and nothing fits; others are failures.
-  private static final int NO_SOLUTION = 1;
+/// If uv rewords its messages, the exit code and the wheel names in the output still determine how
+/// the error is handled.
+public record UvError(String stderr, int exitCode) {
+  /// uv's exit code for unsatisfiable requirements. Other nonzero codes mean that uv could not
+  /// finish.
+  private static final int NO_SOLUTION_EXIT_CODE = 1;
 
-  private static final Pattern WHEEL = Pattern.compile("\\b[A-Za-z0-9][\\w.!+-]{0,250}\\.whl\\b");
+  private static final Pattern WHEEL_NAME_PATTERN = Pattern.compile("\\b[A-Za-z0-9][\\w.!+-]{0,250}\\.whl\\b");
 
-  private static final Pattern COLOUR = Pattern.compile("\u001b\\[[0-9;]*[A-Za-z]");
-  private static final Pattern CREDENTIALS = Pattern.compile("://[^/@\\s]*@");
-  private static final Pattern UV_ADVICE =
+  private static final Pattern ANSI_ESCAPE_PATTERN = Pattern.compile("\u001b\\[[0-9;]*[A-Za-z]");
+  private static final Pattern CREDENTIALS_PATTERN = Pattern.compile("://[^/@\\s]*@");
+  private static final Pattern UV_ADVICE_PATTERN =
       Pattern.compile(
           " Consider (using|adding|passing|setting) .*$| \\(i\\.e\\., with `--no-build`\\)");
-  private static final Pattern UNDATED =
+  private static final Pattern NO_UPLOAD_DATE_PATTERN =
       Pattern.compile("^warning: `([A-Za-z0-9._]+)-[^`]*\\.whl` is missing an upload date");
-  private static final Pattern NO_WHEEL =
+  private static final Pattern NO_WHEEL_PATTERN =
       Pattern.compile(
           " ([a-z0-9](?:[a-z0-9-]*[a-z0-9])?)((?:,?(?:[<>]=?|[=!]=)\\d[\\w.!]*){0,4}) ha(?:s|ve) no (?:usable wheels|wheels with a matching)");
-  private static final int MOST_LINES = 20;
+  private static final int MAX_LINES = 20;
 
-  /// One sign in uv's words, and what a user can do when it is there; the first that fits counts.
-  private record Hint(String sign, String advice) {}
+  /// Advice to show when uv's error output matches `regex`. The first matching hint is used.
+  private record Hint(String regex, String advice) {}
 
-  private static final Hint UNREACHED =
+  private static final Hint NETWORK_HINT =
       new Hint(
           "Failed to fetch|error sending request|Failed to download|network was disabled",
           "check the network and the index, or use --find-links DIR with --no-index");
@@ -57,84 +59,85 @@ public record UvError(String errors, int exitCode) {
           new Hint(
               "exclude-newer|there are no versions|is missing an upload date",
               "they were not on the index at that date: choose a later one with --exclude-newer DATE"),
-          UNREACHED,
+          NETWORK_HINT,
           new Hint("certificate", "name the index's certificates in pip's setting cert"),
           new Hint(
               "not found in the package registry|not found in the provided package locations",
               "name the index that has it with --with-index URL, or a folder with --find-links DIR"));
 
-  /// The versions of a tool that uv would take, if they had a wheel.
-  public static Optional<Requirement> lacksWheel(Problem.Unresolved problem) {
-    return NO_WHEEL
-        .matcher(text(problem))
+  /// Returns the requirement for which uv reported that no usable wheel exists, if any.
+  public static Optional<Requirement> findRequirementWithoutWheel(Problem.Unresolved problem) {
+    return NO_WHEEL_PATTERN
+        .matcher(joinDetails(problem))
         .results()
         .findFirst()
-        .map(found -> Requirement.parse(found.group(1) + found.group(2)));
+        .map(match -> Requirement.parse(match.group(1) + match.group(2)));
   }
 
-  /// Whether uv's explanation names a project.
-  public static boolean names(Problem.Unresolved problem, ProjectName project) {
-    return List.of(text(problem).split("[^\\w-]+")).contains(project.value());
+  public static boolean mentionsProject(Problem.Unresolved problem, ProjectName project) {
+    return List.of(joinDetails(problem).split("[^\\w-]+")).contains(project.value());
   }
 
-  private static String text(Problem.Unresolved problem) {
+  private static String joinDetails(Problem.Unresolved problem) {
     return String.join(" ", problem.detail()).replaceAll("\\s+", " ");
   }
 
-  public static UvError of(ChildProcess.Ended ended) {
+  public static UvError of(ChildProcess.Ended result) {
     return new UvError(
-        ended.errors().isBlank()
-            ? "uv ended with exit code " + ended.exitCode() + " and said nothing"
-            : ended.errors(),
-        ended.exitCode());
+        result.errors().isBlank()
+            ? "uv ended with exit code " + result.exitCode() + " and said nothing"
+            : result.errors(),
+        result.exitCode());
   }
 
-  public UvError without(String text) {
-    return new UvError(errors.replace(text, ""), exitCode);
+  public UvError withoutText(String text) {
+    return new UvError(stderr.replace(text, ""), exitCode);
   }
 
-  /// Whether uv could not finish its work, as when no index answers.
-  boolean isFailure() {
-    return exitCode != NO_SOLUTION;
+  /// Returns true if uv could not finish, as when the index is unreachable, and false if it found
+  /// the requirements unsatisfiable.
+  boolean isFatal() {
+    return exitCode != NO_SOLUTION_EXIT_CODE;
   }
 
-  /// The projects of the wheels that uv names and that the index gives no upload time for.
-  Set<ProjectName> undated(IndexClient index) {
-    Set<String> named =
-        WHEEL.matcher(errors).results().map(found -> found.group()).collect(Collectors.toSet());
-    return named.stream()
+  /// Returns the projects whose wheels appear in uv's error output and have no upload time on the
+  /// index.
+  Set<ProjectName> findUndatedProjects(IndexClient index) {
+    Set<String> wheelNames =
+        WHEEL_NAME_PATTERN.matcher(stderr).results().map(match -> match.group()).collect(Collectors.toSet());
+    return wheelNames.stream()
         .map(file -> file.split("-")[0])
         .filter(name -> name.matches("[\\w.]*[A-Za-z0-9]"))
         .map(ProjectName::of)
         .distinct()
         .filter(name ->
             index.files(name).stream()
-                .anyMatch(file -> named.contains(file.filename()) && file.uploadTime().isEmpty()))
+                .anyMatch(file -> wheelNames.contains(file.filename()) && file.uploadTime().isEmpty()))
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  public AsamanException about(String subject) {
-    List<String> words =
-        lines().stream()
-            .filter(line -> !line.isBlank() && !UNDATED.matcher(line).find())
+  public AsamanException toException(String subject) {
+    List<String> details =
+        sanitizedLines().stream()
+            .filter(line -> !line.isBlank() && !NO_UPLOAD_DATE_PATTERN.matcher(line).find())
             .filter(line -> !line.matches("(Resolved|Prepared|Using Python|Installed) .*"))
-            .map(line -> UV_ADVICE.matcher(line).replaceFirst(""))
-            .limit(MOST_LINES)
+            .map(line -> UV_ADVICE_PATTERN.matcher(line).replaceFirst(""))
+            .limit(MAX_LINES)
             .toList();
     Optional<Hint> hint =
         HINTS.stream()
-            .filter(one -> Pattern.compile(one.sign()).matcher(errors).find())
+            .filter(candidate -> Pattern.compile(candidate.regex()).matcher(stderr).find())
             .findFirst();
     return new AsamanException(
         new Problem.Unresolved(
             subject,
-            words,
+            details,
             hint.map(Hint::advice).orElse(""),
-            hint.map(UNREACHED::equals).orElseGet(this::isFailure)));
+            hint.map(NETWORK_HINT::equals).orElseGet(this::isFatal)));
   }
 
-  private List<String> lines() {
-    String plain = COLOUR.matcher(errors).replaceAll("");
-    return CREDENTIALS.matcher(plain).replaceAll("://").lines().map(String::stripTrailing).toList();
+  private List<String> sanitizedLines() {
+    String plain = ANSI_ESCAPE_PATTERN.matcher(stderr).replaceAll("");
+    return CREDENTIALS_PATTERN.matcher(plain).replaceAll("://").lines().map(String::stripTrailing).toList();
   }
 }

@@ -1,11 +1,11 @@
 package org.asaman.engine.buildenv.resolver;
 
-/// Ends a [FastPathResolver]'s attempt where uv might decide otherwise.
+/// Thrown to abort [FastPathResolver] and fall back to uv, whenever uv might resolve differently.
 final class UvFallbackException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  static void unless(boolean plain) {
-    if (!plain) {
+  static void throwUnless(boolean condition) {
+    if (!condition) {
       throw new UvFallbackException();
     }
   }

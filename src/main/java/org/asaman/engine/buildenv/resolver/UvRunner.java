@@ -28,24 +28,25 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// uv, the resolver and installer of build requirements: a program of its own, run without any
-/// configuration but ours.
+/// Runs uv as a subprocess to resolve and install build requirements, using only the configuration
+/// that asaman passes.
 ///
-/// @param binary where the launcher put it
-/// @param version which one it put there
-/// @param indexes where packages come from; asked for only when uv or its memory is needed
-/// @param environment the caller's environment, of which uv gets next to nothing
+/// @param binary the uv executable provided by asaman's launcher
+/// @param version the output of `uv --version`
+/// @param indexes the index configuration; evaluated only to run uv or to look up a cached
+///   resolution
+/// @param environment the user's environment variables, of which very few are passed to uv
 public record UvRunner(
     Path binary,
     String version,
     CacheStore store,
     Supplier<IndexConfiguration> indexes,
     Map<String, String> environment) {
-  private static final Pattern DENIED =
+  private static final Pattern AUTH_ERROR_PATTERN =
       Pattern.compile("401 Unauthorized|403 Forbidden|Missing credentials");
-  private static final Duration LIMIT = Duration.ofMinutes(15);
+  private static final Duration TIMEOUT = Duration.ofMinutes(15);
 
-  /// The uv at a path, which is asked for its version.
+  /// Creates a runner for `binary`, whose version is detected with a cached call to `uv --version`.
   public static UvRunner of(
       Path binary,
       CacheStore store,
@@ -64,47 +65,47 @@ public record UvRunner(
                 "version of " + binary,
                 () -> {
                   try {
-                    String said = process.run().output().strip();
-                    return new HostFileCache.Answer(said, Optional.of(List.of(binary)));
+                    String output = process.run().output().strip();
+                    return new HostFileCache.Answer(output, Optional.of(List.of(binary)));
                   } catch (IOException | TimeoutException e) {
-                    throw cannotStart(binary, e);
+                    throw launchError(binary, e);
                   }
                 });
     return new UvRunner(binary, version, store, indexes, environment);
   }
 
-  /// Resolves `requirements`, the lines of a requirements file.
+  /// Runs `uv pip compile` on `requirements`, the lines of a requirements file.
   ///
-  /// Addresses of indexes and find-links may hold credentials, so they are in the environment and
-  /// the input, never among the arguments, which every user of the machine can see.
+  /// Index and find-links URLs may contain credentials, so they are passed through the environment
+  /// and stdin. Command-line arguments would be visible to every user of the machine.
   ///
-  /// uv cannot pin indirect requirements, and treats status 401 and 403 in its own way. In those
-  /// cases it gets its packages through `index`.
+  /// uv cannot pin a transitive dependency to an index, and has its own handling of HTTP 401 and
+  /// 403. In those cases, uv fetches packages through a local proxy backed by `index`.
   ChildProcess.Ended compile(
       IndexClient index,
       PythonLibraryPath libraryPath,
       List<String> options,
       List<String> requirements) {
     if (!indexes.get().needsRouting() && !indexes.get().hasStoredLogin(environment)) {
-      ChildProcess.Ended ended = compile(Optional.empty(), libraryPath, options, requirements);
-      if (ended.exitCode() == 0
-          || isWithoutIndex(indexes.get())
-          || !DENIED.matcher(ended.errors().replaceAll("\\s+", " ")).find()) {
-        return ended;
+      ChildProcess.Ended result = runPipCompile(Optional.empty(), libraryPath, options, requirements);
+      if (result.exitCode() == 0
+          || hasNoIndex(indexes.get())
+          || !AUTH_ERROR_PATTERN.matcher(result.errors().replaceAll("\\s+", " ")).find()) {
+        return result;
       }
     }
-    try (LoopbackServer relay = new IndexProxyServer(index, store).start()) {
-      ChildProcess.Ended ended =
-          compile(Optional.of(relay.address()), libraryPath, options, requirements);
-      if (relay.fault().isPresent()) {
-        throw relay.fault().get();
+    try (LoopbackServer proxy = new IndexProxyServer(index, store).start()) {
+      ChildProcess.Ended result =
+          runPipCompile(Optional.of(proxy.address()), libraryPath, options, requirements);
+      if (proxy.fault().isPresent()) {
+        throw proxy.fault().get();
       }
-      return ended;
+      return result;
     }
   }
 
-  private ChildProcess.Ended compile(
-      Optional<IndexUrl> relay,
+  private ChildProcess.Ended runPipCompile(
+      Optional<IndexUrl> proxyUrl,
       PythonLibraryPath libraryPath,
       List<String> options,
       List<String> requirements) {
@@ -116,22 +117,22 @@ public record UvRunner(
     configuration
         .trustedHosts()
         .forEach(host -> arguments.addAll(List.of("--allow-insecure-host", host)));
-    if (isWithoutIndex(configuration)) {
+    if (hasNoIndex(configuration)) {
       arguments.add("--no-index");
     }
     arguments.addAll(options);
     Path home = store.temporaryFolder("uv");
-    UvEnvironmentVariables clean = new UvEnvironmentVariables(configuration, environment);
+    UvEnvironmentVariables uvVariables = new UvEnvironmentVariables(configuration, environment);
     ChildProcess process =
         new ChildProcess(
             arguments,
             libraryPath.addTo(
-                relay
-                    .map(address -> clean.through(address, home))
-                    .orElseGet(() -> clean.variables(home, store.root().resolve("uv")))),
+                proxyUrl
+                    .map(url -> uvVariables.forIndexProxy(url, home))
+                    .orElseGet(() -> uvVariables.forResolve(home, store.root().resolve("uv")))),
             home,
-            input(configuration, requirements),
-            LIMIT);
+            formatRequirementsFile(configuration, requirements),
+            TIMEOUT);
     try {
       return run(process, ExecutionContext.HOST, List.of());
     } finally {
@@ -139,8 +140,9 @@ public record UvRunner(
     }
   }
 
-  /// Whether uv accepts a project's settings. After one wrong value it ignores them all.
-  public boolean readsSettingsBeside(Path file) {
+  /// Returns true if uv can parse the settings of the project that contains `file`. A single
+  /// invalid value makes uv ignore all of them.
+  public boolean canParseSettingsBeside(Path file) {
     ChildProcess process =
         new ChildProcess(
             List.of(
@@ -157,52 +159,52 @@ public record UvRunner(
     return !run(process, ExecutionContext.HOST, List.of()).errors().contains("Failed to parse");
   }
 
-  /// Installs wheel files into an environment, with nothing of uv's own beside them; no network is
-  /// used, and no index is known.
+  /// Installs local wheels into a virtual environment, offline and without uv's installer metadata.
   ///
-  /// @param site where the interpreter runs, and so uv, which starts it
+  /// @param context the host or rootfs of the interpreter; uv must run there too, because it starts
+  ///   the interpreter
   public ChildProcess.Ended install(
-      ExecutionContext site, PythonLibraryPath libraryPath, Path environment, Path wheels, List<String> names) {
+      ExecutionContext context, PythonLibraryPath libraryPath, Path venv, Path wheelFolder, List<String> wheelNames) {
     Path home = store.temporaryFolder("uv");
     List<String> arguments =
-        new ArrayList<>(List.of(site.inside(binary).toString(), "pip", "install"));
+        new ArrayList<>(List.of(context.inside(binary).toString(), "pip", "install"));
     String python =
-        site.inside(environment).resolve(OperatingSystem.current().script("python")).toString();
+        context.inside(venv).resolve(OperatingSystem.current().script("python")).toString();
     arguments.addAll(List.of("--python", python, "--no-deps", "--no-cache"));
     arguments.addAll(List.of("--no-index", "--offline", "--no-progress", "--color", "never"));
-    names.forEach(name -> arguments.add(site.inside(wheels).resolve(name).toString()));
+    wheelNames.forEach(name -> arguments.add(context.inside(wheelFolder).resolve(name).toString()));
     ChildProcess process =
         new ChildProcess(
             arguments,
-            libraryPath.addTo(UvEnvironmentVariables.offline(site.inside(home))),
+            libraryPath.addTo(UvEnvironmentVariables.forInstall(context.inside(home))),
             home,
             "",
-            LIMIT);
-    List<Shown> shown =
+            TIMEOUT);
+    List<Shown> mounts =
         List.of(
             Shown.readOnly(binary),
             Shown.writable(home),
-            Shown.writable(environment),
-            Shown.readOnly(wheels));
+            Shown.writable(venv),
+            Shown.readOnly(wheelFolder));
     try {
-      return run(process, site, shown);
+      return run(process, context, mounts);
     } finally {
       store.discard(home);
     }
   }
 
-  private ChildProcess.Ended run(ChildProcess process, ExecutionContext site, List<Shown> shown) {
+  private ChildProcess.Ended run(ChildProcess process, ExecutionContext context, List<Shown> mounts) {
     try {
-      return site.run(process.limited(), shown);
+      return context.run(process.limited(), mounts);
     } catch (IOException e) {
-      throw cannotStart(binary, e);
+      throw launchError(binary, e);
     } catch (TimeoutException e) {
       throw new AsamanException(
           new Problem.BadTool("uv", e.getMessage() + " and was ended", "run the command again"), e);
     }
   }
 
-  static AsamanException cannotStart(Path binary, Exception e) {
+  static AsamanException launchError(Path binary, Exception e) {
     return new AsamanException(
         new Problem.BadTool(
             binary.toString(),
@@ -211,30 +213,33 @@ public record UvRunner(
         e);
   }
 
-  /// Without an index of ours uv would take one of its own.
-  static boolean isWithoutIndex(IndexConfiguration configuration) {
+  /// Returns true if uv needs `--no-index`. Given an empty list of indexes, uv would otherwise use
+  /// its default index.
+  static boolean hasNoIndex(IndexConfiguration configuration) {
     return configuration.noIndex() || configuration.indexes().isEmpty();
   }
 
-  private static String input(IndexConfiguration configuration, List<String> requirements) {
+  private static String formatRequirementsFile(IndexConfiguration configuration, List<String> requirements) {
     String findLinks =
         configuration.linksForUv().stream()
             .map(URI::toString)
             .map(link -> "--find-links " + link + "\n")
             .collect(Collectors.joining());
-    return findLinks + requirements.stream().map(r -> r + "\n").collect(Collectors.joining());
+    return findLinks + requirements.stream().map(requirement -> requirement + "\n").collect(Collectors.joining());
   }
 
-  /// The variables that give uv the user's proxies and certificates. Other clients read them too.
+  /// Returns the environment variables for the user's proxies and certificates. Other HTTP clients
+  /// understand them too.
   public SortedMap<String, String> networkVariables() {
-    return new UvEnvironmentVariables(indexes.get(), environment).network();
+    return new UvEnvironmentVariables(indexes.get(), environment).networkVariables();
   }
 
-  /// The same with the user's indexes, for a project whose installer is not uv.
+  /// Returns [#networkVariables] plus the user's indexes and find-links, for running uv in a
+  /// project that is configured for another installer.
   public SortedMap<String, String> indexVariables() {
-    UvEnvironmentVariables all = new UvEnvironmentVariables(indexes.get().withLogins(environment), environment);
-    SortedMap<String, String> variables = all.network();
-    all.indexes(variables);
+    UvEnvironmentVariables uvVariables = new UvEnvironmentVariables(indexes.get().withLogins(environment), environment);
+    SortedMap<String, String> variables = uvVariables.networkVariables();
+    uvVariables.addIndexes(variables);
     indexes
         .get()
         .linksForUv()

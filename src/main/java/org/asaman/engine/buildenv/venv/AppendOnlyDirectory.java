@@ -8,10 +8,11 @@ import java.util.List;
 import java.util.Set;
 import org.asaman.engine.host.files.ConfinedDirectory;
 
-/// A [ConfinedDirectory] from which nothing is removed, so it looks at each subfolder only once.
+/// Wraps a [ConfinedDirectory] from which nothing is deleted, so that each subfolder is created and
+/// checked only once.
 final class AppendOnlyDirectory {
   private final ConfinedDirectory root;
-  private final Set<String> folders = new HashSet<>(Set.of(""));
+  private final Set<String> createdFolders = new HashSet<>(Set.of(""));
 
   AppendOnlyDirectory(Path path) {
     this.root = new ConfinedDirectory(path);
@@ -21,31 +22,31 @@ final class AppendOnlyDirectory {
     return root.path();
   }
 
-  /// This folder and those that were made in it.
+  /// Returns this folder and all subfolders created through this object.
   List<Path> folders() {
-    return folders.stream().map(path()::resolve).toList();
+    return createdFolders.stream().map(path()::resolve).toList();
   }
 
-  /// Makes the folders above a file, and returns its path.
-  Path place(String file) throws IOException {
+  /// Creates the parent folders of a file, and returns the file's path.
+  Path prepareFile(String file) throws IOException {
     ConfinedDirectory.requireName(file);
-    folder(file.substring(0, Math.max(0, file.lastIndexOf('/'))));
+    createFolder(file.substring(0, Math.max(0, file.lastIndexOf('/'))));
     return path().resolve(file);
   }
 
-  void folder(String folder) throws IOException {
-    if (!folders.contains(folder)) {
-      Path _ = place(folder);
+  void createFolder(String folder) throws IOException {
+    if (!createdFolders.contains(folder)) {
+      Path _ = prepareFile(folder);
       root.folder(folder);
-      folders.add(folder);
+      createdFolders.add(folder);
     }
   }
 
-  /// Adds a hard link to a file elsewhere, and returns whether that worked.
-  boolean link(String file, Path existing) throws IOException {
-    Path place = place(file);
+  /// Creates `file` as a hard link to `existing`. Returns false if linking fails.
+  boolean tryHardLink(String file, Path existing) throws IOException {
+    Path link = prepareFile(file);
     try {
-      Files.createLink(place, existing);
+      Files.createLink(link, existing);
       return true;
     } catch (IOException | UnsupportedOperationException _) {
       return false;

@@ -13,10 +13,10 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
-/// Makes build environments, each once per distinct set of wheels and interpreter.
+/// Creates build environments, once per combination of wheels and interpreter, without using the
+/// network.
 ///
-/// An environment that was made before, in whatever run, comes from the store, without uv; one
-/// without any wheels never needs it. No network is needed at all.
+/// Environments are cached across runs. uv is not started for a cached or an empty environment.
 public final class BuildEnvironmentFactory {
 
   private final UvRunner uv;
@@ -24,93 +24,94 @@ public final class BuildEnvironmentFactory {
   private final Interpreter interpreter;
   private final OnceMap<Digest, BuildEnvironment> environments = new OnceMap<>();
   private final BuildToolInstaller installer;
-  private final EnvironmentMaterializer folders;
+  private final EnvironmentMaterializer materializer;
 
   public BuildEnvironmentFactory(UvRunner uv, Interpreter interpreter) {
     this.uv = uv;
     this.store = uv.store();
     this.interpreter = interpreter;
     this.installer = new BuildToolInstaller(uv, interpreter);
-    this.folders = new EnvironmentMaterializer(store, interpreter);
+    this.materializer = new EnvironmentMaterializer(store, interpreter);
   }
 
-  /// An environment as an input of an action.
+  /// A build environment that a REAPI action can refer to. Its files may not be on disk yet.
   ///
-  /// @param directory by which the action names it
+  /// @param directoryDigest the digest of the environment's Merkle tree
   public record PreparedEnvironment(
-      Digest directory, BuildEnvironment environment, List<BuildToolWheel> wheels) {}
+      Digest directoryDigest, BuildEnvironment environment, List<BuildToolWheel> wheels) {}
 
-  /// The environment that holds exactly these wheels of the store. To name it is enough to remember
-  /// it: before an action is evaluated comes [#input].
-  public PreparedEnvironment of(String subject, List<BuildToolWheel> wheels) {
+  /// Prepares the environment that contains exactly these cached wheels. The result is enough to
+  /// compute an action's cache key; call [#asActionInput] before executing the action.
+  public PreparedEnvironment prepare(String subject, List<BuildToolWheel> wheels) {
     BuildEnvironment environment = create(subject, wheels);
     Digest key = Digest.ofUtf8("directory of environment 1\n" + environment.digest());
-    Digest directory =
+    Digest directoryDigest =
         store
             .cachedDigest(key)
             .orElseGet(() -> {
-              Digest made = environment.tree().digest();
-              store.cache(key, made);
-              return made;
+              Digest digest = environment.toMerkleTree().digest();
+              store.cache(key, digest);
+              return digest;
             });
-    return new PreparedEnvironment(directory, environment, wheels);
+    return new PreparedEnvironment(directoryDigest, environment, wheels);
   }
 
-  /// Lays out an environment that no earlier run had.
-  public void layOutAhead(String subject, List<BuildToolWheel> wheels) {
-    if (store.cachedDigest(key(wheels)).isEmpty()) {
-      var _ = onDisk(subject, of(subject, wheels).environment(), wheels);
+  /// Writes the environment to disk ahead of the build, unless its listing is already cached.
+  public void materializeIfNew(String subject, List<BuildToolWheel> wheels) {
+    if (store.cachedDigest(cacheKey(wheels)).isEmpty()) {
+      var _ = materialize(subject, prepare(subject, wheels).environment(), wheels);
     }
   }
 
-  /// The environment as the input of a build.
-  public LazyInputDirectory input(String subject, PreparedEnvironment laid) {
+  /// Returns the environment as an action's input directory, whose files are written only on
+  /// demand.
+  public LazyInputDirectory asActionInput(String subject, PreparedEnvironment prepared) {
     return new LazyInputDirectory() {
       @Override
       public Digest directory() {
-        return laid.directory();
+        return prepared.directoryDigest();
       }
 
       @Override
       public void storeFiles() {
-        if (!MerkleTreeBuilder.isWhole(laid.directory(), store)) {
-          try (EnvironmentFileReader files = files(subject, laid.wheels())) {
-            files.store(laid.environment());
+        if (!MerkleTreeBuilder.isWhole(prepared.directoryDigest(), store)) {
+          try (EnvironmentFileReader reader = openReader(subject, prepared.wheels())) {
+            reader.cacheAllFiles(prepared.environment());
           }
-          Digest _ = laid.environment().tree().store(store);
+          Digest _ = prepared.environment().toMerkleTree().store(store);
         }
       }
 
       @Override
       public Optional<Form> here() {
-        return Optional.of(onDisk(subject, laid.environment(), laid.wheels()));
+        return Optional.of(materialize(subject, prepared.environment(), prepared.wheels()));
       }
     };
   }
 
-  LazyInputDirectory.OnDisk onDisk(String subject, BuildEnvironment environment, List<BuildToolWheel> wheels) {
-    try (EnvironmentFileReader files = files(subject, wheels)) {
-      return folders.of(environment, files);
+  LazyInputDirectory.OnDisk materialize(String subject, BuildEnvironment environment, List<BuildToolWheel> wheels) {
+    try (EnvironmentFileReader reader = openReader(subject, wheels)) {
+      return materializer.materialize(environment, reader);
     }
   }
 
-  private EnvironmentFileReader files(String subject, List<BuildToolWheel> wheels) {
+  private EnvironmentFileReader openReader(String subject, List<BuildToolWheel> wheels) {
     return new EnvironmentFileReader(
-        store, interpreter.sitePackages(), wheels, () -> installer.restore(subject, wheels));
+        store, interpreter.sitePackages(), wheels, () -> installer.restoreGeneratedFiles(subject, wheels));
   }
 
   BuildEnvironment create(String subject, List<BuildToolWheel> wheels) {
-    Digest key = key(wheels);
+    Digest key = cacheKey(wheels);
     try {
-      return environments.get(key, () -> make(subject, wheels, key));
+      return environments.get(key, () -> readOrInstall(subject, wheels, key));
     } catch (AsamanException e) {
       throw e.about(subject);
     }
   }
 
-  /// Neither where a wheel is from nor in which order they come makes a difference.
-  private Digest key(List<BuildToolWheel> wheels) {
-    List<String> facts =
+  /// Returns the environment's cache key, which ignores the order and origin of the wheels.
+  private Digest cacheKey(List<BuildToolWheel> wheels) {
+    List<String> keyParts =
         new ArrayList<>(
             List.of(
                 "environment 3",
@@ -118,20 +119,20 @@ public final class BuildEnvironmentFactory {
                 interpreter.binary().toString(),
                 interpreter.fingerprint()));
     wheels.stream()
-        .sorted(BuildToolWheel.ORDER)
-        .forEach(wheel -> facts.add(wheel.fileName() + " " + wheel.digest()));
-    return Digest.ofUtf8(String.join("\n", facts));
+        .sorted(BuildToolWheel.BY_NAME)
+        .forEach(wheel -> keyParts.add(wheel.fileName() + " " + wheel.digest()));
+    return Digest.ofUtf8(String.join("\n", keyParts));
   }
 
-  private BuildEnvironment make(String subject, List<BuildToolWheel> wheels, Digest key) {
+  private BuildEnvironment readOrInstall(String subject, List<BuildToolWheel> wheels, Digest key) {
     return store
         .cachedDigest(key)
         .filter(store::has)
         .map(listing -> BuildEnvironment.read(listing, store))
         .orElseGet(() -> {
-          BuildEnvironment made = installer.environment(subject, wheels);
-          store.cache(key, made.digest());
-          return made;
+          BuildEnvironment environment = installer.computeEnvironment(subject, wheels);
+          store.cache(key, environment.digest());
+          return environment;
         });
   }
 }

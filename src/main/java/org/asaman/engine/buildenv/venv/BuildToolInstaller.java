@@ -27,16 +27,17 @@ import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.AsamanException;
 
-/// Finds out which files an environment has. Each wheel is read once, and uv installs only the
-/// unusual ones.
+/// Determines which files a set of wheels installs into a build environment. Each wheel is read
+/// once, and uv runs only for cases that [WheelInstallListing] cannot predict.
 final class BuildToolInstaller {
-  /// Of a build requirement's wheel: some packages are built with torch, and none with a bomb.
-  static final ArchiveLimits LIMITS = new ArchiveLimits(8L << 30, 100_000, 100);
+  /// Limits for a build tool's wheel: large enough for torch, which some builds need, while still
+  /// rejecting zip bombs.
+  static final ArchiveLimits WHEEL_LIMITS = new ArchiveLimits(8L << 30, 100_000, 100);
 
   private final UvRunner uv;
   private final CacheStore store;
   private final Interpreter interpreter;
-  private final OnceMap<List<BuildToolWheel>, List<BuildEnvironment.Entry>> installed = new OnceMap<>();
+  private final OnceMap<List<BuildToolWheel>, List<BuildEnvironment.Entry>> entriesCache = new OnceMap<>();
 
   BuildToolInstaller(UvRunner uv, Interpreter interpreter) {
     this.uv = uv;
@@ -44,29 +45,30 @@ final class BuildToolInstaller {
     this.interpreter = interpreter;
   }
 
-  BuildEnvironment environment(String subject, List<BuildToolWheel> wheels) {
+  BuildEnvironment computeEnvironment(String subject, List<BuildToolWheel> wheels) {
     List<BuildEnvironment.Entry> entries =
-        new ArrayList<>(installed.get(List.of(), () -> byUv(subject, List.of()).entries()));
-    for (BuildToolWheel wheel : wheels.stream().sorted(BuildToolWheel.ORDER).toList()) {
+        new ArrayList<>(entriesCache.get(List.of(), () -> installWithUv(subject, List.of()).entries()));
+    for (BuildToolWheel wheel : wheels.stream().sorted(BuildToolWheel.BY_NAME).toList()) {
       entries.addAll(
-          installed.get(
+          entriesCache.get(
               List.of(wheel),
               () ->
                   new WheelInstallListing(store, interpreter)
-                      .entries(wheel)
-                      .orElseGet(() -> byUv(subject, List.of(wheel)).entries())));
+                      .listEntries(wheel)
+                      .orElseGet(() -> installWithUv(subject, List.of(wheel)).entries())));
     }
-    return clash(entries) ? byUv(subject, wheels) : BuildEnvironment.of(entries, store);
+    return hasPathConflict(entries) ? installWithUv(subject, wheels) : BuildEnvironment.of(entries, store);
   }
 
-  /// Whether a file or link has the name of a folder, or two differ only in case. Only a real
-  /// installation shows the result then, and it never has a file below a link.
-  private static boolean clash(List<BuildEnvironment.Entry> entries) {
-    Map<String, String> spellings = new HashMap<>();
+  /// Returns true if a file or symlink has the same path as a folder, or if two paths differ only
+  /// in case. Such conflicts need a real installation, whose listing can never contain a file below
+  /// a symlink.
+  private static boolean hasPathConflict(List<BuildEnvironment.Entry> entries) {
+    Map<String, String> pathsByLowerCase = new HashMap<>();
     Set<String> folders = new HashSet<>();
     for (BuildEnvironment.Entry entry : entries) {
       String path = entry.path().toLowerCase(Locale.ROOT);
-      if (!spellings.computeIfAbsent(path, _ -> entry.path()).equals(entry.path())) {
+      if (!pathsByLowerCase.computeIfAbsent(path, _ -> entry.path()).equals(entry.path())) {
         return true;
       }
       int slash = path.lastIndexOf('/');
@@ -74,30 +76,32 @@ final class BuildToolInstaller {
         slash = path.lastIndexOf('/', slash - 1);
       }
     }
-    return folders.stream().anyMatch(spellings::containsKey);
+    return folders.stream().anyMatch(pathsByLowerCase::containsKey);
   }
 
-  /// Makes all generated files again, whichever installer first wrote them.
-  void restore(String subject, List<BuildToolWheel> wheels) {
-    BuildEnvironment _ = new BuildToolInstaller(uv, interpreter).environment(subject, wheels);
-    BuildEnvironment _ = byUv(subject, wheels);
+  /// Regenerates files such as scripts and `RECORD` in the cache. Runs both [WheelInstallListing]
+  /// and uv, since either may have produced the missing file.
+  void restoreGeneratedFiles(String subject, List<BuildToolWheel> wheels) {
+    BuildEnvironment _ = new BuildToolInstaller(uv, interpreter).computeEnvironment(subject, wheels);
+    BuildEnvironment _ = installWithUv(subject, wheels);
   }
 
-  /// Installs into a real folder, and stores each file.
-  BuildEnvironment byUv(String subject, List<BuildToolWheel> wheels) {
+  /// Installs the wheels into a temporary virtual environment, and copies every file into the
+  /// cache.
+  BuildEnvironment installWithUv(String subject, List<BuildToolWheel> wheels) {
     try (ScratchFolder scratch = store.scratchFolder("environment")) {
       Path folder = scratch.path();
-      writeEmpty(new ConfinedDirectory(folder));
+      createEmptyVenv(new ConfinedDirectory(folder));
       if (!wheels.isEmpty()) {
         installWheels(subject, wheels, folder);
       }
-      return BuildEnvironment.take(folder, store);
+      return BuildEnvironment.snapshot(folder, store);
     } catch (IOException e) {
-      throw unwritten(store, e);
+      throw writeError(store, e);
     }
   }
 
-  static AsamanException unwritten(CacheStore store, IOException e) {
+  static AsamanException writeError(CacheStore store, IOException e) {
     return AsamanException.badFile(
         store.root(),
         "cannot create a build environment there",
@@ -105,14 +109,14 @@ final class BuildToolInstaller {
         "choose another folder with --cache-dir, or correct its permissions");
   }
 
-  /// A virtual environment with nothing in it: what `python -m venv --without-pip` makes, without
-  /// anything that names the folder it lies in or the time.
-  private void writeEmpty(ConfinedDirectory made) throws IOException {
-    made.folder(interpreter.sitePackages());
+  /// Creates an empty virtual environment like `python -m venv --without-pip`, but without
+  /// recording its own path or the time.
+  private void createEmptyVenv(ConfinedDirectory venv) throws IOException {
+    venv.folder(interpreter.sitePackages());
     if (OperatingSystem.isWindows()) {
-      Files.copy(launcher(), made.place(OperatingSystem.WINDOWS.script("python")));
+      Files.copy(findWindowsLauncher(), venv.place(OperatingSystem.WINDOWS.script("python")));
     } else {
-      link(made);
+      createSymlinks(venv);
     }
     String configuration =
         """
@@ -126,21 +130,21 @@ final class BuildToolInstaller {
                 interpreter.binary().getParent(),
                 interpreter.markers().get("platform_python_implementation"),
                 interpreter.version());
-    FilePermissions.readable(Files.writeString(made.place("pyvenv.cfg"), configuration));
+    FilePermissions.readable(Files.writeString(venv.place("pyvenv.cfg"), configuration));
   }
 
-  private void link(ConfinedDirectory made) throws IOException {
-    Files.createSymbolicLink(made.place("bin/python"), interpreter.binary());
+  private void createSymlinks(ConfinedDirectory venv) throws IOException {
+    Files.createSymbolicLink(venv.place("bin/python"), interpreter.binary());
     for (String name : List.of("bin/python3", "bin/python" + interpreter.minorVersion())) {
-      Files.createSymbolicLink(made.place(name), Path.of("python"));
+      Files.createSymbolicLink(venv.place(name), Path.of("python"));
     }
     if (interpreter.markers().getOrDefault("platform_machine", "").endsWith("64")) {
-      Files.createSymbolicLink(made.place("lib64"), Path.of("lib"));
+      Files.createSymbolicLink(venv.place("lib64"), Path.of("lib"));
     }
   }
 
-  /// The program that stands for the interpreter in a virtual environment on Windows.
-  private Path launcher() {
+  /// Returns the launcher that serves as `python.exe` in a virtual environment on Windows.
+  private Path findWindowsLauncher() {
     boolean freeThreaded = interpreter.isFreeThreaded();
     return Stream.of(freeThreaded ? "venvlaunchert.exe" : "venvlauncher.exe", "python.exe")
         .map(interpreter.basePrefix().resolve("Lib/venv/scripts/nt")::resolve)
@@ -153,19 +157,20 @@ final class BuildToolInstaller {
 
   private void installWheels(String subject, List<BuildToolWheel> wheels, Path folder)
       throws IOException {
-    try (ScratchFolder links = store.scratchFolder("wheels")) {
-      List<String> names = new ArrayList<>();
-      for (BuildToolWheel wheel : wheels.stream().sorted(BuildToolWheel.ORDER).toList()) {
-        Path file = links.resolve(wheel.fileName());
+    try (ScratchFolder wheelFolder = store.scratchFolder("wheels")) {
+      List<String> wheelNames = new ArrayList<>();
+      for (BuildToolWheel wheel : wheels.stream().sorted(BuildToolWheel.BY_NAME).toList()) {
+        Path file = wheelFolder.resolve(wheel.fileName());
         store.place(wheel.digest(), file);
-        ZipArchive.open(file, LIMITS).close(); // uv would unpack it whatever it expands to
-        names.add(wheel.fileName());
+        // Reject zip bombs first, because uv extracts wheels without a size limit.
+        ZipArchive.open(file, WHEEL_LIMITS).close();
+        wheelNames.add(wheel.fileName());
       }
-      ExecutionContext site = interpreter.site();
-      ChildProcess.Ended ended =
-          uv.install(site, interpreter.libraryPath(), folder, links.path(), names);
-      if (ended.exitCode() != 0) {
-        throw UvError.of(ended).without(site.inside(links.path()) + "/").about(subject);
+      ExecutionContext context = interpreter.site();
+      ChildProcess.Ended result =
+          uv.install(context, interpreter.libraryPath(), folder, wheelFolder.path(), wheelNames);
+      if (result.exitCode() != 0) {
+        throw UvError.of(result).withoutText(context.inside(wheelFolder.path()) + "/").toException(subject);
       }
     }
   }

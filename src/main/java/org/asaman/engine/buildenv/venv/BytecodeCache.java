@@ -18,12 +18,13 @@ import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 
-/// The bytecode of modules, which only saves time: a run compiles equal modules once, whichever
-/// tools have them. No code of a tool or a build runs for it.
+/// Precompiles the modules of build environments, purely for speed. Identical modules are compiled
+/// once per run, even across tools. No code from a build tool or a build is executed.
 final class BytecodeCache {
 
-  /// What setuptools has for other systems and commands, or for type checkers.
-  private static final Pattern UNUSED =
+  /// Matches modules of setuptools and wheel that serve only other platforms, other commands or
+  /// type checkers.
+  private static final Pattern RARELY_IMPORTED_PATTERN =
       Pattern.compile(
           "/setuptools/(_vendor/(inflect|typeguard|autocommand|wheel/cli/[a-z])|_distutils/(_?msvc9?|bcpp|zosc|cygwinc)compiler"
               + "|(_distutils/)?command/(bdist_(dumb|msi|wininst)|config|register|upload))"
@@ -32,7 +33,7 @@ final class BytecodeCache {
   private final CacheStore store;
   private final Interpreter interpreter;
   private final BytecodeCompiler compiler;
-  private final Map<Digest, Path> compiled = new ConcurrentHashMap<>();
+  private final Map<Digest, Path> pycBySourceDigest = new ConcurrentHashMap<>();
 
   BytecodeCache(CacheStore store, Interpreter interpreter) {
     this.store = store;
@@ -40,83 +41,86 @@ final class BytecodeCache {
     this.compiler = new BytecodeCompiler(interpreter);
   }
 
-  /// Puts bytecode beside the modules of an environment that was laid out in a folder.
-  void add(BuildEnvironment environment, AppendOnlyDirectory folder) throws IOException {
-    List<BuildEnvironment.Entry.File> missing = new ArrayList<>();
-    for (BuildEnvironment.Entry.File module : modules(environment)) {
-      Path known = compiled.get(module.content());
-      if (known == null || !folder.link(pathOf(module), known)) {
-        missing.add(module);
+  /// Adds `.pyc` files to an environment materialized in `folder`, hard-linking those that were
+  /// already compiled.
+  void writeBytecode(BuildEnvironment environment, AppendOnlyDirectory folder) throws IOException {
+    List<BuildEnvironment.Entry.File> uncompiledModules = new ArrayList<>();
+    for (BuildEnvironment.Entry.File module : modulesToCompile(environment)) {
+      Path cachedPyc = pycBySourceDigest.get(module.content());
+      if (cachedPyc == null || !folder.tryHardLink(pycPath(module), cachedPyc)) {
+        uncompiledModules.add(module);
       }
     }
-    if (!missing.isEmpty()) {
-      compile(folder, missing);
+    if (!uncompiledModules.isEmpty()) {
+      compile(folder, uncompiledModules);
     }
   }
 
-  /// Lets later folders use the bytecode of a finished one.
-  void share(BuildEnvironment environment, Path folder) {
-    // On a disk that ignores case, a wheel's own file could pass for our bytecode.
+  /// Registers the `.pyc` files in a completed environment folder, so that later environments can
+  /// hard-link them.
+  void registerForReuse(BuildEnvironment environment, Path folder) {
+    // On a case-insensitive file system, a file that a wheel ships in `__PYCACHE__` could be
+    // mistaken for bytecode that we compiled.
     if (environment.entries().stream()
         .anyMatch(entry -> entry.path().toLowerCase(Locale.ROOT).contains("/__pycache__"))) {
       return;
     }
-    modules(environment)
+    modulesToCompile(environment)
         .forEach(module ->
-            compiled.computeIfAbsent(module.content(), _ -> folder.resolve(pathOf(module))));
+            pycBySourceDigest.computeIfAbsent(module.content(), _ -> folder.resolve(pycPath(module))));
   }
 
-  private List<BuildEnvironment.Entry.File> modules(BuildEnvironment environment) {
+  private List<BuildEnvironment.Entry.File> modulesToCompile(BuildEnvironment environment) {
     List<BuildEnvironment.Entry.File> modules = new ArrayList<>();
     for (BuildEnvironment.Entry entry : environment.entries()) {
       if (entry instanceof BuildEnvironment.Entry.File file
           && !interpreter.cacheTag().isEmpty()
           && file.path().startsWith(interpreter.sitePackages())
           && file.path().endsWith(".py")
-          && isUsed(file.path().substring(interpreter.sitePackages().length()))) {
+          && isLikelyImported(file.path().substring(interpreter.sitePackages().length()))) {
         modules.add(file);
       }
     }
     return modules;
   }
 
-  private String pathOf(BuildEnvironment.Entry.File module) {
+  private String pycPath(BuildEnvironment.Entry.File module) {
     String path = module.path();
-    int name = path.lastIndexOf('/') + 1;
-    return path.substring(0, name)
+    int nameStart = path.lastIndexOf('/') + 1;
+    return path.substring(0, nameStart)
         + "__pycache__/"
-        + path.substring(name, path.length() - "py".length())
+        + path.substring(nameStart, path.length() - "py".length())
         + interpreter.cacheTag()
         + ".pyc";
   }
 
-  /// Packages hold files that are no Python of this version: those are left as they are, and tried
-  /// again with the next environment.
-  private void compile(AppendOnlyDirectory into, List<BuildEnvironment.Entry.File> modules)
+  /// Compiles the modules into `folder`. Files that are invalid for this Python version get no
+  /// bytecode, and are tried again for the next environment.
+  private void compile(AppendOnlyDirectory folder, List<BuildEnvironment.Entry.File> modules)
       throws IOException {
-    try (ScratchFolder made = store.scratchFolder("bytecode")) {
-      boolean whole =
+    try (ScratchFolder outputFolder = store.scratchFolder("bytecode")) {
+      boolean succeeded =
           compiler.compile(
-              into.path(),
+              folder.path(),
               modules.stream().map(BuildEnvironment.Entry.File::path).toList(),
-              made.path());
-      for (int i = 0; whole && i < modules.size(); i++) {
-        Path file = made.resolve("" + i);
+              outputFolder.path());
+      for (int i = 0; succeeded && i < modules.size(); i++) {
+        Path file = outputFolder.resolve("" + i);
         if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
           FilePermissions.readable(file);
           FileTimeNormalizer.level(file);
-          Files.move(file, into.place(pathOf(modules.get(i))), StandardCopyOption.ATOMIC_MOVE);
+          Files.move(file, folder.prepareFile(pycPath(modules.get(i))), StandardCopyOption.ATOMIC_MOVE);
         }
       }
     }
   }
 
-  /// Whether builds of wheels are likely to import a module. If they import another, Python
-  /// compiles it then.
-  private static boolean isUsed(String path) {
+  /// Returns true if a wheel build is likely to import the module. Python compiles any other module
+  /// on demand.
+  private static boolean isLikelyImported(String path) {
     return !path.contains("/test/")
         && !path.contains("/tests/")
         && !path.contains("/Tests/")
-        && !UNUSED.matcher(path).lookingAt();
+        && !RARELY_IMPORTED_PATTERN.matcher(path).lookingAt();
   }
 }

@@ -13,12 +13,12 @@ import org.asaman.engine.host.process.WorkerProcessPool;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.resource.Resource;
 
-/// Lets an interpreter compile modules. It runs none of them.
+/// Compiles Python modules to bytecode in a subprocess, without executing them.
 final class BytecodeCompiler {
-  private static final Duration LIMIT = Duration.ofMinutes(10);
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
-  /// The compiler would otherwise get and return its memory for each module.
-  private static final Map<String, String> VARIABLES =
+  /// `MALLOC_TOP_PAD_` keeps the process from growing and shrinking its heap for every module.
+  private static final Map<String, String> ENVIRONMENT =
       Map.of("LC_ALL", "C.UTF-8", "MALLOC_TOP_PAD_", "67108864");
 
   private final Interpreter interpreter;
@@ -26,23 +26,23 @@ final class BytecodeCompiler {
 
   BytecodeCompiler(Interpreter interpreter) {
     this.interpreter = interpreter;
-    this.workers = new Lazy<>(() -> new WorkerProcessPool(program("")));
+    this.workers = new Lazy<>(() -> new WorkerProcessPool(compilerProcess("")));
   }
 
-  /// Writes the bytecode of the first module as the file `0` of `made`, and so on. An invalid
-  /// module gets no file.
+  /// Compiles each module to a file in `outputFolder` that is named after its list index (`0`, `1`,
+  /// …). An invalid module produces no file.
   ///
-  /// @return false after a failure, when a file may be half written
-  boolean compile(Path folder, List<String> modules, Path made) throws IOException {
-    ExecutionContext site = interpreter.site();
+  /// @return false if the process failed, in which case output files may be incomplete
+  boolean compile(Path folder, List<String> modules, Path outputFolder) throws IOException {
+    ExecutionContext context = interpreter.site();
     String batch =
-        site.inside(folder) + "\0" + site.inside(made) + "\0" + String.join("\0", modules) + "\0\0";
-    if (site.isHost()) {
+        context.inside(folder) + "\0" + context.inside(outputFolder) + "\0" + String.join("\0", modules) + "\0\0";
+    if (context.isHost()) {
       return workers.get().run(batch);
     }
     try {
-      return site.run(
-                  program(batch), List.of(ExecutionContext.Shown.readOnly(folder), ExecutionContext.Shown.writable(made)))
+      return context.run(
+                  compilerProcess(batch), List.of(ExecutionContext.Shown.readOnly(folder), ExecutionContext.Shown.writable(outputFolder)))
               .exitCode()
           == 0;
     } catch (TimeoutException _) {
@@ -50,7 +50,7 @@ final class BytecodeCompiler {
     }
   }
 
-  private ChildProcess program(String input) {
+  private ChildProcess compilerProcess(String input) {
     List<String> command =
         List.of(
             interpreter.binary().toString(),
@@ -59,7 +59,7 @@ final class BytecodeCompiler {
             "-c",
             Resource.text("engine/environment/compile.py"));
     return new ChildProcess(
-            command, interpreter.libraryPath().addTo(VARIABLES), Path.of("/"), input, LIMIT)
+            command, interpreter.libraryPath().addTo(ENVIRONMENT), Path.of("/"), input, TIMEOUT)
         .limited();
   }
 }

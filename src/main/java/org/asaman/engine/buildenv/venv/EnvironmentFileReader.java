@@ -20,35 +20,35 @@ import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
 
-/// The contents of an environment's files: members of its wheels, or blobs that an installer made.
-/// Each is checked against its digest.
+/// Reads the files of a build environment from its wheels or, for installer-generated files, from
+/// the cache. Each file is verified against its digest.
 final class EnvironmentFileReader implements AutoCloseable {
-  private record OpenWheel(ZipArchive archive, Map<String, ZipMember> files) {}
+  private record OpenWheel(ZipArchive archive, Map<String, ZipMember> membersByName) {}
 
   private final CacheStore store;
-  private final String packages;
+  private final String sitePackages;
   private final List<BuildToolWheel> wheels;
-  private final Runnable restore;
-  private final Map<String, OpenWheel> open = new HashMap<>();
+  private final Runnable restoreGeneratedFiles;
+  private final Map<String, OpenWheel> openWheels = new HashMap<>();
 
-  /// @param restore makes the blobs again that the store has lost
-  EnvironmentFileReader(CacheStore store, String packages, List<BuildToolWheel> wheels, Runnable restore) {
+  /// @param restoreGeneratedFiles regenerates files that have been evicted from the cache
+  EnvironmentFileReader(CacheStore store, String sitePackages, List<BuildToolWheel> wheels, Runnable restoreGeneratedFiles) {
     this.store = store;
-    this.packages = packages;
+    this.sitePackages = sitePackages;
     this.wheels = wheels;
-    this.restore = restore;
+    this.restoreGeneratedFiles = restoreGeneratedFiles;
   }
 
-  void write(BuildEnvironment.Entry.File file, Path target) throws IOException {
-    if (!fromWheels(file, in -> copy(in, file.content(), target))) {
-      require(file);
+  void copyTo(BuildEnvironment.Entry.File file, Path target) throws IOException {
+    if (!readFromWheels(file, in -> copyIfDigestMatches(in, file.content(), target))) {
+      restoreIfMissing(file);
       Files.copy(store.path(file.content()), target);
     }
   }
 
-  private static boolean copy(InputStream in, Digest wanted, Path target) throws IOException {
+  private static boolean copyIfDigestMatches(InputStream in, Digest expectedDigest, Path target) throws IOException {
     try (OutputStream out = Files.newOutputStream(target, StandardOpenOption.CREATE_NEW)) {
-      if (Digest.copy(in, out).equals(wanted)) {
+      if (Digest.copy(in, out).equals(expectedDigest)) {
         return true;
       }
     }
@@ -56,13 +56,13 @@ final class EnvironmentFileReader implements AutoCloseable {
     return false;
   }
 
-  /// Makes a blob of each file.
-  void store(BuildEnvironment environment) {
+  /// Adds every file of the environment to the cache as a separate blob.
+  void cacheAllFiles(BuildEnvironment environment) {
     for (BuildEnvironment.Entry entry : environment.entries()) {
       if (entry instanceof BuildEnvironment.Entry.File file && !store.has(file.content())) {
         try {
-          if (!fromWheels(file, in -> store.put(in).equals(file.content()))) {
-            require(file);
+          if (!readFromWheels(file, in -> store.put(in).equals(file.content()))) {
+            restoreIfMissing(file);
           }
         } catch (IOException e) {
           throw store.failed(e);
@@ -71,34 +71,34 @@ final class EnvironmentFileReader implements AutoCloseable {
     }
   }
 
-  private void require(BuildEnvironment.Entry.File file) {
+  private void restoreIfMissing(BuildEnvironment.Entry.File file) {
     if (!store.has(file.content())) {
-      restore.run();
+      restoreGeneratedFiles.run();
     }
   }
 
-  /// Offers the members at the file's path until one is taken. A wheel is opened only when the
-  /// likelier ones lack the file.
-  private boolean fromWheels(BuildEnvironment.Entry.File file, IOPredicate<InputStream> taker)
+  /// Passes each wheel's copy of the file to `consumer` until it accepts one, and returns true if
+  /// it did. Wheels are opened lazily, starting with those most likely to contain the file.
+  private boolean readFromWheels(BuildEnvironment.Entry.File file, IOPredicate<InputStream> consumer)
       throws IOException {
     boolean isGenerated =
-        !file.path().startsWith(packages + "/")
+        !file.path().startsWith(sitePackages + "/")
             || (file.path().endsWith(".dist-info/RECORD") && store.has(file.content()));
     if (isGenerated) {
       return false;
     }
-    String name = file.path().substring(packages.length() + 1);
-    List<BuildToolWheel> likeliestFirst = new ArrayList<>(wheels);
-    likeliestFirst.sort(
+    String name = file.path().substring(sitePackages.length() + 1);
+    List<BuildToolWheel> searchOrder = new ArrayList<>(wheels);
+    searchOrder.sort(
         Comparator.comparing(wheel ->
-            !open.containsKey(wheel.fileName())
+            !openWheels.containsKey(wheel.fileName())
                 && !name.startsWith(wheel.name().value().replace('-', '_'))));
-    for (BuildToolWheel tool : likeliestFirst) {
-      OpenWheel wheel = open.computeIfAbsent(tool.fileName(), _ -> open(tool));
-      ZipMember member = wheel.files.get(name);
+    for (BuildToolWheel tool : searchOrder) {
+      OpenWheel wheel = openWheels.computeIfAbsent(tool.fileName(), _ -> openWheel(tool));
+      ZipMember member = wheel.membersByName.get(name);
       if (member != null) {
         try (InputStream in = wheel.archive.read(member)) {
-          if (taker.test(in)) {
+          if (consumer.test(in)) {
             return true;
           }
         }
@@ -107,8 +107,8 @@ final class EnvironmentFileReader implements AutoCloseable {
     return false;
   }
 
-  private OpenWheel open(BuildToolWheel tool) {
-    ZipArchive archive = ZipArchive.open(store.path(tool.digest()), BuildToolInstaller.LIMITS);
+  private OpenWheel openWheel(BuildToolWheel tool) {
+    ZipArchive archive = ZipArchive.open(store.path(tool.digest()), BuildToolInstaller.WHEEL_LIMITS);
     return new OpenWheel(
         archive,
         archive.members().stream()
@@ -118,6 +118,6 @@ final class EnvironmentFileReader implements AutoCloseable {
 
   @Override
   public void close() {
-    open.values().forEach(wheel -> wheel.archive.close());
+    openWheels.values().forEach(wheel -> wheel.archive.close());
   }
 }

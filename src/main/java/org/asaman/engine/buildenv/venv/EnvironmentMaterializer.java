@@ -21,116 +21,121 @@ import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 
-/// Lays environments out in `trees/`. Each large package is unpacked and compiled once, and mounted
-/// into every environment that has it.
+/// Writes build environments to the cache's `trees/` folder. Each large package is extracted and
+/// compiled once, and then mounted into every environment that contains it.
 final class EnvironmentMaterializer {
-  /// Fewer files are written faster than they are mounted for each build.
-  private static final int FEWEST_MOUNTED = 12;
+  /// For a package with fewer files, writing them is faster than mounting the package for every
+  /// build.
+  private static final int MIN_FILES_PER_MOUNT = 12;
 
-  /// The command line of a sandbox has a limited length.
-  private static final int MOST_MOUNTS = 32;
+  /// Limits the number of mounts, because the sandbox's command line has a maximum length.
+  private static final int MAX_MOUNTS = 32;
 
   private final CacheStore store;
   private final Interpreter interpreter;
-  private final BytecodeCache bytecode;
+  private final BytecodeCache bytecodeCache;
   private final OnceMap<Digest, LazyInputDirectory.OnDisk> environments = new OnceMap<>();
   private final OnceMap<String, Path> folders = new OnceMap<>();
 
-  /// A folder of this run that has the entry. Versions of a tool share most files. The path is part
-  /// of the key, so a build never sees two names of one file.
-  private final Map<BuildEnvironment.Entry, Path> written = new ConcurrentHashMap<>();
+  /// Maps each entry to a folder written in this run from which it can be hard-linked, since
+  /// versions of a tool share most files. The key includes the path, so a build never sees two hard
+  /// links to the same file.
+  private final Map<BuildEnvironment.Entry, Path> folderByEntry = new ConcurrentHashMap<>();
 
   EnvironmentMaterializer(CacheStore store, Interpreter interpreter) {
     this.store = store;
     this.interpreter = interpreter;
-    this.bytecode = new BytecodeCache(store, interpreter);
+    this.bytecodeCache = new BytecodeCache(store, interpreter);
   }
 
-  LazyInputDirectory.OnDisk of(BuildEnvironment environment, EnvironmentFileReader files) {
-    return environments.get(environment.digest(), () -> compose(environment, files));
+  LazyInputDirectory.OnDisk materialize(BuildEnvironment environment, EnvironmentFileReader reader) {
+    return environments.get(environment.digest(), () -> splitIntoMounts(environment, reader));
   }
 
-  private LazyInputDirectory.OnDisk compose(BuildEnvironment environment, EnvironmentFileReader files) {
+  private LazyInputDirectory.OnDisk splitIntoMounts(BuildEnvironment environment, EnvironmentFileReader reader) {
     SortedMap<String, Path> mounts = new TreeMap<>();
-    List<BuildEnvironment.Entry> rest = new ArrayList<>();
+    List<BuildEnvironment.Entry> unmountedEntries = new ArrayList<>();
     environment.entries().stream()
-        .collect(Collectors.groupingBy(this::packageOf, TreeMap::new, Collectors.toList()))
+        .collect(Collectors.groupingBy(this::topLevelPackagePath, TreeMap::new, Collectors.toList()))
         .forEach((path, entries) -> {
-          if (path.isEmpty() || entries.size() < FEWEST_MOUNTED || mounts.size() == MOST_MOUNTS) {
-            rest.addAll(entries);
+          if (path.isEmpty() || entries.size() < MIN_FILES_PER_MOUNT || mounts.size() == MAX_MOUNTS) {
+            unmountedEntries.addAll(entries);
           } else {
-            mounts.put(path, folder(BuildEnvironment.part(entries), Set.of(), files).resolve(path));
+            mounts.put(path, findOrWriteFolder(BuildEnvironment.ofSubset(entries), Set.of(), reader).resolve(path));
           }
         });
-    return new LazyInputDirectory.OnDisk(folder(BuildEnvironment.part(rest), mounts.keySet(), files), mounts);
+    return new LazyInputDirectory.OnDisk(findOrWriteFolder(BuildEnvironment.ofSubset(unmountedEntries), mounts.keySet(), reader), mounts);
   }
 
-  /// The folder at the top of site-packages that holds an entry; empty if there is none.
-  private String packageOf(BuildEnvironment.Entry entry) {
-    String packages = interpreter.sitePackages() + "/";
-    return entry.path().startsWith(packages)
-        ? entry.path().substring(0, Math.max(0, entry.path().indexOf('/', packages.length())))
+  /// Returns the top-level folder in site-packages that contains the entry, or an empty string if
+  /// there is none.
+  private String topLevelPackagePath(BuildEnvironment.Entry entry) {
+    String sitePackages = interpreter.sitePackages() + "/";
+    return entry.path().startsWith(sitePackages)
+        ? entry.path().substring(0, Math.max(0, entry.path().indexOf('/', sitePackages.length())))
         : "";
   }
 
-  /// Bytecode that a root's interpreter made is for builds in that root alone.
-  private Path folder(BuildEnvironment part, Set<String> mountPoints, EnvironmentFileReader files) {
-    // The prefix skips the folders of older versions, which have no digest to check against.
-    String name =
+  /// Returns the cached folder for `subset`, or writes it. The key includes the rootfs, because
+  /// bytecode compiled inside a rootfs must be used only by builds in that rootfs.
+  private Path findOrWriteFolder(BuildEnvironment subset, Set<String> mountPoints, EnvironmentFileReader reader) {
+    // The key's prefix avoids folders written by older asaman versions, which have no digest to
+    // verify against.
+    String key =
         Digest.ofUtf8(
                 String.join(
                     "\0",
                     "checked tools 1",
-                    part.digest().toString(),
+                    subset.digest().toString(),
                     interpreter.fingerprint(),
                     interpreter.site().identity(),
                     String.join("\0", mountPoints)))
             .hash();
     return folders.get(
-        name,
-        () -> checked(name).find(name).orElseGet(() -> write(name, part, mountPoints, files)));
+        key,
+        () -> directoryCache(key).find(key).orElseGet(() -> writeFolder(key, subset, mountPoints, reader)));
   }
 
-  private VerifiedDirectoryCache checked(String name) {
-    return new VerifiedDirectoryCache(store, "trees", new FileDigestCache(store, name));
+  private VerifiedDirectoryCache directoryCache(String key) {
+    return new VerifiedDirectoryCache(store, "trees", new FileDigestCache(store, key));
   }
 
-  /// The folder is made beside and renamed, so that it is there as a whole or not at all.
-  private Path write(String name, BuildEnvironment part, Set<String> mountPoints, EnvironmentFileReader files) {
-    AppendOnlyDirectory made = new AppendOnlyDirectory(store.temporaryFolder("tree"));
+  /// Writes the entries to a temporary folder, and then atomically moves it into the cache.
+  private Path writeFolder(String key, BuildEnvironment subset, Set<String> mountPoints, EnvironmentFileReader reader) {
+    AppendOnlyDirectory staging = new AppendOnlyDirectory(store.temporaryFolder("tree"));
     try {
-      for (BuildEnvironment.Entry entry : part.entries()) {
-        write(entry, made, files);
+      for (BuildEnvironment.Entry entry : subset.entries()) {
+        writeEntry(entry, staging, reader);
       }
-      for (String point : mountPoints) {
-        made.folder(point);
+      for (String mountPoint : mountPoints) {
+        staging.createFolder(mountPoint);
       }
-      bytecode.add(part, made);
-      FilePermissions.enterable(made.path());
-      for (Path inner : made.folders()) {
-        FileTimeNormalizer.level(inner);
+      bytecodeCache.writeBytecode(subset, staging);
+      FilePermissions.enterable(staging.path());
+      for (Path subfolder : staging.folders()) {
+        FileTimeNormalizer.level(subfolder);
       }
-      Path folder = checked(name).keep(made.path(), name, part.contents(made.path()));
-      bytecode.share(part, folder);
-      part.entries().forEach(entry -> written.putIfAbsent(entry, folder));
+      Path folder = directoryCache(key).keep(staging.path(), key, subset.fileDigests(staging.path()));
+      bytecodeCache.registerForReuse(subset, folder);
+      subset.entries().forEach(entry -> folderByEntry.putIfAbsent(entry, folder));
       return folder;
     } catch (IOException e) {
-      throw BuildToolInstaller.unwritten(store, e);
+      throw BuildToolInstaller.writeError(store, e);
     } finally {
-      store.discard(made.path());
+      store.discard(staging.path());
     }
   }
 
-  private void write(BuildEnvironment.Entry entry, AppendOnlyDirectory folder, EnvironmentFileReader contents)
+  private void writeEntry(BuildEnvironment.Entry entry, AppendOnlyDirectory folder, EnvironmentFileReader reader)
       throws IOException {
     switch (entry) {
-      case BuildEnvironment.Entry.Link(String path, String target) ->
-          Files.createSymbolicLink(folder.place(path), Path.of(target));
+      case BuildEnvironment.Entry.Symlink(String path, String target) ->
+          Files.createSymbolicLink(folder.prepareFile(path), Path.of(target));
       case BuildEnvironment.Entry.File file -> {
-        Path other = written.get(file);
-        if (other == null || !folder.link(file.path(), other.resolve(file.path()))) {
-          Path path = folder.place(file.path());
-          contents.write(file, path);
+        Path existingFolder = folderByEntry.get(file);
+        if (existingFolder == null || !folder.tryHardLink(file.path(), existingFolder.resolve(file.path()))) {
+          Path path = folder.prepareFile(file.path());
+          reader.copyTo(file, path);
           FilePermissions.set(path, file.executable() ? "rwxr-xr-x" : "rw-r--r--");
           FileTimeNormalizer.level(path);
         }

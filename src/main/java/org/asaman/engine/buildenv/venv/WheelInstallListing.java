@@ -25,15 +25,17 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.formats.wheel.WheelName;
 
-/// Lists the files that uv would install of an ordinary wheel, without unpacking it. Only RECORD
-/// and the commands are stored.
+/// Predicts the files that uv would install from a simple wheel, without extracting it. Only
+/// `RECORD` and the entry point scripts are written to the cache.
 record WheelInstallListing(CacheStore store, Interpreter interpreter) {
-  /// uv has its own rules for commands that are named like pip or an interpreter.
-  private static final Pattern COMMAND =
+  /// Matches `name = module:function`. Excludes scripts named like pip or an interpreter, which uv
+  /// treats specially.
+  private static final Pattern ENTRY_POINT_PATTERN =
       Pattern.compile("(?!pip|python|pypy|graalpy)(\\w[\\w-]*) *= *([\\w.]+):((\\w+)[\\w.]*)");
 
-  /// These must be uv's very bytes: they are part of the digest of every cached build.
-  private static byte[] script(Matcher command) {
+  /// Returns the script for an entry point. It must match uv's script byte for byte, because it is
+  /// part of the cache key of builds.
+  private static byte[] renderScript(Matcher entryPoint) {
     return """
     #!/bin/sh
     '''exec' "$(dirname -- "$(realpath -- "$0")")"/'python' "$0" "$@"
@@ -48,72 +50,73 @@ record WheelInstallListing(CacheStore store, Interpreter interpreter) {
             sys.argv[0] = sys.argv[0][:-4]
         sys.exit(%s())
     """
-        .formatted(command.group(2), command.group(4), command.group(3))
+        .formatted(entryPoint.group(2), entryPoint.group(4), entryPoint.group(3))
         .getBytes(UTF_8);
   }
 
-  /// Empty if the wheel is faulty or unusual, so that uv must decide.
-  Optional<List<BuildEnvironment.Entry>> entries(BuildToolWheel tool) {
+  /// Returns the files that the wheel installs, or empty if the wheel is invalid or unsupported and
+  /// must be passed to uv.
+  Optional<List<BuildEnvironment.Entry>> listEntries(BuildToolWheel tool) {
     Path file = store.path(tool.digest());
-    try (ValidatedWheel wheel = ValidatedWheel.open(file, WheelName.parse(tool.fileName()), BuildToolInstaller.LIMITS)) {
-      return isOrdinary(wheel)
-          ? commands(wheel).map(commands -> entries(wheel, commands))
+    try (ValidatedWheel wheel = ValidatedWheel.open(file, WheelName.parse(tool.fileName()), BuildToolInstaller.WHEEL_LIMITS)) {
+      return isSupported(wheel)
+          ? generateScripts(wheel).map(scripts -> listEntries(wheel, scripts))
           : Optional.empty();
     } catch (AsamanException | IllegalArgumentException _) {
       return Optional.empty();
     }
   }
 
-  private boolean isOrdinary(ValidatedWheel wheel) {
-    Version python = Version.parse(interpreter.version());
+  private boolean isSupported(ValidatedWheel wheel) {
+    Version pythonVersion = Version.parse(interpreter.version());
     return wheel.members().stream()
             .noneMatch(member ->
                 member.isSymlink()
                     || member.name().contains(".data/")
                     || member.name().contains("/RECORD."))
         && MetadataHeaders.parse(wheel.info("METADATA")).all("Requires-Python").stream()
-            .allMatch(range -> SdistFinder.allows(range, python));
+            .allMatch(range -> SdistFinder.allows(range, pythonVersion));
   }
 
-  private Optional<Map<String, Digest>> commands(ValidatedWheel wheel) {
-    Map<String, Digest> commands = new TreeMap<>();
-    boolean inScripts = false;
+  private Optional<Map<String, Digest>> generateScripts(ValidatedWheel wheel) {
+    Map<String, Digest> scripts = new TreeMap<>();
+    boolean inScriptsSection = false;
     for (String line :
         new String(wheel.info("entry_points.txt"), UTF_8).lines().map(String::strip).toList()) {
       if (line.startsWith("[")) {
-        inScripts = line.matches("\\[\\s*(console|gui)_scripts\\s*].*");
-      } else if (inScripts && !line.isEmpty()) {
-        Matcher command = COMMAND.matcher(line);
-        // On Windows a command is a program that only uv can make.
+        inScriptsSection = line.matches("\\[\\s*(console|gui)_scripts\\s*].*");
+      } else if (inScriptsSection && !line.isEmpty()) {
+        Matcher entryPoint = ENTRY_POINT_PATTERN.matcher(line);
+        // On Windows, entry points are `.exe` launchers that only uv can generate.
         if (OperatingSystem.isWindows()
-            || !command.matches()
-            || commands.containsKey("bin/" + command.group(1))) {
+            || !entryPoint.matches()
+            || scripts.containsKey("bin/" + entryPoint.group(1))) {
           return Optional.empty();
         }
-        commands.put("bin/" + command.group(1), store.put(script(command)));
+        scripts.put("bin/" + entryPoint.group(1), store.put(renderScript(entryPoint)));
       }
     }
-    return Optional.of(commands);
+    return Optional.of(scripts);
   }
 
-  private List<BuildEnvironment.Entry> entries(ValidatedWheel wheel, Map<String, Digest> commands) {
-    String packages = interpreter.sitePackages();
+  private List<BuildEnvironment.Entry> listEntries(ValidatedWheel wheel, Map<String, Digest> scripts) {
+    String sitePackages = interpreter.sitePackages();
     List<BuildEnvironment.Entry> entries = new ArrayList<>();
-    Map<String, Digest> recorded = new HashMap<>();
-    commands.forEach((path, script) -> {
+    Map<String, Digest> extraRecordEntries = new HashMap<>();
+    scripts.forEach((path, script) -> {
       entries.add(new BuildEnvironment.Entry.File(path, /* executable= */ true, script));
-      recorded.put("../".repeat(packages.split("/").length) + path, script);
+      extraRecordEntries.put("../".repeat(sitePackages.split("/").length) + path, script);
     });
-    String record = wheel.distInfo() + "/RECORD";
+    String recordPath = wheel.distInfo() + "/RECORD";
     for (ZipMember member : wheel.members()) {
-      String path = packages + "/" + member.name();
+      String path = sitePackages + "/" + member.name();
       if (member.isRegularFile() && !(path + "/").contains("/__pycache__/")) {
         entries.add(
             new BuildEnvironment.Entry.File(
                 path,
                 member.isExecutable(),
-                member.name().equals(record)
-                    ? store.put(wheel.installedRecord(recorded))
+                member.name().equals(recordPath)
+                    ? store.put(wheel.installedRecord(extraRecordEntries))
                     : Objects.requireNonNull(wheel.files().get(member.name()))));
       }
     }

@@ -179,7 +179,7 @@ public record BuildLock(
   LockedInterpreter toolPython() {
     return hermetic().isEmpty()
         ? interpreter
-        : LockedInterpreter.hermetic(new PythonTarget(python(), Platform.BUILDER));
+        : LockedInterpreter.hermetic(new PythonTarget(python(), Platform.BUILD_HOST));
   }
 
   /// The releases that it builds or takes as published, without build tools.

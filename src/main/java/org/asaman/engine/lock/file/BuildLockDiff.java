@@ -124,7 +124,7 @@ public record BuildLockDiff(Set<Release> removed, Set<Release> added, Map<Pin, U
   /// Returns `openssl` for `openssl:linux-aarch64` in a cross-build, and an empty name for a
   /// package that only the builder runs.
   private static String nameOnWheelPlatform(String fullName, Platform platform) {
-    return platform == Platform.BUILDER
+    return platform == Platform.BUILD_HOST
         ? fullName
         : fullName.substring(0, Math.max(0, fullName.indexOf(':')));
   }

@@ -209,7 +209,7 @@ public record BuildLockReader(Path folder, boolean ofProject, boolean partial) {
     LockTableSchema.rejectUnknownKeys(table, LockTableSchema.TOOLCHAIN);
     List<CondaPackage> packages = table.parsedAll("packages", CondaPackage::parse);
     if (!rules.hasLockTargets()
-        && table.parsed("spec", ToolchainSpec::parse).platform() != Platform.BUILDER) {
+        && table.parsed("spec", ToolchainSpec::parse).platform() != Platform.BUILD_HOST) {
       throw table.refuse("spec", "this format has no platforms", HINT);
     }
     return table.parsed(

@@ -42,7 +42,7 @@ public record LockOptions(
     platforms =
         hermetic && !platforms.isEmpty()
             ? platforms.stream().distinct().sorted().toList()
-            : List.of(Platform.BUILDER);
+            : List.of(Platform.BUILD_HOST);
   }
 
   /// The defaults of a new hermetic lock: the newest build rules, and build tools as wheels.
@@ -163,7 +163,7 @@ public record LockOptions(
   public String toString() {
     return "Python "
         + String.join(" and ", minors())
-        + Platform.on(platforms)
+        + Platform.messageSuffix(platforms)
         + (hermetic ? ", hermetic with build rules " + rules : ", not hermetic")
         + (fromSource ? ", with build tools from source" : "");
   }

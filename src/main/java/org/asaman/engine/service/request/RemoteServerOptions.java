@@ -127,7 +127,7 @@ public record RemoteServerOptions(
         "--sandbox none and a server that builds cannot be combined",
         "use one of them");
     refuseIf(
-        system.root().isEmpty() && (!request.settings().isolation() || repairs),
+        system.rootfs().isEmpty() && (!request.settings().isolation() || repairs),
         (repairs ? "--repair" : "--no-isolation") + " on a server needs --root",
         "asaman cannot inspect the workers' own system");
   }

@@ -21,7 +21,7 @@ public record CondaPackage(String path, Digest content) {
       Pattern.compile(
           "((?:"
               + Stream.of(Platform.values())
-                  .map(Platform::condaFolder)
+                  .map(Platform::condaSubdir)
                   .collect(Collectors.joining("|"))
               + "|noarch)/\\w[\\w.+!-]{0,200}\\.(?:conda|tar\\.bz2)) ([0-9]{1,9}) sha256:([0-9a-f]{64})");
 
@@ -53,12 +53,12 @@ public record CondaPackage(String path, Digest content) {
   }
 
   boolean runsOn(Platform platform) {
-    return folder().equals("noarch") || folder().equals(platform.condaFolder());
+    return folder().equals("noarch") || folder().equals(platform.condaSubdir());
   }
 
   /// Its name, and its platform unless the builder runs it. A root has one package of each.
   public String fullName() {
-    return name() + (runsOn(Platform.BUILDER) ? "" : ":" + folder());
+    return name() + (runsOn(Platform.BUILD_HOST) ? "" : ":" + folder());
   }
 
   public String fileName() {

@@ -66,7 +66,7 @@ public final class CondaToolchainProvider {
       Supplier<Optional<Instant>> cutoff,
       ProgressListener listener) {
     AsamanException.refuseIf(
-        !Platform.BUILDER.isThisMachine(),
+        !Platform.BUILD_HOST.isCurrent(),
         "pinned toolchains and hermetic builds work on x86-64 Linux only",
         "use the compilers of this machine, or --root");
     this.store = store;
@@ -265,9 +265,9 @@ public final class CondaToolchainProvider {
 
   /// Adds the platform to a request. Without one, `client.py` searches the builder's packages.
   private static List<String> on(Platform side, List<String> items) {
-    return side == Platform.BUILDER
+    return side == Platform.BUILD_HOST
         ? items
-        : Stream.concat(items.stream(), Stream.of("@platform " + side.condaFolder())).toList();
+        : Stream.concat(items.stream(), Stream.of("@platform " + side.condaSubdir())).toList();
   }
 
   /// What every build gets of one platform, with the glibc that the solver may count on.

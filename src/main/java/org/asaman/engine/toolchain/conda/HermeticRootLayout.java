@@ -21,14 +21,14 @@ import org.asaman.formats.resource.Resource;
 /// Makes a Linux system of conda's packages: they lie in `/usr`, and glibc comes from the sysroot.
 /// A change here can change the bytes of hermetic wheels.
 record HermeticRootLayout(CacheStore store, CondaFileLocator packageFiles) {
-  private static final String SYSROOT = Platform.BUILDER.sysroot();
+  private static final String SYSROOT = Platform.BUILD_HOST.sysroot();
 
   /// Links by their paths. All are relative, so they also work where the root is only a folder.
   private static final Map<String, String> LINKS =
       Map.ofEntries(
           Map.entry("bin", "usr/bin"),
           Map.entry("lib", "usr/lib"),
-          Map.entry(Platform.BUILDER.loaderFolder(), "usr/" + SYSROOT + "/lib64"),
+          Map.entry(Platform.BUILD_HOST.loaderFolder(), "usr/" + SYSROOT + "/lib64"),
           Map.entry("etc/pki/tls/cert.pem", "../../../usr/ssl/cacert.pem"),
           Map.entry("etc/ssl/certs/ca-certificates.crt", "../../../usr/ssl/cacert.pem"),
           Map.entry("usr/bin/sh", "bash"),
@@ -111,7 +111,7 @@ record HermeticRootLayout(CacheStore store, CondaFileLocator packageFiles) {
     MerkleTreeStore folders = new MerkleTreeStore(store);
     for (String path : folders.files(usr, "lib/gcc")) {
       boolean forTarget =
-          spec.platform() == Platform.BUILDER || path.startsWith(spec.platform().machine());
+          spec.platform() == Platform.BUILD_HOST || path.startsWith(spec.platform().machine());
       if (forTarget && path.endsWith("/specs")) {
         String specs = packageFiles.text(folders.file(usr, "lib/gcc/" + path).orElseThrow());
         added.file(

@@ -42,14 +42,14 @@ public record PinnedToolchain(ToolchainSpec spec, List<CondaPackage> packages) {
       String version = spec.packageVersion(wanted);
       for (Platform side : spec.method().platforms()) {
         String name =
-            wanted.packageName.replace(Platform.BUILDER.condaFolder(), side.condaFolder());
+            wanted.packageName.replace(Platform.BUILD_HOST.condaSubdir(), side.condaSubdir());
         if (packages.stream().noneMatch(one -> one.runsOn(side) && one.is(name, version))) {
           throw new IllegalArgumentException(
               "the toolchain has no package for "
                   + wanted
                   + " "
                   + version
-                  + Platform.on(List.of(side)));
+                  + Platform.messageSuffix(List.of(side)));
         }
       }
     }

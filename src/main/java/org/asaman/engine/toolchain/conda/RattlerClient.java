@@ -260,7 +260,7 @@ public final class RattlerClient {
         "-c",
         Resource.text("engine/toolchain/client.py"),
         library.path().toString(),
-        Platform.BUILDER.condaFolder());
+        Platform.BUILD_HOST.condaSubdir());
   }
 
   /// The Python of a root never runs the client: other builds use what it unpacks.

@@ -14,9 +14,9 @@ record ToolchainLayout(CacheStore store) {
   /// The folder that builds have on their PATH.
   static final String PROGRAMS = "path";
 
-  static final String TARGET = Platform.BUILDER.triple("conda");
+  static final String TARGET = Platform.BUILD_HOST.triple("conda");
   private static final List<String> PREFIXES =
-      List.of("", Platform.BUILDER.multiarch() + "-", Platform.BUILDER.triple("pc") + "-");
+      List.of("", Platform.BUILD_HOST.multiarch() + "-", Platform.BUILD_HOST.triple("pc") + "-");
   private static final List<String> COMPILERS = List.of("cc", "gcc", "c++", "g++");
   private static final List<String> RUST = List.of("cargo", "rustc", "rustdoc");
 
@@ -38,17 +38,17 @@ record ToolchainLayout(CacheStore store) {
     Digest script =
         store.putText(
             Resource.text("engine/toolchain/compiler.sh")
-                .replace("@TRIPLE@", Platform.BUILDER.triple("conda"))
-                .replace("@MULTIARCH@", Platform.BUILDER.multiarch()));
+                .replace("@TRIPLE@", Platform.BUILD_HOST.triple("conda"))
+                .replace("@MULTIARCH@", Platform.BUILD_HOST.multiarch()));
     PREFIXES.forEach(prefix ->
         COMPILERS.forEach(name -> added.executableFile(PROGRAMS + "/" + prefix + name, script)));
     // Debian keeps one of Python's headers among those of the system, where this compiler does not
     // look.
     for (int minor = 8; minor < 30; minor++) {
       String header =
-          "/usr/include/" + Platform.BUILDER.multiarch() + "/python3." + minor + "/pyconfig.h";
+          "/usr/include/" + Platform.BUILD_HOST.multiarch() + "/python3." + minor + "/pyconfig.h";
       added.file(
-          Platform.BUILDER.sysroot() + header, store.putText("#include \"" + header + "\"\n"));
+          Platform.BUILD_HOST.sysroot() + header, store.putText("#include \"" + header + "\"\n"));
     }
     return folders.merge(merged, added.store(store));
   }

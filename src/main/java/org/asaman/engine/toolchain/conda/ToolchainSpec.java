@@ -42,15 +42,15 @@ public record ToolchainSpec(
   public static final ToolchainSpec DEFAULT =
       new ToolchainSpec(
           new TreeMap<>(Map.of(Component.GCC, "14.2", Component.SYSROOT, "2.28")),
-          Platform.BUILDER,
+          Platform.BUILD_HOST,
           HermeticBuildRules.FIRST);
 
   /// A part of a toolchain whose version can be chosen.
   public enum Component {
-    GCC(Platform.BUILDER.condaPackage("gxx_impl")),
-    BINUTILS(Platform.BUILDER.condaPackage("binutils_impl")),
+    GCC(Platform.BUILD_HOST.condaPackage("gxx_impl")),
+    BINUTILS(Platform.BUILD_HOST.condaPackage("binutils_impl")),
     /// The headers and libraries of glibc.
-    SYSROOT(Platform.BUILDER.condaPackage("sysroot")),
+    SYSROOT(Platform.BUILD_HOST.condaPackage("sysroot")),
     RUST("rust"),
     /// It takes GCC's place as the compiler, and uses its libraries and start-up files.
     CLANG("clang"),
@@ -70,7 +70,7 @@ public record ToolchainSpec(
   /// @throws IllegalArgumentException if a version is malformed
   public ToolchainSpec {
     versions = Collections.unmodifiableSortedMap(new TreeMap<>(versions));
-    if ((rules.isNamed() || platform != Platform.BUILDER)
+    if ((rules.isNamed() || platform != Platform.BUILD_HOST)
         && !versions.containsKey(Component.PYTHON)) {
       throw new IllegalArgumentException("only hermetic builds have build rules or a platform");
     }
@@ -102,9 +102,9 @@ public record ToolchainSpec(
     }
     Matcher platforms = PLATFORMS.matcher(text);
     if (platforms.matches()) {
-      if (!platforms.group(3).equals(Platform.BUILDER.toString())) {
+      if (!platforms.group(3).equals(Platform.BUILD_HOST.toString())) {
         throw new IllegalArgumentException(
-            "this asaman builds on " + Platform.BUILDER + ", not on " + platforms.group(3));
+            "this asaman builds on " + Platform.BUILD_HOST + ", not on " + platforms.group(3));
       }
       return parse(platforms.group(1)).with(Platform.parse(platforms.group(2)));
     }
@@ -179,7 +179,7 @@ public record ToolchainSpec(
   public ToolchainSpec withoutPython() {
     SortedMap<Component, String> all = new TreeMap<>(versions);
     all.remove(Component.PYTHON);
-    return new ToolchainSpec(all, Platform.BUILDER, HermeticBuildRules.FIRST);
+    return new ToolchainSpec(all, Platform.BUILD_HOST, HermeticBuildRules.FIRST);
   }
 
   /// What every build gets. In a hermetic toolchain, only some packages get compilers.
@@ -226,9 +226,9 @@ public record ToolchainSpec(
     return versions.entrySet().stream()
             .map(one -> one.getKey() + "=" + one.getValue())
             .collect(Collectors.joining(","))
-        + (platform == Platform.BUILDER
+        + (platform == Platform.BUILD_HOST
             ? ""
-            : ",platform=" + platform + ",builder=" + Platform.BUILDER)
+            : ",platform=" + platform + ",builder=" + Platform.BUILD_HOST)
         + (rules.isNamed() ? RULES + rules : "");
   }
 }

@@ -46,8 +46,8 @@ record CrossBuildLayout(MerkleTreeStore folders, Platform target) {
   }
 
   Digest of(List<PlatformBuildStrategy.Unpacked> packages, String python) {
-    Digest builder = merged(packages, Platform.BUILDER.condaFolder());
-    Digest ofTarget = merged(packages, target.condaFolder());
+    Digest builder = merged(packages, Platform.BUILD_HOST.condaSubdir());
+    Digest ofTarget = merged(packages, target.condaSubdir());
     Digest neutral = merged(packages, "noarch");
     MerkleTreeBuilder programs = new MerkleTreeBuilder();
     // A script such as xml2-config describes a library, so the target's counts.
@@ -108,7 +108,7 @@ record CrossBuildLayout(MerkleTreeStore folders, Platform target) {
         .entrySet()
         .removeIf(one -> one.getKey().endsWith(".so") && one.getValue() instanceof Node.Link);
     MerkleTreeBuilder moved = new MerkleTreeBuilder();
-    moved.directory(Platform.BUILDER.sysroot() + "/lib64", store(libraries));
+    moved.directory(Platform.BUILD_HOST.sysroot() + "/lib64", store(libraries));
     return folders.merge(store(top), moved.store(folders.store()));
   }
 

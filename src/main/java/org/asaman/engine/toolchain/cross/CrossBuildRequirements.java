@@ -17,7 +17,7 @@ record CrossBuildRequirements(List<String> ofBuilder, List<String> ofTarget) {
   static CrossBuildRequirements of(Platform target, String requirement, boolean isTool) {
     String name = PackageConfig.libraryName(requirement);
     String version = requirement.substring(name.length());
-    String ofNative = Platform.BUILDER.condaPackage("");
+    String ofNative = Platform.BUILD_HOST.condaPackage("");
     String cross = name.replace(ofNative, target.condaPackage(""));
     return switch (name.replace(ofNative, "_PLATFORM")) {
       case "python", "python_abi", "libstdcxx", "__glibc" ->

@@ -21,7 +21,7 @@ import org.asaman.formats.wheel.WheelName;
 record CrossBuildStrategy(Platform platform) implements PlatformBuildStrategy {
   @Override
   public List<Platform> platforms() {
-    return List.of(platform, Platform.BUILDER);
+    return List.of(platform, Platform.BUILD_HOST);
   }
 
   @Override
@@ -89,7 +89,7 @@ record CrossBuildStrategy(Platform platform) implements PlatformBuildStrategy {
   @Override
   public Optional<String> fault(WheelName name, Path wheel, Collection<String> copied) {
     return name.tags().stream()
-        .filter(tag -> !tag.isAnyPlatform() && !tag.platform().matches(platform.tags()))
+        .filter(tag -> !tag.isAnyPlatform() && !tag.platform().matches(platform.wheelTagRegex()))
         .findFirst()
         .map(tag -> "its wheel has the tag " + tag.platform())
         .or(() -> X86CodeDetector.in(wheel, copied, name.isForAnyPlatform()));

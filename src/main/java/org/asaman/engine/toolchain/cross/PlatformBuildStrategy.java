@@ -20,7 +20,7 @@ public interface PlatformBuildStrategy {
   PlatformBuildStrategy NATIVE = new PlatformBuildStrategy() {};
 
   static PlatformBuildStrategy of(Platform target) {
-    return target == Platform.BUILDER ? NATIVE : new CrossBuildStrategy(target);
+    return target == Platform.BUILD_HOST ? NATIVE : new CrossBuildStrategy(target);
   }
 
   /// The files of a conda package.
@@ -30,7 +30,7 @@ public interface PlatformBuildStrategy {
 
   /// The platforms whose conda packages a root has, the target first.
   default List<Platform> platforms() {
-    return List.of(Platform.BUILDER);
+    return List.of(Platform.BUILD_HOST);
   }
 
   /// What stands for a requirement of a native build among the packages of one of those platforms.

@@ -85,7 +85,7 @@ record BuildScriptScanner(String text) {
   /// Builds get git and pkg-config in other ways. Scripts name libiconv for other systems, and its
   /// header would hide that of glibc.
   private static Optional<CondaRequirement> listed(Kind kind, String name) {
-    return DistroPackageNames.inCondaForge(kind, name)
+    return DistroPackageNames.findCondaPackage(kind, name)
         .filter(found -> !List.of("git", "pkg-config", "libiconv").contains(found))
         .map(CondaRequirement.Kind.FOUND::of);
   }

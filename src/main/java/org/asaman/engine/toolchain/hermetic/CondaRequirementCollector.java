@@ -56,7 +56,7 @@ record CondaRequirementCollector(SourcePackage source, NativeDependencyScanner n
       all.add(spec.requirement(Component.RUST));
     }
     if (needs.hasFortran()) {
-      all.add(Platform.BUILDER.condaPackage("gfortran_impl"));
+      all.add(Platform.BUILD_HOST.condaPackage("gfortran_impl"));
     }
     return all;
   }
@@ -104,7 +104,7 @@ record CondaRequirementCollector(SourcePackage source, NativeDependencyScanner n
         Stream.of(
                 // Locks with the first rules have no defaults, but may have these libraries.
                 release.flatMap(
-                    one -> HermeticBuildRules.SECOND.defaults(Platform.BUILDER).of(one).libraries()),
+                    one -> HermeticBuildRules.SECOND.defaults(Platform.BUILD_HOST).of(one).libraries()),
                 KnownNativeDependencies.CRATE.of(needs::locksCrate),
                 KnownNativeDependencies.WORD.of(needs::calls))
             .flatMap(Optional::stream)

@@ -16,7 +16,7 @@ enum KnownNativeDependencies {
 
   private static final List<List<String>> ROWS =
       Resource.lines("engine/hermetic/needs.tsv")
-          .map(line -> line.replace("PLATFORM", Platform.BUILDER.condaFolder()))
+          .map(line -> line.replace("PLATFORM", Platform.BUILD_HOST.condaSubdir()))
           .map(line -> List.of(line.split("\t", -1)))
           .toList();
 

@@ -70,7 +70,7 @@ record NativeDependencyScan(
             (path, text) -> {
               included(text).stream()
                   .filter(header ->
-                      DistroPackageNames.inCondaForge(DistroPackageNames.Kind.HEADER, header).isPresent())
+                      DistroPackageNames.findCondaPackage(DistroPackageNames.Kind.HEADER, header).isPresent())
                   .forEach(header -> addFirstOnes(headers, header, 100 * MOST));
               if (BuildScriptScanner.isAt(path)) {
                 new BuildScriptScanner(text)
@@ -116,7 +116,7 @@ record NativeDependencyScan(
 
   private static List<CondaRequirement> packages(Stream<String> headers) {
     return headers
-        .flatMap(header -> DistroPackageNames.inCondaForge(DistroPackageNames.Kind.HEADER, header).stream())
+        .flatMap(header -> DistroPackageNames.findCondaPackage(DistroPackageNames.Kind.HEADER, header).stream())
         .distinct()
         .map(CondaRequirement.Kind.FOUND::of)
         .toList();

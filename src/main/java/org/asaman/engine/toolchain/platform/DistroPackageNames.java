@@ -15,106 +15,109 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.resource.Resource;
 
-/// The names that a distribution gives to the packages that have what builds ask the system for.
+/// Maps headers, libraries and programs to the distribution packages that provide them, so that a
+/// failed build can suggest what to install.
 ///
-/// @param distribution of the system that builds see; empty if it is not a known one
+/// @param distribution the distribution that builds run on, or empty if it is not recognized
 public record DistroPackageNames(Optional<Distribution> distribution) {
-  /// What tells the distribution, the first that is there; larger files are none of that kind.
-  private static final List<String> OS_RELEASE = List.of("/etc/os-release", "/usr/lib/os-release");
+  /// The files that identify the distribution, in lookup order. An oversized file is skipped, as it
+  /// cannot be a real os-release file.
+  private static final List<String> OS_RELEASE_PATHS = List.of("/etc/os-release", "/usr/lib/os-release");
 
-  private static final long MOST = 1 << 16;
+  private static final long MAX_OS_RELEASE_BYTES = 1 << 16;
 
-  private static final Pattern ID =
+  private static final Pattern DISTRO_ID_PATTERN =
       Pattern.compile("^(?:ID|ID_LIKE)=[\"']?([^\"'\n]*)", Pattern.MULTILINE);
 
-  /// Reads the table when a hint first needs it.
-  private static final class Rows {
-    static final Map<String, List<String>> BY_NAME = byName();
+  /// Loads the package table lazily, on first use.
+  private static final class TableHolder {
+    static final Map<String, List<String>> ROWS_BY_KEY = indexRows();
   }
 
-  /// The names for hermetic builds.
+  /// The conda-forge package names, which apply to hermetic builds.
   public static final DistroPackageNames CONDA_FORGE =
       new DistroPackageNames(Optional.of(Distribution.CONDA_FORGE));
 
-  /// What a build may miss; its names are in a column of the table.
+  /// A kind of system dependency that a build may lack. Each kind has a column in
+  /// `system-packages.tsv`.
   public enum Kind {
     HEADER("the header ", 3),
     LIBRARY("the library ", 4),
     DEPENDENCY("", 5),
     PROGRAM("the program ", 6);
 
-    private final String words;
+    private final String messagePrefix;
     private final int column;
 
-    Kind(String words, int column) {
-      this.words = words;
+    Kind(String messagePrefix, int column) {
+      this.messagePrefix = messagePrefix;
       this.column = column;
     }
 
-    /// One of this kind, within a sentence.
+    /// Returns a phrase for messages, such as "the header zlib.h".
     public String describe(String name) {
-      return words + name;
+      return messagePrefix + name;
     }
 
-    /// The same without its name.
+    /// Returns a phrase for an unnamed dependency of this kind, such as "a header".
     public String noun() {
       return this == HEADER ? "a header" : this == PROGRAM ? "a program" : "the library";
     }
 
-    private String key(String name) {
+    private String lookupKey(String name) {
       return column + (this == DEPENDENCY ? name.toLowerCase(Locale.ROOT) : name);
     }
   }
 
-  /// How packages are installed, the column of the table that names them, and what systems call
-  /// themselves.
+  /// A distribution family, with its install command, its column in `system-packages.tsv` and its
+  /// os-release IDs.
   enum Distribution {
     DEBIAN("apt install ", 0, "debian ubuntu"),
     FEDORA("dnf install ", 1, "fedora rhel centos"),
     ALPINE("apk add ", 2, "alpine"),
     CONDA_FORGE("", 7, "");
 
-    private final String command;
+    private final String installCommand;
     private final int column;
-    private final String ids;
+    private final String osReleaseIds;
 
-    Distribution(String command, int column, String ids) {
-      this.command = command;
+    Distribution(String installCommand, int column, String osReleaseIds) {
+      this.installCommand = installCommand;
       this.column = column;
-      this.ids = ids;
+      this.osReleaseIds = osReleaseIds;
     }
   }
 
-  /// The names of the distribution that a text such as `/etc/os-release` describes.
-  public static DistroPackageNames of(String osRelease) {
+  /// Identifies the distribution from the contents of `/etc/os-release`.
+  public static DistroPackageNames fromOsRelease(String osRelease) {
     return new DistroPackageNames(
-        ID.matcher(osRelease)
+        DISTRO_ID_PATTERN.matcher(osRelease)
             .results()
             .flatMap(id -> Stream.of(id.group(1).split(" ", -1)))
             .flatMap(id ->
                 Stream.of(Distribution.values())
-                    .filter(one -> !id.isEmpty() && List.of(one.ids.split(" ", -1)).contains(id)))
+                    .filter(distro -> !id.isEmpty() && List.of(distro.osReleaseIds.split(" ", -1)).contains(id)))
             .findFirst());
   }
 
-  /// The names of the distribution of the system that builds see.
+  /// Detects the distribution that builds run on by reading its os-release file.
   ///
-  /// @param at where a path of that system is on this machine
-  public static DistroPackageNames in(Function<String, Path> at) {
-    for (Path file : OS_RELEASE.stream().map(at).toList()) {
+  /// @param toHostPath maps a path in the build's file system to a path on the host
+  public static DistroPackageNames detect(Function<String, Path> toHostPath) {
+    for (Path file : OS_RELEASE_PATHS.stream().map(toHostPath).toList()) {
       try {
-        if (Files.isRegularFile(file) && Files.size(file) <= MOST) {
-          return of(Files.readString(file, StandardCharsets.UTF_8));
+        if (Files.isRegularFile(file) && Files.size(file) <= MAX_OS_RELEASE_BYTES) {
+          return fromOsRelease(Files.readString(file, StandardCharsets.UTF_8));
         }
       } catch (IOException | UncheckedIOException _) {
-        // A hint is no reason to fail.
+        // Ignore an unreadable file, since the distribution is needed only for hints.
       }
     }
-    return of("");
+    return fromOsRelease("");
   }
 
-  /// How to get a newer Rust.
-  public String rustHint(String version) {
+  /// Returns a hint on how to get a newer Rust version.
+  public String rustUpgradeHint(String version) {
     return equals(CONDA_FORGE)
         ? "pin it with asaman lock --upgrade; if conda-forge or your mirror has no newer one, take an older release of this package"
         : "add --toolchain rust="
@@ -125,71 +128,72 @@ public record DistroPackageNames(Optional<Distribution> distribution) {
                 : "or use rustup");
   }
 
-  /// What to do if a build left out an extension module.
-  public String moduleHint(String table) {
+  /// Returns a hint for a build whose wheel lacks an extension module.
+  public String missingExtensionHint(String settingsTable) {
     return equals(CONDA_FORGE)
-        ? "set libraries or environment in " + table
+        ? "set libraries or environment in " + settingsTable
         : "run asaman lock --hermetic and build again";
   }
 
-  /// What to install on a system that lacks something.
-  public String hint(Kind kind, String name) {
-    String what = kind.describe(name);
+  /// Returns a hint on how to install a missing header, library or program.
+  public String installHint(Kind kind, String name) {
+    String description = kind.describe(name);
 
     return distribution
-        .flatMap(system -> find(system, kind, name).map(found -> system.command + found))
+        .flatMap(distro -> findPackage(distro, kind, name).map(packageName -> distro.installCommand + packageName))
         .map(command ->
             "it needs "
-                + what
-                + (find(Distribution.CONDA_FORGE, kind, name).isPresent()
+                + description
+                + (findPackage(Distribution.CONDA_FORGE, kind, name).isPresent()
                     ? "; get it with asaman lock --hermetic, or run"
                     : "")
                 + ": "
                 + command)
         .orElse(
             kind == Kind.PROGRAM
-                ? "install " + what + " so that it is on PATH"
+                ? "install " + description + " so that it is on PATH"
                 : "install the development package "
                     + (kind == Kind.HEADER ? "that has " : "of ")
-                    + what
+                    + description
                     + (kind == Kind.HEADER
                         ? "; if it is the project's own, its source distribution lacks it (MANIFEST.in)"
                         : ""));
   }
 
-  /// The package of conda-forge that has a header, a library or a program.
-  public static Optional<String> inCondaForge(Kind kind, String name) {
-    return find(Distribution.CONDA_FORGE, kind, name);
+  /// Returns the conda-forge package that provides a header, library or program.
+  public static Optional<String> findCondaPackage(Kind kind, String name) {
+    return findPackage(Distribution.CONDA_FORGE, kind, name);
   }
 
-  /// The package that has it; of a header below several folders, the innermost that is listed.
-  private static Optional<String> find(Distribution system, Kind kind, String name) {
-    Optional<String> found =
-        Optional.ofNullable(Rows.BY_NAME.get(kind.key(name)))
-            .map(row -> row.get(system.column))
-            .filter(listed -> !listed.equals("-"));
+  /// Returns the package that provides `name`. For an unlisted header such as `a/b/c.h`, tries
+  /// `a/b/` and then `a/`.
+  private static Optional<String> findPackage(Distribution distro, Kind kind, String name) {
+    Optional<String> packageName =
+        Optional.ofNullable(TableHolder.ROWS_BY_KEY.get(kind.lookupKey(name)))
+            .map(row -> row.get(distro.column))
+            .filter(cell -> !cell.equals("-"));
     int slash = name.lastIndexOf('/', name.length() - 2);
-    return found.isEmpty() && kind == Kind.HEADER && slash > 0
-        ? find(system, kind, name.substring(0, slash + 1))
-        : found;
+    return packageName.isEmpty() && kind == Kind.HEADER && slash > 0
+        ? findPackage(distro, kind, name.substring(0, slash + 1))
+        : packageName;
   }
 
-  /// The rows of the table, each of as many columns.
-  static List<List<String>> rows() {
+  /// Reads the package table. All rows have the same number of columns.
+  static List<List<String>> readRows() {
     return Resource.lines("engine/platform/system-packages.tsv")
         .map(line -> List.of(line.split("\t", -1)))
         .toList();
   }
 
-  private static Map<String, List<String>> byName() {
-    Map<String, List<String>> found = new HashMap<>();
-    for (List<String> row : rows()) {
+  private static Map<String, List<String>> indexRows() {
+    Map<String, List<String>> rowsByKey = new HashMap<>();
+    for (List<String> row : readRows()) {
       for (Kind kind : Kind.values()) {
         Stream.of(row.get(kind.column).split(" ", -1))
             .filter(name -> !name.equals("-"))
-            .forEach(name -> found.put(kind.key(name), row));
+            .forEach(name -> rowsByKey.put(kind.lookupKey(name), row));
       }
     }
-    return found;
+    return rowsByKey;
   }
 }

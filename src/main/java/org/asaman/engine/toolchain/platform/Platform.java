@@ -6,20 +6,20 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.asaman.engine.host.process.OperatingSystem;
 
-/// A platform that hermetic wheels can be built for, as each tool names it.
+/// A platform that hermetic wheels can be built for, with its names in Python, Java, conda and
+/// compilers.
 public enum Platform {
   LINUX_X86_64("x86_64", "amd64", "linux-64", "/lib64/ld-linux-x86-64.so.2"),
   LINUX_AARCH64("aarch64", "aarch64", "linux-aarch64", "/lib/ld-linux-aarch64.so.1");
 
-  /// The platform that runs all pinned compilers.
-  public static final Platform BUILDER = LINUX_X86_64;
+  /// The platform that all pinned compilers run on. Wheels for other platforms are cross-compiled.
+  public static final Platform BUILD_HOST = LINUX_X86_64;
 
-  /// The advice for a machine that cannot run hermetic builds.
-  public static final String ELSEWHERE =
+  /// The hint shown on a machine that cannot run hermetic builds.
+  public static final String BUILD_IN_CI_HINT =
       "let CI build the wheels: see docs/ci.md#complete-a-pull-request";
 
-  /// Why such a machine cannot.
-  public static final String NOT_HERE =
+  public static final String UNSUPPORTED_HOST_MESSAGE =
       "hermetic builds need x86-64 Linux, and this is "
           + OperatingSystem.current()
           + " on "
@@ -27,24 +27,24 @@ public enum Platform {
 
   private final String machine;
   private final String javaArch;
-  private final String condaFolder;
+  private final String condaSubdir;
   private final String loader;
 
-  Platform(String machine, String javaArch, String condaFolder, String loader) {
+  Platform(String machine, String javaArch, String condaSubdir, String loader) {
     this.machine = machine;
     this.javaArch = javaArch;
-    this.condaFolder = condaFolder;
+    this.condaSubdir = condaSubdir;
     this.loader = loader;
   }
 
-  /// The platform of a name as `sysconfig.get_platform()` gives it.
+  /// Looks up a platform by its `sysconfig.get_platform()` name, such as `linux-x86_64`.
   public static Optional<Platform> find(String name) {
-    return Arrays.stream(values()).filter(one -> one.toString().equals(name)).findFirst();
+    return Arrays.stream(values()).filter(platform -> platform.toString().equals(name)).findFirst();
   }
 
-  /// The same for a name that a user wrote.
+  /// Parses a user-supplied platform name, such as `linux-x86_64`.
   ///
-  /// @throws IllegalArgumentException for any other name
+  /// @throws IllegalArgumentException if the platform is not supported
   public static Platform parse(String name) {
     return find(name)
         .orElseThrow(() ->
@@ -53,62 +53,64 @@ public enum Platform {
                     .formatted(name, LINUX_X86_64, LINUX_AARCH64)));
   }
 
-  /// What follows the Pythons in a message. The builder's platform alone is not named.
-  public static String on(Collection<Platform> platforms) {
-    return platforms.stream().allMatch(BUILDER::equals)
+  /// Returns a suffix such as " on linux-aarch64" to follow Python versions in a message, or an
+  /// empty string if the only platform is [#BUILD_HOST].
+  public static String messageSuffix(Collection<Platform> platforms) {
+    return platforms.stream().allMatch(BUILD_HOST::equals)
         ? ""
         : platforms.stream()
             .map(Platform::toString)
             .collect(Collectors.joining(" and ", " on ", ""));
   }
 
-  public boolean isThisMachine() {
+  public boolean isCurrent() {
     return OperatingSystem.current() == OperatingSystem.LINUX
         && javaArch.equals(System.getProperty("os.arch"));
   }
 
-  /// The processor in wheel tags, markers and compiler triples.
+  /// Returns the CPU architecture as spelled in wheel tags, markers and target triples.
   public String machine() {
     return machine;
   }
 
-  /// The folder of conda-forge that has its packages.
-  public String condaFolder() {
-    return condaFolder;
+  /// Returns the conda channel subdirectory for this platform, such as `linux-64`.
+  public String condaSubdir() {
+    return condaSubdir;
   }
 
-  /// The compiler triple with a vendor such as `conda`, or `unknown` for Rust.
+  /// Returns the target triple for a vendor such as `conda`, or `unknown` for Rust.
   public String triple(String vendor) {
     return machine + "-" + vendor + "-linux-gnu";
   }
 
-  /// The triple without a vendor, as Debian names its compilers and folders.
+  /// Returns the Debian multiarch name used for compilers and library folders, such as
+  /// `x86_64-linux-gnu`.
   public String multiarch() {
     return machine + "-linux-gnu";
   }
 
-  /// The name of a compiler's package, such as `gxx_impl_linux-64`.
+  /// Returns the platform-specific name of a conda compiler package, such as `gxx_impl_linux-64`.
   public String condaPackage(String name) {
-    return name + "_" + condaFolder;
+    return name + "_" + condaSubdir;
   }
 
-  /// Where conda's packages have its glibc, below their prefix.
+  /// Returns the path of the glibc sysroot, relative to the conda prefix.
   public String sysroot() {
     return triple("conda") + "/sysroot";
   }
 
-  /// The dynamic loader of its programs.
+  /// Returns the absolute path of the dynamic loader.
   public String loader() {
     return loader;
   }
 
-  /// The folder of the loader, below the root.
+  /// Returns the dynamic loader's folder relative to `/`, such as `lib64`.
   public String loaderFolder() {
     return loader.substring(1, loader.lastIndexOf('/'));
   }
 
-  /// A regular expression for the platform tags of its wheels.
-  public String tags() {
+  /// Returns a regular expression that matches the platform tags of this platform's wheels.
+  public String wheelTagRegex() {
     return "(many)?linux.*_" + machine;
   }
 

@@ -4,23 +4,24 @@ import java.util.List;
 import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.config.PythonName;
 
-/// A Python on a platform. A hermetic lock has pins for each such target.
+/// A Python version on a platform. A hermetic build lock has pins for each target.
 ///
 /// @param python the minor version, such as `3.14` or `3.14t`
 
 public record PythonTarget(String python, Platform platform) {
-  /// A platform without hermetic builds counts as the builder's, as its lock has only one target.
+  /// Creates a target from a platform name. A platform without hermetic builds maps to
+  /// [Platform#BUILD_HOST], since its build lock has only one target anyway.
   public static PythonTarget of(String python, String platform) {
-    return new PythonTarget(python, Platform.find(platform).orElse(Platform.BUILDER));
+    return new PythonTarget(python, Platform.find(platform).orElse(Platform.BUILD_HOST));
   }
 
-  /// Whether markers have the same values for both, as they do for 3.14 and 3.14t.
-  public boolean hasMarkersOf(PythonTarget other) {
+  /// Returns true if both targets have the same environment marker values, as 3.14 and 3.14t do.
+  public boolean hasSameMarkersAs(PythonTarget other) {
     return platform == other.platform
         && PythonName.of(python).version().equals(PythonName.of(other.python).version());
   }
 
-  /// Whether this entry of `only-binary` takes the published wheel here.
+  /// Returns true if the `only-binary` entry applies to this Python version and platform.
   public boolean isCoveredBy(OnlyBinary entry) {
     return entry.platform().map(platform.toString()::equals).orElse(true)
         && entry.python().map(python::equals).orElse(true);
@@ -28,6 +29,6 @@ public record PythonTarget(String python, Platform platform) {
 
   @Override
   public String toString() {
-    return python + Platform.on(List.of(platform));
+    return python + Platform.messageSuffix(List.of(platform));
   }
 }

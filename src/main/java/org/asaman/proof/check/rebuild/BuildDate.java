@@ -33,7 +33,7 @@ record BuildDate(Instant moment, Basis basis) {
     Instant now = Instant.now();
     return Stream.of(
             sdist.uploadTime(),
-            ReleaseDateFinder.newest(Stream.concat(wheel.times().stream(), listing.times()))
+            ReleaseDateFinder.newestPlausibleTime(Stream.concat(wheel.times().stream(), listing.times()))
                 .map(time -> time.plus(Duration.ofDays(1))))
         .flatMap(Optional::stream)
         .max(Comparator.naturalOrder())
@@ -67,7 +67,7 @@ record BuildDate(Instant moment, Basis basis) {
   /// keeps the default time, which ZIP rounds to an even second.
   static Optional<Instant> ofRelease(long wheelTime, SdistListing listing) {
     return wheelTime / 2 == BuildSettings.DEFAULT_EPOCH / 2 && listing.times().distinct().count() == 1
-        ? ReleaseDateFinder.newest(listing.times())
+        ? ReleaseDateFinder.newestPlausibleTime(listing.times())
         : Optional.empty();
   }
 }

@@ -117,7 +117,7 @@ record FinalComparison(
       return judged;
     }
     remarks.add("the hermetic lock of its source is for another Python or platform");
-    if (!Platform.BUILDER.isThisMachine()) {
+    if (!Platform.BUILD_HOST.isCurrent()) {
       return judged;
     }
     WheelName built = WheelName.parse(judged.made().fileName());

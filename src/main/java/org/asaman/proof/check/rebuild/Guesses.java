@@ -162,7 +162,7 @@ record Guesses(
       next.add(guess.with(guess.imitation().withoutRepair()));
     }
     // Tools that are older than the Python here may not run on it.
-    PythonReleaseDates.first(guess.python())
+    PythonReleaseDates.releaseDate(guess.python())
         .filter(guess.tools().asOf()::isBefore)
         .map(guess::withAsOf)
         .ifPresent(later -> {

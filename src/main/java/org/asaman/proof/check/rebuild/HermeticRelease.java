@@ -37,7 +37,7 @@ final class HermeticRelease {
       BuildLock lock, WheelName wheel, boolean hasMachineCode, Optional<Long> time) {
     PackagePins own = lock.project().pins();
     PinnedToolchain pinned = lock.hermetic().map(shared -> shared.with(own)).orElse(null);
-    if (pinned == null || !Platform.BUILDER.isThisMachine()) {
+    if (pinned == null || !Platform.BUILD_HOST.isCurrent()) {
       return List.of();
     }
     // uv ignores a sign and zeros before a number.
@@ -46,7 +46,7 @@ final class HermeticRelease {
         (PythonName.of(python).freeThreaded() ? "abi3t" : "abi3")
             + "|none|cp3\\+?0*"
             + python.substring("3.".length());
-    String platforms = pinned.spec().platform().tags() + (hasMachineCode ? "|any" : "");
+    String platforms = pinned.spec().platform().wheelTagRegex() + (hasMachineCode ? "|any" : "");
     if (wheel.tags().stream()
         .noneMatch(tag -> tag.abi().matches(abis) && tag.platform().matches(platforms))) {
       return List.of();

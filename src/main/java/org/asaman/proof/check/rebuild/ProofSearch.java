@@ -46,7 +46,7 @@ record ProofSearch(
   /// else `ordinary` with what that try found.
   Outcome search(Recipe recipe, Judged ordinary) throws InterruptedException {
     PublisherCompiler publisher = PublisherCompiler.of(judge.hosted());
-    if (!Platform.LINUX_X86_64.isThisMachine() || publisher.modules().isEmpty()) {
+    if (!Platform.LINUX_X86_64.isCurrent() || publisher.modules().isEmpty()) {
       return unproven(recipe, ordinary, CodeReport.ONLY_X86_64, false);
     }
     // An image that could not build the wheel has been replaced by a toolchain already.

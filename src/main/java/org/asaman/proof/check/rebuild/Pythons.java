@@ -94,7 +94,7 @@ public final class Pythons {
       String minor = builds.interpreter().minorVersion();
       Version version = Version.parse(builds.interpreter().version());
       if (requiresPython.map(text -> SdistFinder.allows(text, version)).orElse(true)) {
-        if (PythonReleaseDates.first(minor).filter(first -> first.isAfter(moment)).isEmpty()) {
+        if (PythonReleaseDates.releaseDate(minor).filter(first -> first.isAfter(moment)).isEmpty()) {
           then.addFirst(minor);
         } else {
           later.add(minor);
@@ -110,7 +110,7 @@ public final class Pythons {
 
   /// The Python of a moment, if all that are here are newer.
   Optional<String> missingAt(Instant moment) {
-    return Optional.of(PythonReleaseDates.newestAt(moment))
+    return Optional.of(PythonReleaseDates.newestVersionAt(moment))
         .filter(minor -> Version.parse(minor).compareTo(byVersion.firstKey()) < 0);
   }
 }

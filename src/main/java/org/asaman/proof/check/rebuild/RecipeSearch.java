@@ -160,7 +160,7 @@ record RecipeSearch(
       // This machine may have no compiler, or one that is too old.
       if (!machineCode
           || !(e.problem() instanceof Problem.BuildFailed)
-          || !Platform.BUILDER.isThisMachine()) {
+          || !Platform.BUILD_HOST.isCurrent()) {
         throw e;
       }
       PublisherCompiler publisher = PublisherCompiler.of(wheel);

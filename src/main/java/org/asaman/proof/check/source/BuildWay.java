@@ -30,7 +30,7 @@ record BuildWay(Tools.Resolved tools, RecipeRebuilder builds, Optional<Recipe> r
     return new BuildWay(
         new Tools.Resolved(
             List.of(),
-            PythonReleaseDates.first(builds.interpreter().minorVersion())
+            PythonReleaseDates.releaseDate(builds.interpreter().minorVersion())
                 .filter(day::isBefore)
                 .orElse(day)),
         builds,

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class BuildFailureExplanationTest {
 
   private static final DistroPackageNames DEBIAN =
-      DistroPackageNames.of("PRETTY_NAME=\"x\"\nID=debian\nVERSION_ID=\"12\"\n");
+      DistroPackageNames.fromOsRelease("PRETTY_NAME=\"x\"\nID=debian\nVERSION_ID=\"12\"\n");
 
   private static String hint(String log) {
     return explain(log, DEBIAN, Tools.PACKAGE).hint().text();
@@ -61,7 +61,7 @@ final class BuildFailureExplanationTest {
           ID=alpine | apk add libffi-dev
           """)
   void eachDistributionHasItsOwnNames(String osRelease, String command) {
-    DistroPackageNames system = DistroPackageNames.of(osRelease.replace("\\n", "\n"));
+    DistroPackageNames system = DistroPackageNames.fromOsRelease(osRelease.replace("\\n", "\n"));
     assertThat(
             explain("fatal error: ffi.h: No such file or directory", system, Tools.PACKAGE)
                 .hint()
@@ -75,7 +75,7 @@ final class BuildFailureExplanationTest {
     assertThat(
             explain(
                     "fatal error: ffi.h: No such file or directory",
-                    DistroPackageNames.of("ID=nixos"),
+                    DistroPackageNames.fromOsRelease("ID=nixos"),
                     Tools.PACKAGE)
                 .hint()
                 .text())
@@ -146,7 +146,7 @@ final class BuildFailureExplanationTest {
     assertThat(
             explain(
                     "RuntimeError: The 'apxs' command appears not to be installed or is not executable.",
-                    DistroPackageNames.of("ID=debian"),
+                    DistroPackageNames.fromOsRelease("ID=debian"),
                     BuildFixAdvisor.Tools.PACKAGE)
                 .hint()
                 .text())
@@ -164,7 +164,7 @@ final class BuildFailureExplanationTest {
     assertThat(hint(log))
         .startsWith("it needs Rust 1.82 or newer, and 1.63.0 is installed: ")
         .contains("apt install rustc-web cargo-web");
-    assertThat(explain(log, DistroPackageNames.of("ID=fedora"), Tools.PACKAGE).hint().text())
+    assertThat(explain(log, DistroPackageNames.fromOsRelease("ID=fedora"), Tools.PACKAGE).hint().text())
         .doesNotContain("apt");
     assertThat(
             hint(

@@ -18,13 +18,13 @@ import org.asaman.formats.requirements.Release;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The wheel that is chosen is the one that the real pip would take.
+/// Checks that [BestWheelSelector] selects the same wheel as pip.
 final class BestWheelSelectorTest {
   @TempDir Path folder;
 
-  private static Optional<String> best(String... names) {
-    return new BestWheelSelector(LockFixture.PYTHON::tags)
-        .best(
+  private static Optional<String> select(String... names) {
+    return new BestWheelSelector(ResolverFixture.PYTHON::tags)
+        .select(
             Release.parse("a==1.0"),
             Stream.of(names)
                 .map(name -> DistributionFile.of(URI.create("https://h.invalid/" + name)))
@@ -33,15 +33,15 @@ final class BestWheelSelectorTest {
   }
 
   @Test
-  void theBestTagWinsAndThenTheHighestBuildNumber() {
-    String minor = LockFixture.PYTHON.minorVersion().replace(".", "");
-    String own = "a-1.0-cp" + minor + "-cp" + minor + "-manylinux_2_17_x86_64.whl";
+  void prefersBestTagThenHighestBuildNumber() {
+    String minor = ResolverFixture.PYTHON.minorVersion().replace(".", "");
+    String nativeWheel = "a-1.0-cp" + minor + "-cp" + minor + "-manylinux_2_17_x86_64.whl";
 
-    assertThat(best("a-1.0-py3-none-any.whl", own, "a-1.0-py2.py3-none-any.whl"))
+    assertThat(select("a-1.0-py3-none-any.whl", nativeWheel, "a-1.0-py2.py3-none-any.whl"))
         .contains(
-            LockFixture.PYTHON.platform().equals("linux-x86_64") ? own : "a-1.0-py3-none-any.whl");
+            ResolverFixture.PYTHON.platform().equals("linux-x86_64") ? nativeWheel : "a-1.0-py3-none-any.whl");
     assertThat(
-            best(
+            select(
                 "a-1.0-9-py3-none-any.whl",
                 "a-1.0-10-py3-none-any.whl",
                 "a-1.0-py3-none-any.whl",
@@ -50,9 +50,9 @@ final class BestWheelSelectorTest {
   }
 
   @Test
-  void whatIsOfAnotherVersionOrCannotBeInstalledIsNoChoice() {
+  void ignoresOtherReleasesAndIncompatibleFiles() {
     assertThat(
-            best(
+            select(
                 "a-1.1-py3-none-any.whl",
                 "b-1.0-py3-none-any.whl",
                 "a-1.0-cp27-none-any.whl",
@@ -64,31 +64,31 @@ final class BestWheelSelectorTest {
   }
 
   @Test
-  void pipTakesTheSame() throws IOException, java.util.concurrent.TimeoutException {
+  void selectsSameWheelAsPip() throws IOException, java.util.concurrent.TimeoutException {
     List<String> names = new ArrayList<>();
     for (String tag :
         List.of("py3-none-any", "py2.py3-none-any", "py38-none-any", "cp38-abi3-linux_x86_64")) {
-      for (String build : List.of("", "1-", "2-", "02b-")) {
-        names.add("a-1.0-" + build + tag + ".whl");
+      for (String buildTag : List.of("", "1-", "2-", "02b-")) {
+        names.add("a-1.0-" + buildTag + tag + ".whl");
       }
     }
     for (int round = 0; round < 3; round++) {
-      Path links = Files.createDirectories(folder.resolve("links" + round));
-      List<String> offered = new ArrayList<>();
+      Path findLinks = Files.createDirectories(folder.resolve("links" + round));
+      List<String> availableWheels = new ArrayList<>();
       for (int i = round; i < names.size(); i += round + 1) {
-        Path wheel = LockFixture.wheel(folder, "a", "1.0");
-        Files.copy(wheel, links.resolve(names.get(i)));
-        offered.add(names.get(i));
+        Path wheel = ResolverFixture.writeWheel(folder, "a", "1.0");
+        Files.copy(wheel, findLinks.resolve(names.get(i)));
+        availableWheels.add(names.get(i));
       }
-      assertThat(best(offered.toArray(String[]::new))).contains(ofPip(links));
+      assertThat(select(availableWheels.toArray(String[]::new))).contains(selectWithPip(findLinks));
     }
   }
 
-  private String ofPip(Path links) throws IOException, java.util.concurrent.TimeoutException {
-    Path to = Files.createDirectories(folder.resolve(links.getFileName() + "-taken"));
+  private String selectWithPip(Path findLinks) throws IOException, java.util.concurrent.TimeoutException {
+    Path downloadFolder = Files.createDirectories(folder.resolve(findLinks.getFileName() + "-taken"));
     List<String> command =
         List.of(
-            LockFixture.PYTHON.executable().toString(),
+            ResolverFixture.PYTHON.executable().toString(),
             "-m",
             "pip",
             "download",
@@ -96,19 +96,19 @@ final class BestWheelSelectorTest {
             "--no-index",
             "--no-deps",
             "--find-links",
-            links.toString(),
+            findLinks.toString(),
             "-d",
-            to.toString(),
+            downloadFolder.toString(),
             "a");
-    var ended =
+    var result =
         new ChildProcess(
                 command, Map.of("PATH", "/usr/bin:/bin"), folder, "", Duration.ofMinutes(1))
             .run();
-    try (Stream<Path> files = Files.list(to)) {
+    try (Stream<Path> files = Files.list(downloadFolder)) {
       return files
           .map(file -> file.getFileName().toString())
           .findFirst()
-          .orElseThrow(() -> new AssertionError(ended.errors()));
+          .orElseThrow(() -> new AssertionError(result.errors()));
     }
   }
 }

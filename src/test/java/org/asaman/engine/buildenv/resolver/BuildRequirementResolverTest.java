@@ -1,9 +1,9 @@
 package org.asaman.engine.buildenv.resolver;
 
-import static org.asaman.engine.buildenv.resolver.LockFixture.NEW;
-import static org.asaman.engine.buildenv.resolver.LockFixture.NOW;
-import static org.asaman.engine.buildenv.resolver.LockFixture.requirements;
-import static org.asaman.engine.buildenv.resolver.LockFixture.wheel;
+import static org.asaman.engine.buildenv.resolver.ResolverFixture.CUTOFF_NOW;
+import static org.asaman.engine.buildenv.resolver.ResolverFixture.NOW;
+import static org.asaman.engine.buildenv.resolver.ResolverFixture.requirements;
+import static org.asaman.engine.buildenv.resolver.ResolverFixture.writeWheel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -34,84 +34,84 @@ import org.junit.jupiter.api.io.TempDir;
 class BuildRequirementResolverTest {
   @TempDir Path folder;
   private CacheStore store;
-  private Path links;
+  private Path findLinks;
 
   @BeforeEach
-  void open() {
+  void openStore() {
     store = CacheStore.open(folder.resolve("store"));
-    links = folder.resolve("my links");
+    findLinks = folder.resolve("my links");
   }
 
   @AfterEach
-  void close() {
+  void closeStore() {
     store.close();
   }
 
-  /// With a uv that notes each of its runs.
+  /// Returns a resolver whose uv appends a line to [#uvInvocationLog] each time it runs.
   private BuildRequirementResolver resolver(IndexConfiguration indexes) {
     Path uv = folder.resolve("uv");
     try {
-      Files.writeString(uv, "#!/bin/sh\necho >> " + runs() + "\nexec " + Needed.uv() + " \"$@\"\n");
+      Files.writeString(uv, "#!/bin/sh\necho >> " + uvInvocationLog() + "\nexec " + Needed.uv() + " \"$@\"\n");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     assertThat(uv.toFile().setExecutable(true)).isTrue();
-    return LockFixture.resolver(
+    return ResolverFixture.resolver(
         new UvRunner(uv, "test", store, () -> indexes, System.getenv()), InstantSource.fixed(NOW));
   }
 
-  private Path runs() {
+  private Path uvInvocationLog() {
     return folder.resolve("runs");
   }
 
-  private static Problem.Unresolved refusal(
-      BuildRequirementResolver resolver, List<ResolutionCutoff> choices, String... asked) {
+  private static Problem.Unresolved resolveExpectingFailure(
+      BuildRequirementResolver resolver, List<ResolutionCutoff> cutoffs, String... requirements) {
     AsamanException e =
         catchThrowableOfType(
             AsamanException.class,
             () ->
                 resolver.resolve(
-                    "foo 1.0", requirements(asked), () -> choices, LockFixture.NO_LIMITS));
+                    "foo 1.0", requirements(requirements), () -> cutoffs, ResolverFixture.NO_CONSTRAINTS));
     return (Problem.Unresolved) e.problem();
   }
 
-  private static List<String> names(ResolvedBuildRequirements resolved) {
+  private static List<String> pinnedReleases(ResolvedBuildRequirements resolved) {
     return resolved.pins().stream().map(pin -> pin.name() + " " + pin.version()).toList();
   }
 
-  private static ResolutionCutoff at(String time, ResolutionCutoff.Reason reason) {
+  private static ResolutionCutoff cutoff(String time, ResolutionCutoff.Reason reason) {
     return new ResolutionCutoff(Instant.parse(time), reason);
   }
 
   @Test
-  void resolvesTheRequirementsOfRequirementsWithTheirHashes() throws IOException {
-    Path back =
-        wheel(links, "back", "1.5", "Requires-Dist: low", "Requires-Dist: opt; extra == 'more'");
-    wheel(links, "back", "2.0");
-    wheel(links, "low", "3");
-    wheel(links, "opt", "4");
+  void resolvesTransitiveDependenciesWithHashes() throws IOException {
+    Path backendWheel =
+        writeWheel(findLinks, "back", "1.5", "Requires-Dist: low", "Requires-Dist: opt; extra == 'more'");
+    writeWheel(findLinks, "back", "2.0");
+    writeWheel(findLinks, "low", "3");
+    writeWheel(findLinks, "opt", "4");
 
     var resolved =
-        resolver(LockFixture.folder(links))
-            .resolve("foo 1.0", requirements("back[more]<2"), () -> NEW, LockFixture.NO_LIMITS);
+        resolver(ResolverFixture.findLinksConfig(findLinks))
+            .resolve("foo 1.0", requirements("back[more]<2"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS);
 
-    assertThat(names(resolved)).containsExactly("back 1.5", "low 3", "opt 4");
+    assertThat(pinnedReleases(resolved)).containsExactly("back 1.5", "low 3", "opt 4");
     assertThat(resolved.pins().getFirst().hashes())
         .extracting(Object::toString)
-        .containsExactly("sha256:" + Digest.of(Files.readAllBytes(back)).hash());
-    assertThat(resolved.asOf()).contains(NEW.getFirst());
-    assertThat(resolved.undated()).isEmpty();
+        .containsExactly("sha256:" + Digest.of(Files.readAllBytes(backendWheel)).hash());
+    assertThat(resolved.cutoff()).contains(CUTOFF_NOW.getFirst());
+    assertThat(resolved.undatedProjects()).isEmpty();
   }
 
   @Test
-  void nothingToResolveNeedsNeitherUvNorAnIndex() {
-    UvRunner none =
-        LockFixture.noUv(
+  void skipsUvAndIndexWhenNoRequirementApplies() {
+    UvRunner missingUv =
+        ResolverFixture.missingUv(
             store,
             () -> {
               throw new AssertionError("asked for");
             });
-    BuildRequirementResolver resolver = LockFixture.resolver(none, InstantSource.fixed(NOW));
+    BuildRequirementResolver resolver = ResolverFixture.resolver(missingUv, InstantSource.fixed(NOW));
 
     var resolved =
         resolver.resolve(
@@ -120,75 +120,75 @@ class BuildRequirementResolverTest {
             () -> {
               throw new AssertionError("asked for");
             },
-            LockFixture.NO_LIMITS);
+            ResolverFixture.NO_CONSTRAINTS);
 
     assertThat(resolved).isEqualTo(ResolvedBuildRequirements.NONE);
   }
 
   @Test
-  void whatWasResolvedIsRememberedUntilSomethingThatWentInIsOther() throws IOException {
-    wheel(links, "back", "1.0");
-    IndexConfiguration indexes = LockFixture.folder(links);
+  void cachesResolutionUntilFindLinksChange() throws IOException {
+    writeWheel(findLinks, "back", "1.0");
+    IndexConfiguration indexes = ResolverFixture.findLinksConfig(findLinks);
     var first =
         resolver(indexes)
-            .resolve("foo 1.0", requirements("back"), () -> NEW, LockFixture.NO_LIMITS);
-    BuildRequirementResolver later =
-        LockFixture.resolver(LockFixture.noUv(store, () -> indexes), InstantSource.fixed(NOW));
+            .resolve("foo 1.0", requirements("back"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS);
+    BuildRequirementResolver resolverWithoutUv =
+        ResolverFixture.resolver(ResolverFixture.missingUv(store, () -> indexes), InstantSource.fixed(NOW));
 
-    assertThat(later.resolve("bar 2.0", requirements("back"), () -> NEW, LockFixture.NO_LIMITS))
+    assertThat(resolverWithoutUv.resolve("bar 2.0", requirements("back"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS))
         .isEqualTo(first);
 
-    wheel(links, "back", "1.1");
+    writeWheel(findLinks, "back", "1.1");
     assertThat(
-            names(
+            pinnedReleases(
                 resolver(indexes)
-                    .resolve("foo 1.0", requirements("back"), () -> NEW, LockFixture.NO_LIMITS)))
+                    .resolve("foo 1.0", requirements("back"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS)))
         .containsExactly("back 1.1");
   }
 
   @Test
-  void onlyWhatWasThereAsOfTheDateIsTaken() throws IOException {
-    try (TestingIndex index = new TestingIndex()) {
-      index.add(wheel(links, "back", "1.0"), "2020-01-01T00:00:00Z");
-      index.add(wheel(links, "back", "2.0"), "2024-06-01T12:00:00Z");
-      BuildRequirementResolver resolver = resolver(LockFixture.index(index.url("", "dated")));
+  void excludesReleasesUploadedAfterCutoff() throws IOException {
+    try (FakeWheelIndex index = new FakeWheelIndex()) {
+      index.add(writeWheel(findLinks, "back", "1.0"), "2020-01-01T00:00:00Z");
+      index.add(writeWheel(findLinks, "back", "2.0"), "2024-06-01T12:00:00Z");
+      BuildRequirementResolver resolver = resolver(ResolverFixture.indexConfig(index.url("", "dated")));
 
       assertThat(
-              names(
+              pinnedReleases(
                   resolver.resolve(
                       "foo 1.0",
                       requirements("back"),
-                      () -> List.of(at("2024-06-01T11:59:59.5Z", ResolutionCutoff.Reason.UPLOAD_TIME)),
-                      LockFixture.NO_LIMITS)))
+                      () -> List.of(cutoff("2024-06-01T11:59:59.5Z", ResolutionCutoff.Reason.UPLOAD_TIME)),
+                      ResolverFixture.NO_CONSTRAINTS)))
           .containsExactly("back 1.0");
       assertThat(
-              names(
+              pinnedReleases(
                   resolver.resolve(
                       "foo 1.0",
                       requirements("back"),
-                      () -> List.of(at("2024-06-01T12:00:01Z", ResolutionCutoff.Reason.UPLOAD_TIME)),
-                      LockFixture.NO_LIMITS)))
+                      () -> List.of(cutoff("2024-06-01T12:00:01Z", ResolutionCutoff.Reason.UPLOAD_TIME)),
+                      ResolverFixture.NO_CONSTRAINTS)))
           .containsExactly("back 2.0");
     }
   }
 
   @Test
-  void theNextDateIsTriedWhenNothingResolves() throws IOException {
-    try (TestingIndex index = new TestingIndex()) {
-      index.add(wheel(links, "back", "1.0"), "2020-01-01T00:00:00Z");
-      ResolutionCutoff early = at("2019-01-01T00:00:00Z", ResolutionCutoff.Reason.UPLOAD_TIME);
-      ResolutionCutoff newest = at("2021-01-01T00:00:00Z", ResolutionCutoff.Reason.NEWEST_IN_FILE);
-      BuildRequirementResolver resolver = resolver(LockFixture.index(index.url("", "dated")));
+  void triesNextCutoffWhenResolutionFails() throws IOException {
+    try (FakeWheelIndex index = new FakeWheelIndex()) {
+      index.add(writeWheel(findLinks, "back", "1.0"), "2020-01-01T00:00:00Z");
+      ResolutionCutoff earlyCutoff = cutoff("2019-01-01T00:00:00Z", ResolutionCutoff.Reason.UPLOAD_TIME);
+      ResolutionCutoff laterCutoff = cutoff("2021-01-01T00:00:00Z", ResolutionCutoff.Reason.NEWEST_IN_FILE);
+      BuildRequirementResolver resolver = resolver(ResolverFixture.indexConfig(index.url("", "dated")));
 
       var resolved =
           resolver.resolve(
-              "foo 1.0", requirements("back"), () -> List.of(early, newest), LockFixture.NO_LIMITS);
+              "foo 1.0", requirements("back"), () -> List.of(earlyCutoff, laterCutoff), ResolverFixture.NO_CONSTRAINTS);
 
-      assertThat(resolved.asOf()).contains(newest);
-      Problem.Unresolved refused = refusal(resolver, List.of(early), "back");
-      assertThat(refused.subject()).isEqualTo("foo 1.0");
-      assertThat(refused.hint()).contains("--exclude-newer");
-      assertThat(String.join("\n", refused.detail()))
+      assertThat(resolved.cutoff()).contains(laterCutoff);
+      Problem.Unresolved problem = resolveExpectingFailure(resolver, List.of(earlyCutoff), "back");
+      assertThat(problem.subject()).isEqualTo("foo 1.0");
+      assertThat(problem.hint()).contains("--exclude-newer");
+      assertThat(String.join("\n", problem.detail()))
           .contains("back")
           .contains("2019-01-01")
           .doesNotContain("exclude-newer-package");
@@ -196,102 +196,102 @@ class BuildRequirementResolverTest {
   }
 
   @Test
-  void aProjectWithoutUploadTimesIsTakenAsOfTodayAndNamed() throws IOException {
-    try (TestingIndex index = new TestingIndex()) {
-      index.add(wheel(links, "back", "1.0", "Requires-Dist: low"), "");
-      index.add(wheel(links, "low", "2.0"), "");
-      IndexConfiguration indexes = LockFixture.index(index.url("", "undated"));
+  void cachesResolutionWithoutUploadTimesForOneDay() throws IOException {
+    try (FakeWheelIndex index = new FakeWheelIndex()) {
+      index.add(writeWheel(findLinks, "back", "1.0", "Requires-Dist: low"), "");
+      index.add(writeWheel(findLinks, "low", "2.0"), "");
+      IndexConfiguration indexes = ResolverFixture.indexConfig(index.url("", "undated"));
       var resolved =
           resolver(indexes)
-              .resolve("foo 1.0", requirements("back"), () -> NEW, LockFixture.NO_LIMITS);
+              .resolve("foo 1.0", requirements("back"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS);
 
-      assertThat(names(resolved)).containsExactly("back 1.0", "low 2.0");
-      assertThat(resolved.undated()).extracting(Object::toString).containsExactly("back", "low");
+      assertThat(pinnedReleases(resolved)).containsExactly("back 1.0", "low 2.0");
+      assertThat(resolved.undatedProjects()).extracting(Object::toString).containsExactly("back", "low");
 
-      int asked = index.requests().size();
+      int requestCount = index.requests().size();
       assertThat(
               resolver(indexes)
-                  .resolve("foo 1.0", requirements("back"), () -> NEW, LockFixture.NO_LIMITS))
+                  .resolve("foo 1.0", requirements("back"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS))
           .isEqualTo(resolved);
-      assertThat(index.requests()).hasSize(asked);
+      assertThat(index.requests()).hasSize(requestCount);
       InstantSource tomorrow = InstantSource.fixed(NOW.plus(Duration.ofDays(1)));
-      UvRunner none = LockFixture.noUv(store, () -> indexes);
+      UvRunner missingUv = ResolverFixture.missingUv(store, () -> indexes);
       AsamanException e =
           catchThrowableOfType(
               AsamanException.class,
               () ->
-                  LockFixture.resolver(none, tomorrow)
-                      .resolve("foo", requirements("back"), () -> NEW, LockFixture.NO_LIMITS));
+                  ResolverFixture.resolver(missingUv, tomorrow)
+                      .resolve("foo", requirements("back"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS));
       assertThat(e.problem()).isInstanceOf(Problem.BadTool.class);
     }
   }
 
   @Test
-  void theFirstIndexThatHasAProjectIsTheOnlyOne() throws IOException {
-    try (TestingIndex first = new TestingIndex();
-        TestingIndex second = new TestingIndex()) {
-      first.add(wheel(links.resolve("1"), "back", "1.0"), "2020-01-01T00:00:00Z");
-      second.add(wheel(links.resolve("2"), "back", "9.0"), "2020-01-01T00:00:00Z");
-      second.add(wheel(links.resolve("2"), "low", "2.0"), "2020-01-01T00:00:00Z");
+  void usesOnlyFirstIndexThatHasProject() throws IOException {
+    try (FakeWheelIndex first = new FakeWheelIndex();
+        FakeWheelIndex second = new FakeWheelIndex()) {
+      first.add(writeWheel(findLinks.resolve("1"), "back", "1.0"), "2020-01-01T00:00:00Z");
+      second.add(writeWheel(findLinks.resolve("2"), "back", "9.0"), "2020-01-01T00:00:00Z");
+      second.add(writeWheel(findLinks.resolve("2"), "low", "2.0"), "2020-01-01T00:00:00Z");
       IndexConfiguration indexes =
-          LockFixture.index(first.url("", "dated"), first.url("", "no"), second.url("", "dated"));
+          ResolverFixture.indexConfig(first.url("", "dated"), first.url("", "no"), second.url("", "dated"));
 
       var resolved =
           resolver(indexes)
-              .resolve("foo 1.0", requirements("back", "low"), () -> NEW, LockFixture.NO_LIMITS);
+              .resolve("foo 1.0", requirements("back", "low"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS);
 
-      assertThat(names(resolved)).containsExactly("back 1.0", "low 2.0");
+      assertThat(pinnedReleases(resolved)).containsExactly("back 1.0", "low 2.0");
       assertThat(second.requests()).noneMatch(request -> request.contains("/back/"));
     }
   }
 
   @Test
-  void anIndexThatDoesNotAnswerIsNotAskedAsOfAnotherDate() throws IOException {
-    TestingIndex index = new TestingIndex();
+  void skipsLaterCutoffsWhenIndexIsUnreachable() throws IOException {
+    FakeWheelIndex index = new FakeWheelIndex();
     index.close();
-    ResolutionCutoff early = at("2019-01-01T00:00:00Z", ResolutionCutoff.Reason.UPLOAD_TIME);
-    BuildRequirementResolver resolver = resolver(LockFixture.index(index.url("", "dated")));
+    ResolutionCutoff earlyCutoff = cutoff("2019-01-01T00:00:00Z", ResolutionCutoff.Reason.UPLOAD_TIME);
+    BuildRequirementResolver resolver = resolver(ResolverFixture.indexConfig(index.url("", "dated")));
 
-    Problem.Unresolved refused = refusal(resolver, List.of(early, NEW.getFirst()), "back");
+    Problem.Unresolved problem = resolveExpectingFailure(resolver, List.of(earlyCutoff, CUTOFF_NOW.getFirst()), "back");
 
-    assertThat(refused.hint()).contains("network");
-    assertThat(Files.readAllLines(runs())).hasSize(1);
+    assertThat(problem.hint()).contains("network");
+    assertThat(Files.readAllLines(uvInvocationLog())).hasSize(1);
   }
 
   @Test
-  void anIndexThatWantsOtherCredentialsIsNamedAsSuch() throws IOException {
-    try (TestingIndex index = new TestingIndex()) {
-      BuildRequirementResolver resolver = resolver(LockFixture.index(index.url("me:hunter2@", "forbidden")));
+  void suggestsCheckingCredentialsOnHttp403() throws IOException {
+    try (FakeWheelIndex index = new FakeWheelIndex()) {
+      BuildRequirementResolver resolver = resolver(ResolverFixture.indexConfig(index.url("me:hunter2@", "forbidden")));
 
       AsamanException error =
           catchThrowableOfType(
                   SetupException.class,
                   () ->
                       resolver.resolve(
-                          "foo 1.0", requirements("back"), () -> NEW, LockFixture.NO_LIMITS))
+                          "foo 1.0", requirements("back"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS))
               .fault();
-      Problem.IndexFailed refused = (Problem.IndexFailed) error.problem();
+      Problem.IndexFailed problem = (Problem.IndexFailed) error.problem();
 
-      assertThat(refused.hint()).contains("credentials");
+      assertThat(problem.hint()).contains("credentials");
       assertThat(error).hasMessageContaining("status 403");
-      assertThat(refused.toString()).doesNotContain("hunter2");
+      assertThat(problem.toString()).doesNotContain("hunter2");
     }
   }
 
   @Test
-  void credentialsReachTheirIndexAndNoMessageOrMemory() throws IOException {
-    try (TestingIndex index = new TestingIndex()) {
-      index.add(wheel(links, "back", "1.0"), "2020-01-01T00:00:00Z");
-      IndexConfiguration indexes = LockFixture.index(index.url("me:hunter2@", "dated"));
+  void sendsCredentialsWithoutLeakingToErrorsOrCache() throws IOException {
+    try (FakeWheelIndex index = new FakeWheelIndex()) {
+      index.add(writeWheel(findLinks, "back", "1.0"), "2020-01-01T00:00:00Z");
+      IndexConfiguration indexes = ResolverFixture.indexConfig(index.url("me:hunter2@", "dated"));
 
-      resolver(indexes).resolve("foo 1.0", requirements("back"), () -> NEW, LockFixture.NO_LIMITS);
+      resolver(indexes).resolve("foo 1.0", requirements("back"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS);
 
       assertThat(index.requests()).anyMatch(request -> request.contains(" Basic "));
       index.close();
-      Problem.Unresolved refused = refusal(resolver(indexes), NEW, "low");
-      assertThat(refused.hint()).contains("network");
-      assertThat(refused.mayPass()).isTrue();
-      assertThat(refused.toString()).contains("Failed to fetch").doesNotContain("hunter2");
+      Problem.Unresolved problem = resolveExpectingFailure(resolver(indexes), CUTOFF_NOW, "low");
+      assertThat(problem.hint()).contains("network");
+      assertThat(problem.mayPass()).isTrue();
+      assertThat(problem.toString()).contains("Failed to fetch").doesNotContain("hunter2");
       try (var files = Files.walk(store.root().resolve("ac"))) {
         assertThat(files.filter(Files::isRegularFile))
             .isNotEmpty()
@@ -301,47 +301,47 @@ class BuildRequirementResolverTest {
   }
 
   @Test
-  void whatNoIndexHasOrHasNoWheelsIsRefusedWithTheResolversWords() throws IOException {
-    Files.createDirectories(links);
-    Files.writeString(links.resolve("low-1.0.tar.gz"), "an sdist");
-    BuildRequirementResolver resolver = resolver(LockFixture.folder(links));
+  void rejectsMissingSdistOnlyAndUrlRequirements() throws IOException {
+    Files.createDirectories(findLinks);
+    Files.writeString(findLinks.resolve("low-1.0.tar.gz"), "an sdist");
+    BuildRequirementResolver resolver = resolver(ResolverFixture.findLinksConfig(findLinks));
 
-    Problem.Unresolved missing = refusal(resolver, NEW, "nowhere");
-    Problem.Unresolved sdist = refusal(resolver, NEW, "low");
-    Problem.Unresolved url = refusal(resolver, NEW, "low @ file:///low-1.0-py3-none-any.whl");
+    Problem.Unresolved missingProblem = resolveExpectingFailure(resolver, CUTOFF_NOW, "nowhere");
+    Problem.Unresolved sdistOnlyProblem = resolveExpectingFailure(resolver, CUTOFF_NOW, "low");
+    Problem.Unresolved urlProblem = resolveExpectingFailure(resolver, CUTOFF_NOW, "low @ file:///low-1.0-py3-none-any.whl");
 
-    assertThat(missing.detail().getFirst()).startsWith("error: No solution found");
-    assertThat(missing.hint()).contains("--find-links");
-    assertThat(sdist.hint()).contains("has no wheel for this Python");
-    assertThat(String.join("\n", sdist.detail())).doesNotContain("--no-build");
-    assertThat(url.detail()).containsExactly("required from an address instead of an index: low");
+    assertThat(missingProblem.detail().getFirst()).startsWith("error: No solution found");
+    assertThat(missingProblem.hint()).contains("--find-links");
+    assertThat(sdistOnlyProblem.hint()).contains("has no wheel for this Python");
+    assertThat(String.join("\n", sdistOnlyProblem.detail())).doesNotContain("--no-build");
+    assertThat(urlProblem.detail()).containsExactly("required from an address instead of an index: low");
   }
 
   @Test
-  void manyThreadsThatWantTheSameResolutionDoTheWorkOnce() throws Exception {
-    wheel(links, "back", "1.0");
-    IndexConfiguration indexes = LockFixture.folder(links);
+  void runsUvOnceForConcurrentIdenticalRequests() throws Exception {
+    writeWheel(findLinks, "back", "1.0");
+    IndexConfiguration indexes = ResolverFixture.findLinksConfig(findLinks);
     BuildRequirementResolver resolver = resolver(indexes);
-    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+    try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<ResolvedBuildRequirements>> results =
           IntStream.range(0, 20)
               .mapToObj(i ->
-                  threads.submit(() ->
+                  executor.submit(() ->
                       resolver.resolve(
-                          "foo " + i, requirements("back"), () -> NEW, LockFixture.NO_LIMITS)))
+                          "foo " + i, requirements("back"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS)))
               .toList();
       for (Future<ResolvedBuildRequirements> result : results) {
-        assertThat(names(result.get())).containsExactly("back 1.0");
+        assertThat(pinnedReleases(result.get())).containsExactly("back 1.0");
       }
     }
-    assertThat(Files.readAllLines(runs())).hasSize(1);
+    assertThat(Files.readAllLines(uvInvocationLog())).hasSize(1);
   }
 
   @Test
-  void archivesDateToolsWithoutUploadTimes() throws IOException {
-    try (TestingIndex index = new TestingIndex()) {
+  void estimatesMissingUploadTimesFromArchives() throws IOException {
+    try (FakeWheelIndex index = new FakeWheelIndex()) {
       for (int year = 2018; year <= 2022; year++) {
-        Path file = wheel(links, "back", year + ".0");
+        Path file = writeWheel(findLinks, "back", year + ".0");
         try (var zip = java.nio.file.FileSystems.newFileSystem(file);
             var members = Files.walk(zip.getPath("/"))) {
           for (Path member : members.filter(Files::isRegularFile).toList()) {
@@ -351,15 +351,15 @@ class BuildRequirementResolverTest {
         }
         index.add(file, "");
       }
-      BuildRequirementResolver resolver = resolver(LockFixture.index(index.url("", "undated")));
-      List<ResolutionCutoff> date = List.of(ResolutionCutoff.parse("2020-01-01"));
+      BuildRequirementResolver resolver = resolver(ResolverFixture.indexConfig(index.url("", "undated")));
+      List<ResolutionCutoff> cutoffs = List.of(ResolutionCutoff.parse("2020-01-01"));
       assertThat(
-              names(
-                  resolver.resolve("foo", requirements("back"), () -> date, LockFixture.NO_LIMITS)))
+              pinnedReleases(
+                  resolver.resolve("foo", requirements("back"), () -> cutoffs, ResolverFixture.NO_CONSTRAINTS)))
           .containsExactly("back 2019.0");
-      var newer =
-          resolver.resolve("foo", requirements("back>2021"), () -> date, LockFixture.NO_LIMITS);
-      assertThat(newer.dateWarning().orElseThrow())
+      var resolvedPastCutoff =
+          resolver.resolve("foo", requirements("back>2021"), () -> cutoffs, ResolverFixture.NO_CONSTRAINTS);
+      assertThat(resolvedPastCutoff.missingUploadTimeWarning().orElseThrow())
           .contains("back 2022.0", "--exclude-newer 2020-01-01");
     }
   }

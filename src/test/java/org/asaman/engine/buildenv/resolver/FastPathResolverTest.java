@@ -28,9 +28,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Compares with the real uv. `-Dcases=N` sets the number of random indexes.
+/// Compares [FastPathResolver] with the real uv. `-Dcases=N` sets the number of random indexes.
 class FastPathResolverTest {
-  private static final Instant START = Instant.parse("2020-01-01T00:00:00.000500Z");
+  private static final Instant FIRST_UPLOAD_TIME = Instant.parse("2020-01-01T00:00:00.000500Z");
   private static final List<String> NAMES = List.of("a", "a_b", "a0", "b");
   private static final List<String> VERSIONS =
       List.of("0.9", "1.0", "1.0.post1", "1.5", "2.0rc1", "2.0", "2.1", "3.dev1");
@@ -39,125 +39,125 @@ class FastPathResolverTest {
   private CacheStore store;
 
   @BeforeEach
-  void open() {
+  void openStore() {
     store = CacheStore.open(folder.resolve("store"));
   }
 
   @AfterEach
-  void close() {
+  void closeStore() {
     store.close();
   }
 
   @Test
-  void everyAnswerIsThatOfUv() throws IOException {
+  void matchesUvOnRandomIndexes() throws IOException {
     int cases = Integer.getInteger("cases", 30);
-    int answered = 0;
+    int fastPathHits = 0;
     for (int seed = 0; seed < cases; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
-      try (FakeIndex served = new FakeIndex();
-          CacheStore own = CacheStore.open(folder.resolve("store" + seed))) {
+      try (FakeIndex server = new FakeIndex();
+          CacheStore caseStore = CacheStore.open(folder.resolve("store" + seed))) {
         for (String name : NAMES) {
           for (String version : VERSIONS) {
-            addRelease(served, name, version, random);
+            addRandomRelease(server, name, version, random);
           }
         }
-        IndexConfiguration indexes = IndexConfiguration.of(served.index());
-        FastPathResolver plain =
+        IndexConfiguration indexes = IndexConfiguration.of(server.index());
+        FastPathResolver fastPath =
             new FastPathResolver(
                 new IndexClient(UsualIndex.OPTIONS, () -> indexes, Map.of()),
-                own,
-                LockFixture.PYTHON);
-        BuildRequirementResolver uv =
+                caseStore,
+                ResolverFixture.PYTHON);
+        BuildRequirementResolver uvResolver =
             new BuildRequirementResolver(
-                LockFixture.uv(own, () -> indexes),
+                ResolverFixture.uv(caseStore, () -> indexes),
                 IndexClient.none("here"),
-                LockFixture.PYTHON,
+                ResolverFixture.PYTHON,
                 InstantSource.system(),
                 CachePolicy.REFRESH);
         for (int i = 0; i < 4; i++) {
-          List<Requirement> asked =
-              Stream.generate(() -> Requirement.parse(requirement(random, "")))
+          List<Requirement> requirements =
+              Stream.generate(() -> Requirement.parse(randomRequirement(random, "")))
                   .limit(random.nextInt(1, 3))
                   .toList();
-          Instant asOf =
-              START.plusSeconds(random.nextInt(3, 10)).plusNanos(300_000L * random.nextInt(3));
-          Optional<List<PinnedBuildRequirement>> pins = plain.resolve(asked, asOf);
+          Instant cutoff =
+              FIRST_UPLOAD_TIME.plusSeconds(random.nextInt(3, 10)).plusNanos(300_000L * random.nextInt(3));
+          Optional<List<PinnedBuildRequirement>> pins = fastPath.resolve(requirements, cutoff);
           if (pins.isPresent()) {
-            answered++;
+            fastPathHits++;
             var expected =
-                uv.resolve(
+                uvResolver.resolve(
                     "seed " + seed,
-                    asked,
-                    () -> List.of(new ResolutionCutoff(asOf, ResolutionCutoff.Reason.ASKED)),
-                    LockFixture.NO_LIMITS);
+                    requirements,
+                    () -> List.of(new ResolutionCutoff(cutoff, ResolutionCutoff.Reason.ASKED)),
+                    ResolverFixture.NO_CONSTRAINTS);
             assertThat(pins.get())
-                .as("seed %d: %s as of %s", seed, asked, asOf)
+                .as("seed %d: %s as of %s", seed, requirements, cutoff)
                 .hasToString(expected.pins().toString());
           }
         }
       }
     }
-    assertThat(answered).isBetween(cases, 3 * cases);
+    assertThat(fastPathHits).isBetween(cases, 3 * cases);
   }
 
   @Test
-  void aPlainCaseNeedsNoUvAndFetchesEverythingOnce() throws IOException {
-    try (TestingIndex served = new TestingIndex()) {
-      served.add(
-          LockFixture.wheel(folder, "back", "1.0", "Requires-Dist: low<2"), START.toString());
-      served.add(LockFixture.wheel(folder, "low", "1.0"), START.toString());
-      served.add(LockFixture.wheel(folder, "low", "2.0"), START.toString());
-      IndexConfiguration indexes = LockFixture.index(served.url("", "dated"));
+  void resolvesSimpleCaseWithoutUvOrRepeatedRequests() throws IOException {
+    try (FakeWheelIndex server = new FakeWheelIndex()) {
+      server.add(
+          ResolverFixture.writeWheel(folder, "back", "1.0", "Requires-Dist: low<2"), FIRST_UPLOAD_TIME.toString());
+      server.add(ResolverFixture.writeWheel(folder, "low", "1.0"), FIRST_UPLOAD_TIME.toString());
+      server.add(ResolverFixture.writeWheel(folder, "low", "2.0"), FIRST_UPLOAD_TIME.toString());
+      IndexConfiguration indexes = ResolverFixture.indexConfig(server.url("", "dated"));
       IndexClient index = new IndexClient(UsualIndex.OPTIONS, () -> indexes, Map.of());
       BuildRequirementResolver resolver =
           new BuildRequirementResolver(
-              LockFixture.noUv(store, () -> indexes),
+              ResolverFixture.missingUv(store, () -> indexes),
               index,
-              LockFixture.PYTHON,
+              ResolverFixture.PYTHON,
               InstantSource.system(),
               CachePolicy.USE);
 
-      for (String asked : List.of("back", "back>=1")) {
+      for (String requirement : List.of("back", "back>=1")) {
         var resolved =
             resolver.resolve(
                 "foo",
-                LockFixture.requirements(asked),
-                () -> LockFixture.NEW,
-                LockFixture.NO_LIMITS);
-        assertThat(new BuildToolDownloader(store, index, LockFixture.PYTHON).of("foo", resolved.pins()))
+                ResolverFixture.requirements(requirement),
+                () -> ResolverFixture.CUTOFF_NOW,
+                ResolverFixture.NO_CONSTRAINTS);
+        assertThat(new BuildToolDownloader(store, index, ResolverFixture.PYTHON).fetchAll("foo", resolved.pins()))
             .extracting(BuildToolWheel::fileName)
             .containsExactly("back-1.0-py3-none-any.whl", "low-1.0-py3-none-any.whl");
       }
-      assertThat(served.requests()).hasSize(4);
+      assertThat(server.requests()).hasSize(4);
     }
   }
 
   @Test
-  void leavesToUvOnlyTheProjectsThatLinksOffer() throws IOException {
-    try (TestingIndex served = new TestingIndex()) {
-      served.add(LockFixture.wheel(folder, "back", "1.0"), START.toString());
-      served.add(LockFixture.wheel(folder, "low", "1.0"), START.toString());
-      Path links = LockFixture.wheel(folder.resolve("links"), "low", "2.0").getParent();
-      IndexOptions options = UsualIndex.withFindLinks(links.toUri());
+  void fallsBackToUvOnlyForProjectsInFindLinks() throws IOException {
+    try (FakeWheelIndex server = new FakeWheelIndex()) {
+      server.add(ResolverFixture.writeWheel(folder, "back", "1.0"), FIRST_UPLOAD_TIME.toString());
+      server.add(ResolverFixture.writeWheel(folder, "low", "1.0"), FIRST_UPLOAD_TIME.toString());
+      Path findLinks = ResolverFixture.writeWheel(folder.resolve("links"), "low", "2.0").getParent();
+      IndexOptions options = UsualIndex.withFindLinks(findLinks.toUri());
       IndexClient index =
           new IndexClient(
-              options, () -> LockFixture.index(served.url("", "dated")).with(options), Map.of());
-      FastPathResolver plain = new FastPathResolver(index, store, LockFixture.PYTHON);
+              options, () -> ResolverFixture.indexConfig(server.url("", "dated")).with(options), Map.of());
+      FastPathResolver fastPath = new FastPathResolver(index, store, ResolverFixture.PYTHON);
 
-      assertThat(plain.resolve(LockFixture.requirements("back"), LockFixture.NOW)).isPresent();
-      assertThat(plain.resolve(LockFixture.requirements("low"), LockFixture.NOW)).isEmpty();
+      assertThat(fastPath.resolve(ResolverFixture.requirements("back"), ResolverFixture.NOW)).isPresent();
+      assertThat(fastPath.resolve(ResolverFixture.requirements("low"), ResolverFixture.NOW)).isEmpty();
     }
   }
 
-  private void addRelease(FakeIndex served, String name, String usual, SplittableRandom random)
+  private void addRandomRelease(FakeIndex server, String name, String baseVersion, SplittableRandom random)
       throws IOException {
-    String version = usual + sometimes(random, 40, "+local");
-    List<String> fields = new ArrayList<>(List.of("Provides-Extra: x-y"));
+    String version = baseVersion + pickOrEmpty(random, 40, "+local");
+    List<String> metadataLines = new ArrayList<>(List.of("Provides-Extra: x-y"));
     for (int i = random.nextInt(3); i > 0; i--) {
-      fields.add(
+      metadataLines.add(
           "Requires-Dist: "
-              + requirement(random, name)
-              + sometimes(
+              + randomRequirement(random, name)
+              + pickOrEmpty(
                   random,
                   2,
                   "; extra == 'x_y'",
@@ -167,8 +167,8 @@ class FastPathResolverTest {
                   "; os_name != 'nt' and extra == 'x-y'",
                   "; platform_system == 'Windows' or extra == 'x-y'"));
     }
-    fields.add(
-        sometimes(
+    metadataLines.add(
+        pickOrEmpty(
             random,
             20,
             "Requires-Python: >=4",
@@ -176,14 +176,14 @@ class FastPathResolverTest {
             "broken\nRequires-Dist: b<1",
             "Requires-Dist: b; os_name > 'a'"));
     byte[] wheel =
-        Files.readAllBytes(LockFixture.wheel(folder, name, version, fields.toArray(String[]::new)));
+        Files.readAllBytes(ResolverFixture.writeWheel(folder, name, version, metadataLines.toArray(String[]::new)));
     boolean yanked = random.nextInt(8) == 0;
-    String python = sometimes(random, 4, ">=3.6", ">=3.99", ">=3.99,<4", "<3", ">=2.7,!=3.0.*");
+    String requiresPython = pickOrEmpty(random, 4, ">=3.6", ">=3.99", ">=3.99,<4", "<3", ">=2.7,!=3.0.*");
     List<String> suffixes =
         new ArrayList<>(
             List.of(
                 ".tar.gz",
-                sometimes(
+                pickOrEmpty(
                     random,
                     3,
                     ".zip",
@@ -201,12 +201,12 @@ class FastPathResolverTest {
       entry.put("yanked", yanked || random.nextInt(50) == 0);
       entry.put(
           "upload-time",
-          START.plusSeconds(VERSIONS.indexOf(usual) + random.nextLong(2)).toString());
-      if (!python.isEmpty()) {
-        entry.put("requires-python", python);
+          FIRST_UPLOAD_TIME.plusSeconds(VERSIONS.indexOf(baseVersion) + random.nextLong(2)).toString());
+      if (!requiresPython.isEmpty()) {
+        entry.put("requires-python", requiresPython);
       }
       String file = name + "-" + version + suffix;
-      served.add(
+      server.add(
           name,
           file,
           suffix.startsWith("-py3") ? wheel : file.getBytes(StandardCharsets.UTF_8),
@@ -214,16 +214,16 @@ class FastPathResolverTest {
     }
   }
 
-  private static String requirement(SplittableRandom random, String dependent) {
+  private static String randomRequirement(SplittableRandom random, String dependent) {
     List<String> names = NAMES.stream().filter(name -> !name.equals(dependent)).toList();
     return names.get(random.nextInt(names.size()))
-        + sometimes(random, 4, "[X_y]")
-        + sometimes(
+        + pickOrEmpty(random, 4, "[X_y]")
+        + pickOrEmpty(
             random, 2, ">=1", ">1.0", "<2", "<=1.0", "==1.*", "==1", "~=1.0", "!=2.1", ">=1.0a1",
             "<1.5");
   }
 
-  private static String sometimes(SplittableRandom random, int oneIn, String... texts) {
-    return random.nextInt(oneIn) == 0 ? texts[random.nextInt(texts.length)] : "";
+  private static String pickOrEmpty(SplittableRandom random, int oneIn, String... choices) {
+    return random.nextInt(oneIn) == 0 ? choices[random.nextInt(choices.length)] : "";
   }
 }

@@ -16,81 +16,81 @@ class ResolutionCutoffTest {
   private static final Instant RECENT = Instant.parse("2024-03-04T05:06:07.89Z");
   private static final Instant NEWEST = Instant.parse("2025-01-01T00:00:00Z");
 
-  private static List<ResolutionCutoff> choices(Instant uploaded, Instant newest, String minor) {
-    return ResolutionCutoff.choices(
-        Optional.ofNullable(uploaded), Optional.ofNullable(newest), python(minor), LockFixture.NOW);
+  private static List<ResolutionCutoff> candidates(Instant uploadTime, Instant newestUploadTime, String pythonVersion) {
+    return ResolutionCutoff.candidates(
+        Optional.ofNullable(uploadTime), Optional.ofNullable(newestUploadTime), interpreterWithVersion(pythonVersion), ResolverFixture.NOW);
   }
 
-  private static Interpreter python(String minor) {
-    Interpreter p = LockFixture.PYTHON;
-    TreeMap<String, String> markers = new TreeMap<>(p.markers());
-    markers.put("python_version", minor);
+  private static Interpreter interpreterWithVersion(String pythonVersion) {
+    Interpreter base = ResolverFixture.PYTHON;
+    TreeMap<String, String> markers = new TreeMap<>(base.markers());
+    markers.put("python_version", pythonVersion);
     return new Interpreter(
-        p.executable(),
-        p.binary(),
-        p.prefix(),
-        p.basePrefix(),
-        p.installation(),
-        p.sitePackages(),
-        p.cacheTag(),
-        p.platform(),
-        p.libc(),
-        p.libraries(),
-        p.variables(),
+        base.executable(),
+        base.binary(),
+        base.prefix(),
+        base.basePrefix(),
+        base.installation(),
+        base.sitePackages(),
+        base.cacheTag(),
+        base.platform(),
+        base.libc(),
+        base.libraries(),
+        base.variables(),
         markers,
-        p.fingerprint(),
-        p.site());
+        base.fingerprint(),
+        base.site());
   }
 
   @Test
-  void thePackagesOwnUploadTimeIsTheFirstChoice() {
-    assertThat(choices(RECENT, RECENT, "3.11"))
+  void prefersSdistUploadTime() {
+    assertThat(candidates(RECENT, RECENT, "3.11"))
         .containsExactly(new ResolutionCutoff(RECENT, Reason.UPLOAD_TIME));
   }
 
   @Test
-  void theNewestOfTheFileIsTheSecond() {
-    assertThat(choices(RECENT, NEWEST, "3.11"))
+  void fallsBackToNewestUploadInRequirementsFile() {
+    assertThat(candidates(RECENT, NEWEST, "3.11"))
         .containsExactly(
             new ResolutionCutoff(RECENT, Reason.UPLOAD_TIME), new ResolutionCutoff(NEWEST, Reason.NEWEST_IN_FILE));
   }
 
   @Test
-  void nothingIsResolvedAsOfATimeBeforeTheInterpreter() {
-    assertThat(choices(OLD, RECENT, "3.11"))
+  void raisesCutoffToPythonReleaseDate() {
+    assertThat(candidates(OLD, RECENT, "3.11"))
         .containsExactly(
             new ResolutionCutoff(Instant.parse("2022-10-25T00:00:00Z"), Reason.INTERPRETER_RELEASE),
             new ResolutionCutoff(RECENT, Reason.NEWEST_IN_FILE));
-    assertThat(choices(OLD, null, "3.8").getFirst().instant()).isEqualTo("2019-10-15T00:00:00Z");
+    assertThat(candidates(OLD, null, "3.8").getFirst().instant()).isEqualTo("2019-10-15T00:00:00Z");
   }
 
   @Test
-  void aVersionThatIsNotYetKnownSetsNoBound() {
-    assertThat(choices(OLD, null, "3.99")).containsExactly(new ResolutionCutoff(OLD, Reason.UPLOAD_TIME));
+  void keepsUploadTimeForUnknownPythonVersion() {
+    assertThat(candidates(OLD, null, "3.99")).containsExactly(new ResolutionCutoff(OLD, Reason.UPLOAD_TIME));
   }
 
   @Test
-  void withoutAnUploadTimeItIsTheBeginningOfToday() {
-    assertThat(choices(null, NEWEST, "3.11"))
+  void usesStartOfTodayWithoutUploadTime() {
+    assertThat(candidates(null, NEWEST, "3.11"))
         .containsExactly(new ResolutionCutoff(Instant.parse("2030-06-15T00:00:00Z"), Reason.TODAY));
   }
 
   @Test
-  void theUserNamesADateOrATime() {
+  void parsesIsoDateOrTimestampWithOffset() {
     assertThat(ResolutionCutoff.parse("2024-01-31"))
         .isEqualTo(new ResolutionCutoff(Instant.parse("2024-01-31T00:00:00Z"), Reason.ASKED));
     assertThat(ResolutionCutoff.parse("2024-01-31T12:00:00+02:00").instant()).isEqualTo("2024-01-31T10:00:00Z");
-    for (String wrong : List.of("", "yesterday", "2024-13-01", "2024-01-31T12:00:00", "20240131")) {
-      assertThatThrownBy(() -> ResolutionCutoff.parse(wrong))
+    for (String invalidText : List.of("", "yesterday", "2024-13-01", "2024-01-31T12:00:00", "20240131")) {
+      assertThatThrownBy(() -> ResolutionCutoff.parse(invalidText))
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("'" + wrong + "' is neither a date");
+          .hasMessageContaining("'" + invalidText + "' is neither a date");
     }
   }
 
   @Test
-  void countsADurationFromTheBeginningOfTheDay() {
-    for (String week : List.of("7 days", "P7D", "2024-01-24")) {
-      assertThat(ResolutionCutoff.parse(week, Instant.parse("2024-01-31T15:00:00Z")))
+  void subtractsDurationFromStartOfDay() {
+    for (String weekAgo : List.of("7 days", "P7D", "2024-01-24")) {
+      assertThat(ResolutionCutoff.parse(weekAgo, Instant.parse("2024-01-31T15:00:00Z")))
           .isEqualTo(ResolutionCutoff.parse("2024-01-24"));
     }
   }

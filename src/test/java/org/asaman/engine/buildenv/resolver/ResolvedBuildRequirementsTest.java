@@ -1,6 +1,6 @@
 package org.asaman.engine.buildenv.resolver;
 
-import static org.asaman.engine.buildenv.resolver.LockFixture.requirements;
+import static org.asaman.engine.buildenv.resolver.ResolverFixture.requirements;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 
 class ResolvedBuildRequirementsTest {
   private static final String HASH = " --hash=sha256:" + "0a".repeat(32);
-  private static final Map<String, String> MARKERS = LockFixture.PYTHON.markers();
-  private final ResolvedBuildRequirements built =
+  private static final Map<String, String> MARKERS = ResolverFixture.PYTHON.markers();
+  private final ResolvedBuildRequirements resolved =
       new ResolvedBuildRequirements(
           requirements("Setup-Tools[Core_x]>=61"),
           List.of(
@@ -21,18 +21,18 @@ class ResolvedBuildRequirementsTest {
           Optional.empty(),
           new TreeSet<>());
 
-  private boolean satisfies(String... more) {
-    return built.satisfy(requirements(more), MARKERS);
+  private boolean satisfies(String... requirements) {
+    return resolved.satisfiesAll(requirements(requirements), MARKERS);
   }
 
   @Test
-  void whatIsPinnedIsThere() {
+  void satisfiesRequirementsThatMatchPins() {
     assertThat(satisfies()).isTrue();
     assertThat(satisfies("wheel", "SETUP_tools>=60", "wheel==0.42.0")).isTrue();
   }
 
   @Test
-  void otherNamesVersionsAddressesAndExtrasAreNot() {
+  void doesNotSatisfyOtherNamesVersionsUrlsOrExtras() {
     assertThat(satisfies("wheel", "numpy")).isFalse();
     assertThat(satisfies("wheel>=0.43")).isFalse();
     assertThat(satisfies("wheel @ https://example.invalid/wheel.whl")).isFalse();
@@ -40,23 +40,23 @@ class ResolvedBuildRequirementsTest {
   }
 
   @Test
-  void anExtraIsThereIfItWasAskedForItself() {
+  void satisfiesOnlyOriginallyRequestedExtras() {
     assertThat(satisfies("setup-tools[core.X]")).isTrue();
     assertThat(satisfies("setup-tools[core-x,other]")).isFalse();
   }
 
   @Test
-  void whatDoesNotApplyIsNotWanted() {
+  void ignoresRequirementsWithFalseMarkers() {
     assertThat(satisfies("numpy; python_version < '3'", "numpy; extra == 'x'")).isTrue();
     assertThat(satisfies("numpy; python_version > '3'")).isFalse();
   }
 
   @Test
-  void pinsAreSortedAndReadAsTheyAreWritten() {
-    assertThat(built.pins())
+  void sortsFormatsAndValidatesPins() {
+    assertThat(resolved.pins())
         .extracting(pin -> pin.name().value())
         .containsExactly("setup-tools", "wheel");
-    assertThat(built.pins().getFirst()).hasToString("setup-tools==69.0rc1" + HASH);
+    assertThat(resolved.pins().getFirst()).hasToString("setup-tools==69.0rc1" + HASH);
     assertThatThrownBy(() -> PinnedBuildRequirement.parse("wheel==1")).hasMessageContaining("has no hash");
     assertThatThrownBy(() -> PinnedBuildRequirement.parse("wheel>=1" + HASH))
         .hasMessageContaining("is not NAME==VERSION");

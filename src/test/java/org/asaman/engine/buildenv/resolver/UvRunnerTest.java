@@ -48,14 +48,14 @@ class UvRunnerTest {
   }
 
   private Map<String, String> variables(
-      IndexConfiguration configuration, Map<String, String> caller) {
-    return new UvEnvironmentVariables(configuration, caller).variables(folder, folder.resolve("cache"));
+      IndexConfiguration configuration, Map<String, String> userEnvironment) {
+    return new UvEnvironmentVariables(configuration, userEnvironment).forResolve(folder, folder.resolve("cache"));
   }
 
   @Test
-  void uvGetsTheIndexesInTheirOrderAndHowTheyAreReached() throws Exception {
+  void passesOrderedIndexesAndNetworkSettingsToUv() throws Exception {
     Files.writeString(folder.resolve(".netrc"), "default login me password secret");
-    Map<String, String> caller =
+    Map<String, String> userEnvironment =
         Map.of(
             "HOME",
             folder.toString(),
@@ -71,7 +71,7 @@ class UvRunnerTest {
     Map<String, String> variables =
         variables(
             configuration("http://a.invalid/1/", "http://u:p@b.invalid/2/", "http://c.invalid/"),
-            caller);
+            userEnvironment);
 
     assertThat(variables)
         .containsEntry("UV_INDEX", "http://a.invalid/1/ http://u:p@b.invalid/2/")
@@ -85,63 +85,63 @@ class UvRunnerTest {
   }
 
   @Test
-  void withoutAnIndexNoneIsNamed() {
+  void omitsIndexVariablesWhenNoIndexIsConfigured() {
     assertThat(variables(configuration(), Map.of()))
         .doesNotContainKeys("UV_INDEX", "UV_DEFAULT_INDEX", "NETRC");
-    assertThat(UvRunner.isWithoutIndex(configuration())).isTrue();
+    assertThat(UvRunner.hasNoIndex(configuration())).isTrue();
   }
 
-  /// uv gives a netrc file's login to every host that asks for one.
+  /// If uv could read the netrc file, it would send the credentials to any host that asks for them.
   @Test
-  void theNetrcFilesLoginIsForTheIndexAndNotForWhatItLinksTo() throws Exception {
+  void sendsNetrcCredentialsOnlyToIndexHost() throws Exception {
     Path netrc = Files.writeString(folder.resolve("n"), "default login me password se%c/r@t");
-    byte[] foo = Files.readAllBytes(LockFixture.wheel(folder.resolve("offered"), "foo", "1.0"));
-    byte[] bar = Files.readAllBytes(LockFixture.wheel(folder.resolve("offered"), "bar", "1.0"));
-    String linked = "bar-1.0-py3-none-any.whl";
-    Map<String, String> caller =
+    byte[] fooWheel = Files.readAllBytes(ResolverFixture.writeWheel(folder.resolve("offered"), "foo", "1.0"));
+    byte[] barWheel = Files.readAllBytes(ResolverFixture.writeWheel(folder.resolve("offered"), "bar", "1.0"));
+    String externalWheelName = "bar-1.0-py3-none-any.whl";
+    Map<String, String> userEnvironment =
         Map.of("PATH", System.getenv("PATH"), "NETRC", netrc.toString(), "HOME", folder.toString());
     try (CacheStore store = CacheStore.open(folder.resolve("store"));
-        FakeIndex stranger = new FakeIndex().requiring("a login");
+        FakeIndex otherHost = new FakeIndex().requiring("a login");
         FakeIndex index = new FakeIndex().requiring("Basic bWU6c2UlYy9yQHQ=")) {
-      URI elsewhere = stranger.url("/files/" + linked);
+      URI externalUrl = otherHost.url("/files/" + externalWheelName);
       index
-          .add("foo", "foo-1.0-py3-none-any.whl", foo, Map.of("core-metadata", false))
-          .add("bar", linked, bar, Map.of("url", elsewhere.toString(), "core-metadata", false));
+          .add("foo", "foo-1.0-py3-none-any.whl", fooWheel, Map.of("core-metadata", false))
+          .add("bar", externalWheelName, barWheel, Map.of("url", externalUrl.toString(), "core-metadata", false));
       UvRunner uv =
           new UvRunner(
-              LockFixture.uvBinary(),
+              ResolverFixture.uvBinary(),
               "test",
               store,
-              () -> LockFixture.index(index.index().url().toString()),
-              caller);
-      BuildRequirementResolver resolver = LockFixture.resolver(uv, InstantSource.system());
+              () -> ResolverFixture.indexConfig(index.index().url().toString()),
+              userEnvironment);
+      BuildRequirementResolver resolver = ResolverFixture.resolver(uv, InstantSource.system());
 
       ResolvedBuildRequirements resolved =
           resolver.resolve(
               "x 1.0",
-              LockFixture.requirements("foo"),
-              () -> LockFixture.NEW,
-              LockFixture.NO_LIMITS);
+              ResolverFixture.requirements("foo"),
+              () -> ResolverFixture.CUTOFF_NOW,
+              ResolverFixture.NO_CONSTRAINTS);
       assertThat(resolved.pins()).hasSize(1);
       assertThatThrownBy(() ->
               resolver.resolve(
                   "x 1.0",
-                  LockFixture.requirements("bar"),
-                  () -> LockFixture.NEW,
-                  LockFixture.NO_LIMITS))
+                  ResolverFixture.requirements("bar"),
+                  () -> ResolverFixture.CUTOFF_NOW,
+                  ResolverFixture.NO_CONSTRAINTS))
           .isInstanceOf(AsamanException.class);
 
-      assertThat(stranger.requests())
+      assertThat(otherHost.requests())
           .isNotEmpty()
           .allMatch(request -> request.header("authorization").isEmpty());
       try (Stream<Path> files = Files.walk(store.root())) {
         assertThat(files.filter(Files::isRegularFile).toList())
-            .noneMatch(file -> holds(file, "se%c/r@t") || holds(file, "se%25c%2Fr%40t"));
+            .noneMatch(file -> fileContains(file, "se%c/r@t") || fileContains(file, "se%25c%2Fr%40t"));
       }
     }
   }
 
-  private static boolean holds(Path file, String text) {
+  private static boolean fileContains(Path file, String text) {
     try {
       return Files.readString(file, StandardCharsets.ISO_8859_1).contains(text);
     } catch (IOException e) {
@@ -150,16 +150,16 @@ class UvRunnerTest {
   }
 
   @Test
-  void saysItsVersion() {
+  void detectsUvVersion() {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
-      UvRunner uv = UvRunner.of(LockFixture.uvBinary(), store, this::configuration, Map.of());
+      UvRunner uv = UvRunner.of(ResolverFixture.uvBinary(), store, this::configuration, Map.of());
 
       assertThat(uv.version()).matches("uv \\d+\\.\\d+\\.\\d+ .*");
     }
   }
 
   @Test
-  void aMissingUvIsNamedWithWhatToDo() {
+  void reportsMissingUvWithHint() {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       AsamanException e =
           catchThrowableOfType(
@@ -169,9 +169,9 @@ class UvRunnerTest {
       assertThat(e.problem())
           .isInstanceOfSatisfying(
               Problem.BadTool.class,
-              p -> {
-                assertThat(p.tool()).isEqualTo("/no/such/uv");
-                assertThat(p.hint()).contains(".tools");
+              problem -> {
+                assertThat(problem.tool()).isEqualTo("/no/such/uv");
+                assertThat(problem.hint()).contains(".tools");
               });
     }
   }

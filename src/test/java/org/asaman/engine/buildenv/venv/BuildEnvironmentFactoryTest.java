@@ -1,14 +1,14 @@
 package org.asaman.engine.buildenv.venv;
 
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
-import org.asaman.engine.buildenv.resolver.LockFixture;
+import org.asaman.engine.buildenv.resolver.ResolverFixture;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.UvRunner;
-import static org.asaman.engine.buildenv.resolver.LockFixture.NEW;
-import static org.asaman.engine.buildenv.resolver.LockFixture.NOW;
-import static org.asaman.engine.buildenv.resolver.LockFixture.PYTHON;
-import static org.asaman.engine.buildenv.resolver.LockFixture.requirements;
-import static org.asaman.engine.buildenv.resolver.LockFixture.wheel;
+import static org.asaman.engine.buildenv.resolver.ResolverFixture.CUTOFF_NOW;
+import static org.asaman.engine.buildenv.resolver.ResolverFixture.NOW;
+import static org.asaman.engine.buildenv.resolver.ResolverFixture.PYTHON;
+import static org.asaman.engine.buildenv.resolver.ResolverFixture.requirements;
+import static org.asaman.engine.buildenv.resolver.ResolverFixture.writeWheel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -41,83 +41,83 @@ import org.junit.jupiter.api.io.TempDir;
 
 class BuildEnvironmentFactoryTest {
   @TempDir Path folder;
-  private Path links;
+  private Path findLinks;
 
   @BeforeEach
-  void offerWheels() throws IOException {
-    links = folder.resolve("my links");
-    wheel(links, "back", "1.0", "Requires-Dist: low");
-    wheel(links, "low", "2.0");
+  void writeWheels() throws IOException {
+    findLinks = folder.resolve("my links");
+    writeWheel(findLinks, "back", "1.0", "Requires-Dist: low");
+    writeWheel(findLinks, "low", "2.0");
   }
 
   @AfterEach
-  void deleteLinks() throws IOException {
-    LockFixture.deleteLinks(folder);
+  void deleteSymlinks() throws IOException {
+    ResolverFixture.deleteSymlinks(folder);
   }
 
-  private List<PinnedBuildRequirement> pins(CacheStore store) {
-    IndexConfiguration indexes = LockFixture.folder(links);
-    return LockFixture.resolver(LockFixture.uv(store, () -> indexes), InstantSource.fixed(NOW))
-        .resolve("foo 1.0", requirements("back"), () -> NEW, LockFixture.NO_LIMITS)
+  private List<PinnedBuildRequirement> resolvePins(CacheStore store) {
+    IndexConfiguration indexes = ResolverFixture.findLinksConfig(findLinks);
+    return ResolverFixture.resolver(ResolverFixture.uv(store, () -> indexes), InstantSource.fixed(NOW))
+        .resolve("foo 1.0", requirements("back"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS)
         .pins();
   }
 
-  private List<BuildToolWheel> wheels(CacheStore store) {
-    return LockFixture.wheels(store, LockFixture.folder(links), pins(store));
+  private List<BuildToolWheel> downloadWheels(CacheStore store) {
+    return ResolverFixture.downloadWheels(store, ResolverFixture.findLinksConfig(findLinks), resolvePins(store));
   }
 
-  private static Path laidOut(BuildEnvironmentFactory environments, List<BuildToolWheel> wheels) {
-    return environments.onDisk("foo 1.0", environments.create("foo 1.0", wheels), wheels).folder();
+  private static Path materialize(BuildEnvironmentFactory factory, List<BuildToolWheel> wheels) {
+    return factory.materialize("foo 1.0", factory.create("foo 1.0", wheels), wheels).folder();
   }
 
-  private BuildEnvironmentFactory environments(CacheStore store) {
-    IndexConfiguration indexes = LockFixture.folder(links);
-    return new BuildEnvironmentFactory(LockFixture.uv(store, () -> indexes), PYTHON);
+  private BuildEnvironmentFactory newFactory(CacheStore store) {
+    IndexConfiguration indexes = ResolverFixture.findLinksConfig(findLinks);
+    return new BuildEnvironmentFactory(ResolverFixture.uv(store, () -> indexes), PYTHON);
   }
 
-  private static BuildEnvironmentFactory withoutUv(CacheStore store) {
-    UvRunner none =
-        LockFixture.noUv(
+  private static BuildEnvironmentFactory newFactoryWithoutUv(CacheStore store) {
+    UvRunner missingUv =
+        ResolverFixture.missingUv(
             store,
             () -> {
               throw new AssertionError("asked for");
             });
-    return new BuildEnvironmentFactory(none, PYTHON);
+    return new BuildEnvironmentFactory(missingUv, PYTHON);
   }
 
   private static String run(Path program, String... arguments) throws Exception {
     List<String> command =
         Stream.concat(Stream.of(program.toString()), Stream.of(arguments)).toList();
-    var ended =
+    var result =
         new ChildProcess(
                 command, Map.of("PATH", "/usr/bin:/bin"), Path.of("/"), "", Duration.ofMinutes(1))
             .run();
-    assertThat(ended.errors()).isEmpty();
-    return ended.output();
+    assertThat(result.errors()).isEmpty();
+    return result.output();
   }
 
   @Test
-  void equalPinsGiveEqualTreesInStoresAtDifferentPlaces() {
-    BuildEnvironment one;
-    BuildEnvironment two;
+  void createsSameEnvironmentInDifferentCacheFolders() {
+    BuildEnvironment first;
+    BuildEnvironment second;
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
-      one = environments(store).create("foo 1.0", wheels(store));
+      first = newFactory(store).create("foo 1.0", downloadWheels(store));
     }
     try (CacheStore store = CacheStore.open(folder.resolve("quite another/place"))) {
-      two = environments(store).create("bar 1.0", wheels(store));
+      second = newFactory(store).create("bar 1.0", downloadWheels(store));
     }
 
-    assertThat(two.entries()).isEqualTo(one.entries());
-    assertThat(two.digest()).isEqualTo(one.digest());
+    assertThat(second.entries()).isEqualTo(first.entries());
+    assertThat(second.digest()).isEqualTo(first.digest());
   }
 
   @Test
-  void nothingInTheTreeNamesTheFolderItWasMadeIn() throws IOException {
+  void doesNotEmbedInstallPathInFiles() throws IOException {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
-      BuildEnvironment environment = environments(store).create("foo 1.0", wheels(store));
+      BuildEnvironment environment = newFactory(store).create("foo 1.0", downloadWheels(store));
 
-      BuildEnvironmentFactory environments = environments(store);
-      environments.input("foo 1.0", environments.of("foo 1.0", wheels(store))).storeFiles();
+      BuildEnvironmentFactory factory = newFactory(store);
+      factory.asActionInput("foo 1.0", factory.prepare("foo 1.0", downloadWheels(store))).storeFiles();
       assertThat(environment.entries())
           .extracting(BuildEnvironment.Entry::path)
           .isSorted()
@@ -134,7 +134,7 @@ class BuildEnvironmentFactoryTest {
             switch (entry) {
               case BuildEnvironment.Entry.File file ->
                   new String(store.read(file.content()), StandardCharsets.UTF_8);
-              case BuildEnvironment.Entry.Link link -> link.target();
+              case BuildEnvironment.Entry.Symlink link -> link.target();
             };
         assertThat(content).as(entry.path()).doesNotContain(folder.toString());
       }
@@ -142,44 +142,44 @@ class BuildEnvironmentFactoryTest {
   }
 
   @Test
-  void theFolderWorksWhereverItIs() throws Exception {
+  void createsRelocatableVenv() throws Exception {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
-      Path made = laidOut(environments(store), wheels(store));
-      Path moved = folder.resolve("moved");
-      run(Path.of("/bin/cp"), "-a", made.toString(), moved.toString());
+      Path venv = materialize(newFactory(store), downloadWheels(store));
+      Path movedVenv = folder.resolve("moved");
+      run(Path.of("/bin/cp"), "-a", venv.toString(), movedVenv.toString());
 
-      assertThat(run(moved.resolve("bin/back"))).isEqualTo("back 1.0\n");
-      assertThat(run(moved.resolve("bin/run-low"))).isEqualTo("low 2.0\n");
+      assertThat(run(movedVenv.resolve("bin/back"))).isEqualTo("back 1.0\n");
+      assertThat(run(movedVenv.resolve("bin/run-low"))).isEqualTo("low 2.0\n");
       assertThat(
               run(
-                  moved.resolve("bin/python"),
+                  movedVenv.resolve("bin/python"),
                   "-c",
                   "import sys, low; print(sys.prefix, low.__loader__.get_code('low').co_filename)"))
-          .isEqualTo(moved + " " + moved + "/" + PYTHON.sitePackages() + "/low.py\n");
+          .isEqualTo(movedVenv + " " + movedVenv + "/" + PYTHON.sitePackages() + "/low.py\n");
     }
   }
 
   @Test
-  void aNameWithALineEndNamesNoOtherModule() throws Exception {
-    Path other = Files.writeString(folder.resolve("other.py"), "answer = 42\n");
-    Path tree = Files.createDirectory(folder.resolve("tree"));
+  void newlineInModuleNameCannotInjectAnotherPath() throws Exception {
+    Path outsideModule = Files.writeString(folder.resolve("other.py"), "answer = 42\n");
+    Path venv = Files.createDirectory(folder.resolve("tree"));
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       Digest content = store.put(new byte[0]);
-      String path = PYTHON.sitePackages() + "/a\n" + other;
+      String path = PYTHON.sitePackages() + "/a\n" + outsideModule;
       BuildEnvironment environment =
           new BuildEnvironment(
               content, List.of(new BuildEnvironment.Entry.File(path, /* executable= */ false, content)));
-      new BytecodeCache(store, PYTHON).add(environment, new AppendOnlyDirectory(tree));
+      new BytecodeCache(store, PYTHON).writeBytecode(environment, new AppendOnlyDirectory(venv));
     }
     assertThat(folder.resolve("__pycache__")).doesNotExist();
   }
 
   @Test
-  void theFolderIsReadableByEveryoneOfOneTimeAndHasBytecode() throws Exception {
+  void normalizesPermissionsTimestampsAndBytecode() throws Exception {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
-      Path tree = laidOut(environments(store), wheels(store));
+      Path venv = materialize(newFactory(store), downloadWheels(store));
 
-      try (Stream<Path> paths = Files.walk(tree)) {
+      try (Stream<Path> paths = Files.walk(venv)) {
         assertThat(paths.filter(path -> !Files.isSymbolicLink(path)))
             .allSatisfy(path -> {
               assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
@@ -191,11 +191,11 @@ class BuildEnvironmentFactoryTest {
                   .isEqualTo("2011-06-29T20:23:37Z");
             });
       }
-      assertThat(Files.getPosixFilePermissions(tree.resolve("bin/back")))
+      assertThat(Files.getPosixFilePermissions(venv.resolve("bin/back")))
           .isEqualTo(PosixFilePermissions.fromString("rwxr-xr-x"));
-      try (Stream<Path> compiled =
-          Files.list(tree.resolve(PYTHON.sitePackages() + "/__pycache__"))) {
-        assertThat(compiled.filter(path -> path.getFileName().toString().startsWith("back.")))
+      try (Stream<Path> pycFiles =
+          Files.list(venv.resolve(PYTHON.sitePackages() + "/__pycache__"))) {
+        assertThat(pycFiles.filter(path -> path.getFileName().toString().startsWith("back.")))
             .singleElement()
             .satisfies(pyc -> {
               byte[] bytes = Files.readAllBytes(pyc);
@@ -209,38 +209,38 @@ class BuildEnvironmentFactoryTest {
   }
 
   @Test
-  void whatWasMadeBeforeNeedsNeitherUvNorAnIndex() throws IOException {
+  void reusesCachedEnvironmentWithoutUvOrIndex() throws IOException {
     BuildEnvironment first;
     List<BuildToolWheel> wheels;
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
-      wheels = wheels(store);
-      first = environments(store).create("foo 1.0", wheels);
+      wheels = downloadWheels(store);
+      first = newFactory(store).create("foo 1.0", wheels);
     }
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
-      BuildEnvironmentFactory environments = withoutUv(store);
+      BuildEnvironmentFactory factory = newFactoryWithoutUv(store);
 
-      BuildEnvironment second = environments.create("bar 1.0", wheels.reversed());
+      BuildEnvironment second = factory.create("bar 1.0", wheels.reversed());
 
       assertThat(second).isEqualTo(first);
-      assertThat(laidOut(environments, wheels).resolve("bin/back")).isExecutable();
+      assertThat(materialize(factory, wheels).resolve("bin/back")).isExecutable();
     }
   }
 
   @Test
-  void anEmptyEnvironmentIsMadeWithoutUvAndIsAVirtualEnvironment() throws Exception {
+  void createsEmptyVenvWithoutUv() throws Exception {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
-      BuildEnvironmentFactory environments = withoutUv(store);
-      BuildEnvironment empty = environments.create("foo 1.0", List.of());
-      Path made = laidOut(environments, List.of());
+      BuildEnvironmentFactory factory = newFactoryWithoutUv(store);
+      BuildEnvironment environment = factory.create("foo 1.0", List.of());
+      Path venv = materialize(factory, List.of());
 
       assertThat(
               run(
-                  made.resolve("bin/python3"),
+                  venv.resolve("bin/python3"),
                   "-I",
                   "-c",
                   "import sys; print(sys.prefix, sys.base_prefix)"))
-          .isEqualTo(made + " " + PYTHON.basePrefix() + "\n");
-      assertThat(empty.entries())
+          .isEqualTo(venv + " " + PYTHON.basePrefix() + "\n");
+      assertThat(environment.entries())
           .extracting(BuildEnvironment.Entry::path)
           .contains("pyvenv.cfg", "bin/python")
           .noneMatch(path -> path.contains("site-packages"));
@@ -248,32 +248,32 @@ class BuildEnvironmentFactoryTest {
   }
 
   @Test
-  void aFileWithOtherBytesThanResolvedIsRefused() throws IOException {
+  void rejectsWheelChangedSinceResolution() throws IOException {
     List<PinnedBuildRequirement> pins;
     try (CacheStore store = CacheStore.open(folder.resolve("resolved"))) {
-      pins = pins(store);
+      pins = resolvePins(store);
     }
-    wheel(links, "low", "2.0", "Requires-Dist: evil");
+    writeWheel(findLinks, "low", "2.0", "Requires-Dist: evil");
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       AsamanException e =
           catchThrowableOfType(
               AsamanException.class,
-              () -> LockFixture.wheels(store, LockFixture.folder(links), pins));
+              () -> ResolverFixture.downloadWheels(store, ResolverFixture.findLinksConfig(findLinks), pins));
 
       assertThat(e.problem())
           .isInstanceOfSatisfying(
               Problem.Unresolved.class,
-              p -> {
-                assertThat(p.subject()).isEqualTo("foo 1.0");
-                assertThat(p.detail())
+              problem -> {
+                assertThat(problem.subject()).isEqualTo("foo 1.0");
+                assertThat(problem.detail())
                     .containsExactly("low 2.0: no file has a hash that was resolved");
-                assertThat(p.hint()).contains("not the one that was resolved");
+                assertThat(problem.hint()).contains("not the one that was resolved");
               });
     }
   }
 
   @Test
-  void aWheelThatExpandsBeyondReasonIsNotUnpacked() throws IOException {
+  void rejectsZipBomb() throws IOException {
     Path bomb = folder.resolve("bomb-1.0-py3-none-any.whl");
     try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(bomb))) {
       zip.putNextEntry(new ZipEntry("bomb.py"));
@@ -282,54 +282,54 @@ class BuildEnvironmentFactoryTest {
       }
     }
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
-      BuildToolWheel low = wheels(store).getFirst();
+      BuildToolWheel template = downloadWheels(store).getFirst();
       BuildToolWheel wheel =
           new BuildToolWheel(
-              low.name(),
-              low.version(),
+              template.name(),
+              template.version(),
               bomb.getFileName().toString(),
               store.putFile(bomb),
               BuildToolWheel.Origin.INDEX);
-      assertThatThrownBy(() -> environments(store).create("foo 1.0", List.of(wheel)))
+      assertThatThrownBy(() -> newFactory(store).create("foo 1.0", List.of(wheel)))
           .isInstanceOf(AsamanException.class)
           .hasMessageContaining("expands past the limit");
-      try (Stream<Path> left = Files.walk(folder.resolve("store/tmp"))) {
-        assertThat(left).noneMatch(path -> path.toString().contains("/wheels"));
+      try (Stream<Path> tempFiles = Files.walk(folder.resolve("store/tmp"))) {
+        assertThat(tempFiles).noneMatch(path -> path.toString().contains("/wheels"));
       }
     }
   }
 
   @Test
-  void aWheelThatWasAlteredInTheStoreIsNotInstalled() throws IOException {
+  void rejectsWheelCorruptedInCache() throws IOException {
     List<BuildToolWheel> wheels;
-    Path content;
+    Path cachedWheel;
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
-      wheels = wheels(store);
-      content = store.path(wheels.getFirst().digest());
+      wheels = downloadWheels(store);
+      cachedWheel = store.path(wheels.getFirst().digest());
     }
-    Files.setPosixFilePermissions(content, PosixFilePermissions.fromString("rw-r--r--"));
-    byte[] bytes = Files.readAllBytes(content);
+    Files.setPosixFilePermissions(cachedWheel, PosixFilePermissions.fromString("rw-r--r--"));
+    byte[] bytes = Files.readAllBytes(cachedWheel);
     bytes[bytes.length / 2] ^= 1;
-    Files.write(content, bytes);
+    Files.write(cachedWheel, bytes);
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       AsamanException e =
           catchThrowableOfType(
-              AsamanException.class, () -> environments(store).create("foo 1.0", wheels));
+              AsamanException.class, () -> newFactory(store).create("foo 1.0", wheels));
 
       assertThat(e.problem())
           .isInstanceOfSatisfying(
-              Problem.BadFile.class, p -> assertThat(p.what()).contains("was changed"));
+              Problem.BadFile.class, problem -> assertThat(problem.what()).contains("was changed"));
     }
   }
 
   @Test
-  void twoProcessesMayMakeTheSameEnvironmentAtOnce() throws Exception {
-    try (CacheStore one = CacheStore.open(folder.resolve("store"));
-        CacheStore two = CacheStore.open(folder.resolve("store"));
-        var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      List<BuildToolWheel> wheels = wheels(one);
-      var first = threads.submit(() -> laidOut(environments(one), wheels));
-      var second = threads.submit(() -> laidOut(environments(two), wheels));
+  void createsSameEnvironmentConcurrently() throws Exception {
+    try (CacheStore firstStore = CacheStore.open(folder.resolve("store"));
+        CacheStore secondStore = CacheStore.open(folder.resolve("store"));
+        var executor = Executors.newVirtualThreadPerTaskExecutor()) {
+      List<BuildToolWheel> wheels = downloadWheels(firstStore);
+      var first = executor.submit(() -> materialize(newFactory(firstStore), wheels));
+      var second = executor.submit(() -> materialize(newFactory(secondStore), wheels));
 
       assertThat(first.get()).isEqualTo(second.get());
       assertThat(run(first.get().resolve("bin/back"))).isEqualTo("back 1.0\n");
@@ -337,22 +337,22 @@ class BuildEnvironmentFactoryTest {
   }
 
   @Test
-  void noLinkTakesThePlaceOfTheFolderForBytecode() throws IOException {
-    Path tree = Files.createDirectory(folder.resolve("tree"));
-    Files.writeString(tree.resolve("module.py"), "");
-    Files.createSymbolicLink(tree.resolve("__pycache__"), folder);
+  void snapshotSkipsSymlinkNamedPycache() throws IOException {
+    Path venv = Files.createDirectory(folder.resolve("tree"));
+    Files.writeString(venv.resolve("module.py"), "");
+    Files.createSymbolicLink(venv.resolve("__pycache__"), folder);
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
-      assertThat(BuildEnvironment.take(tree, store).entries())
+      assertThat(BuildEnvironment.snapshot(venv, store).entries())
           .extracting(BuildEnvironment.Entry::path)
           .containsExactly("module.py");
     }
   }
 
   @Test
-  void nothingIsWrittenThroughLinksOfAnEnvironment() throws IOException {
-    Path elsewhere = Files.createDirectory(folder.resolve("elsewhere"));
-    String packages = PYTHON.sitePackages();
-    for (String link : List.of(packages + "/__pycache__", packages + "/package")) {
+  void doesNotWriteThroughSymlinks() throws IOException {
+    Path outsideFolder = Files.createDirectory(folder.resolve("elsewhere"));
+    String sitePackages = PYTHON.sitePackages();
+    for (String link : List.of(sitePackages + "/__pycache__", sitePackages + "/package")) {
       try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
         Digest content = store.put(link.getBytes(StandardCharsets.UTF_8));
         Digest module = store.put("answer = 42\n".getBytes(StandardCharsets.UTF_8));
@@ -360,48 +360,48 @@ class BuildEnvironmentFactoryTest {
             new BuildEnvironment(
                 content,
                 List.of(
-                    new BuildEnvironment.Entry.Link(link, elsewhere.toString()),
+                    new BuildEnvironment.Entry.Symlink(link, outsideFolder.toString()),
                     new BuildEnvironment.Entry.File(
-                        packages + "/module.py", /* executable= */ false, module),
+                        sitePackages + "/module.py", /* executable= */ false, module),
                     new BuildEnvironment.Entry.File(
-                        packages + "/package/module.py", /* executable= */ false, module)));
-        assertThatThrownBy(() -> withoutUv(store).onDisk("foo 1.0", environment, List.of()))
+                        sitePackages + "/package/module.py", /* executable= */ false, module)));
+        assertThatThrownBy(() -> newFactoryWithoutUv(store).materialize("foo 1.0", environment, List.of()))
             .hasMessageContaining("cannot create a build environment there");
       }
-      assertThat(elsewhere).isEmptyDirectory();
+      assertThat(outsideFolder).isEmptyDirectory();
     }
   }
 
   @Test
-  void aFileWhereAnotherToolHasAFolderIsRefused() throws IOException {
-    try (var low = FileSystems.newFileSystem(links.resolve("low-2.0-py3-none-any.whl"))) {
-      Files.writeString(Files.createDirectory(low.getPath("back.py")).resolve("inner.py"), "");
+  void rejectsFileAndFolderConflictBetweenWheels() throws IOException {
+    try (var wheelZip = FileSystems.newFileSystem(findLinks.resolve("low-2.0-py3-none-any.whl"))) {
+      Files.writeString(Files.createDirectory(wheelZip.getPath("back.py")).resolve("inner.py"), "");
     }
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
-      List<BuildToolWheel> wheels = wheels(store);
-      assertThatThrownBy(() -> environments(store).create("foo 1.0", wheels))
+      List<BuildToolWheel> wheels = downloadWheels(store);
+      assertThatThrownBy(() -> newFactory(store).create("foo 1.0", wheels))
           .hasMessage("foo 1.0: cannot install its build tools");
     }
   }
 
   @Test
-  void bytecodeThatAToolBringsIsNotShared() throws IOException {
+  void doesNotReuseBytecodeShippedInWheel() throws IOException {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       String pyc = PYTHON.sitePackages() + "/__pycache__/a." + PYTHON.cacheTag() + ".pyc";
       var module =
           new BuildEnvironment.Entry.File(
               PYTHON.sitePackages() + "/a.py", /* executable= */ false, store.put(new byte[0]));
-      var planted =
+      var plantedPyc =
           new BuildEnvironment.Entry.File(
               pyc.replace("pycache", "PYCACHE"), /* executable= */ false, module.content());
-      AppendOnlyDirectory hostile = new AppendOnlyDirectory(store.temporaryFolder("hostile"));
-      AppendOnlyDirectory other = new AppendOnlyDirectory(store.temporaryFolder("other"));
-      Files.createFile(hostile.place(pyc));
-      Files.createFile(other.place(module.path()));
-      BytecodeCache bytecode = new BytecodeCache(store, PYTHON);
-      bytecode.share(BuildEnvironment.part(List.of(module, planted)), hostile.path());
-      bytecode.add(BuildEnvironment.part(List.of(module)), other);
-      assertThat(other.path().resolve(pyc)).isNotEmptyFile();
+      AppendOnlyDirectory maliciousFolder = new AppendOnlyDirectory(store.temporaryFolder("hostile"));
+      AppendOnlyDirectory cleanFolder = new AppendOnlyDirectory(store.temporaryFolder("other"));
+      Files.createFile(maliciousFolder.prepareFile(pyc));
+      Files.createFile(cleanFolder.prepareFile(module.path()));
+      BytecodeCache bytecodeCache = new BytecodeCache(store, PYTHON);
+      bytecodeCache.registerForReuse(BuildEnvironment.ofSubset(List.of(module, plantedPyc)), maliciousFolder.path());
+      bytecodeCache.writeBytecode(BuildEnvironment.ofSubset(List.of(module)), cleanFolder);
+      assertThat(cleanFolder.path().resolve(pyc)).isNotEmptyFile();
     }
   }
 }

@@ -1,6 +1,6 @@
 package org.asaman.engine.buildenv.venv;
 
-import org.asaman.engine.buildenv.resolver.LockFixture;
+import org.asaman.engine.buildenv.resolver.ResolverFixture;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class EnvironmentMaterializerTest {
-  private static final String PACKAGES = LockFixture.PYTHON.sitePackages();
-  private static final String SHARED = PACKAGES + "/shared.py";
-  private static final String TWIN = PACKAGES + "/twin.py";
-  private static final String OWN = PACKAGES + "/version.py";
-  private static final String BYTECODE =
-      PACKAGES + "/__pycache__/shared." + LockFixture.PYTHON.cacheTag() + ".pyc";
-  private static final String CODE = "answer = 42";
+  private static final String SITE_PACKAGES = ResolverFixture.PYTHON.sitePackages();
+  private static final String SHARED_MODULE = SITE_PACKAGES + "/shared.py";
+  private static final String DUPLICATE_MODULE = SITE_PACKAGES + "/twin.py";
+  private static final String VERSION_MODULE = SITE_PACKAGES + "/version.py";
+  private static final String SHARED_PYC =
+      SITE_PACKAGES + "/__pycache__/shared." + ResolverFixture.PYTHON.cacheTag() + ".pyc";
+  private static final String SHARED_SOURCE = "answer = 42";
 
   @TempDir Path folder;
   private CacheStore store;
@@ -36,8 +36,8 @@ final class EnvironmentMaterializerTest {
     store.close();
   }
 
-  private EnvironmentMaterializer newRun() {
-    return new EnvironmentMaterializer(store, LockFixture.PYTHON);
+  private EnvironmentMaterializer newMaterializer() {
+    return new EnvironmentMaterializer(store, ResolverFixture.PYTHON);
   }
 
   private BuildEnvironment.Entry file(String path, String text) {
@@ -45,60 +45,60 @@ final class EnvironmentMaterializerTest {
         path, /* executable= */ false, store.put(text.getBytes(UTF_8)));
   }
 
-  private Path layOut(EnvironmentMaterializer run, int version) {
-    BuildEnvironment tool =
-        BuildEnvironment.part(
-            List.of(file(SHARED, CODE), file(TWIN, CODE), file(OWN, "v = " + version)));
-    try (EnvironmentFileReader files = new EnvironmentFileReader(store, PACKAGES, List.of(), () -> {})) {
-      return run.of(tool, files).folder();
+  private Path materialize(EnvironmentMaterializer materializer, int version) {
+    BuildEnvironment environment =
+        BuildEnvironment.ofSubset(
+            List.of(file(SHARED_MODULE, SHARED_SOURCE), file(DUPLICATE_MODULE, SHARED_SOURCE), file(VERSION_MODULE, "v = " + version)));
+    try (EnvironmentFileReader reader = new EnvironmentFileReader(store, SITE_PACKAGES, List.of(), () -> {})) {
+      return materializer.materialize(environment, reader).folder();
     }
   }
 
   @Test
-  void versionsShareEqualFilesAtEqualPaths() throws IOException {
-    EnvironmentMaterializer run = newRun();
-    Path one = layOut(run, 1);
-    Path two = layOut(run, 2);
+  void hardLinksUnchangedFilesAcrossToolVersions() throws IOException {
+    EnvironmentMaterializer materializer = newMaterializer();
+    Path firstFolder = materialize(materializer, 1);
+    Path secondFolder = materialize(materializer, 2);
 
-    assertThat(Files.isSameFile(one.resolve(SHARED), two.resolve(SHARED))).isTrue();
-    assertThat(Files.isSameFile(one.resolve(BYTECODE), two.resolve(BYTECODE))).isTrue();
-    assertThat(Files.isSameFile(two.resolve(SHARED), two.resolve(TWIN))).isFalse();
-    assertThat(one.resolve(OWN)).hasContent("v = 1");
-    assertThat(two.resolve(OWN)).hasContent("v = 2");
+    assertThat(Files.isSameFile(firstFolder.resolve(SHARED_MODULE), secondFolder.resolve(SHARED_MODULE))).isTrue();
+    assertThat(Files.isSameFile(firstFolder.resolve(SHARED_PYC), secondFolder.resolve(SHARED_PYC))).isTrue();
+    assertThat(Files.isSameFile(secondFolder.resolve(SHARED_MODULE), secondFolder.resolve(DUPLICATE_MODULE))).isFalse();
+    assertThat(firstFolder.resolve(VERSION_MODULE)).hasContent("v = 1");
+    assertThat(secondFolder.resolve(VERSION_MODULE)).hasContent("v = 2");
   }
 
   @Test
-  void theNextRunRepairsEachFolderThatSharesATruncatedFile() throws IOException {
-    EnvironmentMaterializer run = newRun();
-    Path one = layOut(run, 1);
-    Files.writeString(layOut(run, 2).resolve(SHARED), "");
-    assertThat(one.resolve(SHARED)).isEmptyFile();
+  void repairsEveryFolderSharingTruncatedFile() throws IOException {
+    EnvironmentMaterializer materializer = newMaterializer();
+    Path firstFolder = materialize(materializer, 1);
+    Files.writeString(materialize(materializer, 2).resolve(SHARED_MODULE), "");
+    assertThat(firstFolder.resolve(SHARED_MODULE)).isEmptyFile();
 
-    EnvironmentMaterializer next = newRun();
+    EnvironmentMaterializer nextMaterializer = newMaterializer();
     for (int version : List.of(3, 1, 2)) {
-      assertThat(layOut(next, version).resolve(SHARED)).hasContent(CODE);
+      assertThat(materialize(nextMaterializer, version).resolve(SHARED_MODULE)).hasContent(SHARED_SOURCE);
     }
   }
 
   @Test
-  void theNextRunRepairsChangedModulesAndBytecodeAndRemovesAddedFiles() throws IOException {
-    Path tools = layOut(newRun(), 1);
-    Files.writeString(tools.resolve(OWN), "v = 2");
-    assertThat(layOut(newRun(), 1).resolve(OWN)).hasContent("v = 1");
-    Files.writeString(tools.resolve(BYTECODE), "");
-    assertThat(layOut(newRun(), 1).resolve(BYTECODE)).isNotEmptyFile();
-    Files.createFile(tools.resolve(PACKAGES + "/added.pth"));
-    assertThat(layOut(newRun(), 1).resolve(PACKAGES + "/added.pth")).doesNotExist();
+  void restoresModifiedFilesAndRemovesAddedOnes() throws IOException {
+    Path venv = materialize(newMaterializer(), 1);
+    Files.writeString(venv.resolve(VERSION_MODULE), "v = 2");
+    assertThat(materialize(newMaterializer(), 1).resolve(VERSION_MODULE)).hasContent("v = 1");
+    Files.writeString(venv.resolve(SHARED_PYC), "");
+    assertThat(materialize(newMaterializer(), 1).resolve(SHARED_PYC)).isNotEmptyFile();
+    Files.createFile(venv.resolve(SITE_PACKAGES + "/added.pth"));
+    assertThat(materialize(newMaterializer(), 1).resolve(SITE_PACKAGES + "/added.pth")).doesNotExist();
   }
 
   @Test
-  void aFolderThatWasRemovedMeanwhileIsNotNeeded() {
-    EnvironmentMaterializer run = newRun();
-    store.removeFolder(layOut(run, 1));
+  void rewritesFilesWhenHardLinkSourceWasDeleted() {
+    EnvironmentMaterializer materializer = newMaterializer();
+    store.removeFolder(materialize(materializer, 1));
 
-    Path two = layOut(run, 2);
+    Path secondFolder = materialize(materializer, 2);
 
-    assertThat(two.resolve(SHARED)).hasContent(CODE);
-    assertThat(two.resolve(BYTECODE)).isNotEmptyFile();
+    assertThat(secondFolder.resolve(SHARED_MODULE)).hasContent(SHARED_SOURCE);
+    assertThat(secondFolder.resolve(SHARED_PYC)).isNotEmptyFile();
   }
 }

@@ -30,7 +30,7 @@ final class LockedInterpreterTest {
     assertThat(
             Stream.of("3.14", "3.14t", "3.15", "3.15t")
                 .filter(python ->
-                    LockedInterpreter.hermetic(new PythonTarget(python, Platform.BUILDER))
+                    LockedInterpreter.hermetic(new PythonTarget(python, Platform.BUILD_HOST))
                         .installs(wheel)))
         .containsExactly(pythons.split(" "));
   }

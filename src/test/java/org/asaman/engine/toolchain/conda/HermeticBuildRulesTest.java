@@ -28,7 +28,7 @@ final class HermeticBuildRulesTest {
     Release release = Release.parse(text);
     Files.writeString(folder.resolve("asaman.toml"), "[packages." + release.name() + "]\n" + own);
     return rules
-        .defaults(Platform.BUILDER)
+        .defaults(Platform.BUILD_HOST)
         .under(
             FileOwnership.settings(folder.resolve("r.txt")).of(release.name(), release.version()),
             InstallerSettings.NONE,

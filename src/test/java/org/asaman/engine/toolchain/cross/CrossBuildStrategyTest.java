@@ -93,7 +93,7 @@ class CrossBuildStrategyTest {
           """)
   void programsAreTheBuildersAndLibrariesTheTargets(
       String requirement, boolean isTool, String ofBuilder, String ofTarget) {
-    assertThat(ARM.requirements(Platform.BUILDER, requirement, isTool).toList())
+    assertThat(ARM.requirements(Platform.BUILD_HOST, requirement, isTool).toList())
         .hasToString(ofBuilder);
     assertThat(ARM.requirements(Platform.LINUX_AARCH64, requirement, isTool).toList())
         .hasToString(ofTarget);

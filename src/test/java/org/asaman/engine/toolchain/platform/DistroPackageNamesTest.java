@@ -11,22 +11,22 @@ final class DistroPackageNamesTest {
   private static final int COLUMNS = 8;
 
   @Test
-  void theTableIsSortedAndWhole() {
-    List<List<String>> rows = DistroPackageNames.rows();
+  void packageTableIsSortedAndHasNoBlankCells() {
+    List<List<String>> rows = DistroPackageNames.readRows();
     assertThat(rows).hasSizeGreaterThan(150).allMatch(row -> row.size() == COLUMNS);
     assertThat(rows).allMatch(row -> row.stream().noneMatch(String::isBlank));
     assertThat(rows).extracting(List::getFirst).isSorted().doesNotHaveDuplicates();
   }
 
   @Test
-  void nothingIsInTwoPackages() {
+  void mapsEachDependencyToOnePackage() {
     for (int column = 3; column < COLUMNS - 1; column++) {
-      int which = column;
+      int columnIndex = column;
       assertThat(
-              DistroPackageNames.rows().stream()
-                  .flatMap(row -> Arrays.stream(row.get(which).split(" ", -1)))
+              DistroPackageNames.readRows().stream()
+                  .flatMap(row -> Arrays.stream(row.get(columnIndex).split(" ", -1)))
                   .filter(name -> !name.equals("-"))
-                  .map(name -> which == 5 ? name.toLowerCase(Locale.ROOT) : name))
+                  .map(name -> columnIndex == 5 ? name.toLowerCase(Locale.ROOT) : name))
           .doesNotHaveDuplicates();
     }
   }

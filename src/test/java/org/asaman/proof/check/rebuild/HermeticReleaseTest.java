@@ -21,7 +21,7 @@ class HermeticReleaseTest {
   })
   void theLockBindsAllMachineCodeThatItsPythonCanInstall(
       String tag, boolean machineCode, boolean bound) {
-    Needed.require(Platform.BUILDER.isThisMachine(), "x86-64 Linux");
+    Needed.require(Platform.BUILD_HOST.isCurrent(), "x86-64 Linux");
     var builds =
         HermeticRelease.candidates(
             HermeticLockTest.read(HermeticLockTest.LOCK),

@@ -32,36 +32,37 @@ import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.testing.Needed;
 
-/// The real python3 and uv, tiny wheels, and folders of them as an index.
-public final class LockFixture {
+/// Helpers for tests that resolve and install build requirements with the real python3 and uv,
+/// using tiny generated wheels.
+public final class ResolverFixture {
   public static final Interpreter PYTHON = Interpreter.probe("python3", System.getenv());
   public static final Instant NOW = Instant.parse("2030-06-15T13:14:15Z");
-  public static final List<ResolutionCutoff> NEW = List.of(new ResolutionCutoff(NOW, ResolutionCutoff.Reason.ASKED));
+  public static final List<ResolutionCutoff> CUTOFF_NOW = List.of(new ResolutionCutoff(NOW, ResolutionCutoff.Reason.ASKED));
 
-  private LockFixture() {}
+  private ResolverFixture() {}
 
   static Path uvBinary() {
     return Needed.uv();
   }
 
-  public static void require(boolean there, String what) {
-    Needed.require(there, what);
+  public static void requireAvailable(boolean available, String description) {
+    Needed.require(available, description);
   }
 
   public static UvRunner uv(CacheStore store, Supplier<IndexConfiguration> indexes) {
     return new UvRunner(uvBinary(), "test", store, indexes, System.getenv());
   }
 
-  /// A uv that cannot be started, and an index that may not be asked for.
-  public static UvRunner noUv(CacheStore store, Supplier<IndexConfiguration> indexes) {
+  /// Returns a runner whose uv binary does not exist, so any attempt to run uv fails.
+  public static UvRunner missingUv(CacheStore store, Supplier<IndexConfiguration> indexes) {
     return new UvRunner(Path.of("/no/such/uv"), "test", store, indexes, Map.of());
   }
 
-  public static IndexConfiguration folder(Path links) {
-    return configuration(List.of(), List.of(links.toUri()));
+  public static IndexConfiguration findLinksConfig(Path folder) {
+    return configuration(List.of(), List.of(folder.toUri()));
   }
 
-  static IndexConfiguration index(String... urls) {
+  static IndexConfiguration indexConfig(String... urls) {
     return configuration(Stream.of(urls).map(URI::create).map(IndexUrl::new).toList(), List.of());
   }
 
@@ -81,8 +82,8 @@ public final class LockFixture {
         Keyring.NONE);
   }
 
-  /// The wheels that stand for pins, fetched into the store.
-  public static List<BuildToolWheel> wheels(CacheStore store, IndexConfiguration indexes, List<PinnedBuildRequirement> pins) {
+  /// Downloads the wheels for the pins into the cache.
+  public static List<BuildToolWheel> downloadWheels(CacheStore store, IndexConfiguration indexes, List<PinnedBuildRequirement> pins) {
     IndexOptions options =
         new IndexOptions(
             Optional.empty(),
@@ -92,7 +93,7 @@ public final class LockFixture {
             indexes.findLinks(),
             List.of());
     IndexClient index = new IndexClient(options, () -> indexes, System.getenv());
-    return new BuildToolDownloader(store, index, PYTHON).of("foo 1.0", pins);
+    return new BuildToolDownloader(store, index, PYTHON).fetchAll("foo 1.0", pins);
   }
 
   public static List<Requirement> requirements(String... texts) {
@@ -100,7 +101,7 @@ public final class LockFixture {
   }
 
   /// Deletes all symbolic links, which JUnit would warn about.
-  public static void deleteLinks(Path folder) throws IOException {
+  public static void deleteSymlinks(Path folder) throws IOException {
     try (Stream<Path> paths = Files.walk(folder)) {
       for (Path link : paths.filter(Files::isSymbolicLink).toList()) {
         Files.delete(link);
@@ -108,38 +109,39 @@ public final class LockFixture {
     }
   }
 
-  /// Writes a wheel with one module, one console script and one executable file.
-  public static Path wheel(Path folder, String name, String version, String... requires)
+  /// Writes a wheel with a valid module, a Python 2 module, a console script and a script in
+  /// `.data/scripts`.
+  public static Path writeWheel(Path folder, String name, String version, String... metadataLines)
       throws IOException {
     Files.createDirectories(folder);
     Path file = folder.resolve(name + "-" + version + "-py3-none-any.whl");
-    String info = name + "-" + version + ".dist-info/";
+    String distInfo = name + "-" + version + ".dist-info/";
     StringBuilder metadata =
         new StringBuilder("Metadata-Version: 2.1\nName: " + name + "\nVersion: " + version + "\n");
-    for (String requirement : requires) {
-      metadata.append(requirement).append('\n');
+    for (String line : metadataLines) {
+      metadata.append(line).append('\n');
     }
     try (OutputStream out = Files.newOutputStream(file);
         ZipOutputStream zip = new ZipOutputStream(out)) {
-      member(zip, name + ".py", "def main():\n    print('" + name + " " + version + "')\n");
-      member(zip, name + "_old.py", "print 'no Python 3'\n");
-      member(
+      addEntry(zip, name + ".py", "def main():\n    print('" + name + " " + version + "')\n");
+      addEntry(zip, name + "_old.py", "print 'no Python 3'\n");
+      addEntry(
           zip,
           name + "-" + version + ".data/scripts/run-" + name,
           "#!python\nimport " + name + "\n" + name + ".main()\n");
-      member(zip, info + "METADATA", metadata.toString());
-      member(
+      addEntry(zip, distInfo + "METADATA", metadata.toString());
+      addEntry(
           zip,
-          info + "WHEEL",
+          distInfo + "WHEEL",
           "Wheel-Version: 1.0\nGenerator: t\nRoot-Is-Purelib: true\nTag: py3-none-any\n");
-      member(
-          zip, info + "entry_points.txt", "[console_scripts]\n" + name + " = " + name + ":main\n");
-      member(zip, info + "RECORD", "");
+      addEntry(
+          zip, distInfo + "entry_points.txt", "[console_scripts]\n" + name + " = " + name + ":main\n");
+      addEntry(zip, distInfo + "RECORD", "");
     }
     return file;
   }
 
-  private static void member(ZipOutputStream zip, String name, String text) throws IOException {
+  private static void addEntry(ZipOutputStream zip, String name, String text) throws IOException {
     ZipEntry entry = new ZipEntry(name);
     entry.setTimeLocal(LocalDateTime.of(2020, 1, 1, 0, 0));
     zip.putNextEntry(entry);
@@ -147,12 +149,12 @@ public final class LockFixture {
     zip.closeEntry();
   }
 
-  /// A resolver with an index client of its own.
+  /// Returns a resolver with a new index client.
   public static BuildRequirementResolver resolver(UvRunner uv, InstantSource clock) {
     IndexClient index = new IndexClient(UsualIndex.OPTIONS, uv.indexes(), uv.environment());
     return new BuildRequirementResolver(uv, index, PYTHON, clock, CachePolicy.USE);
   }
 
-  public static final BuildToolConstraints NO_LIMITS =
+  public static final BuildToolConstraints NO_CONSTRAINTS =
       new BuildToolConstraints(InstallerSettings.NONE, List.of(), List.of(), List.of());
 }

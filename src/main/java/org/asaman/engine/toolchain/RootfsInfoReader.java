@@ -17,41 +17,43 @@ import java.util.stream.Stream;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.formats.buildrecord.BuildRecord;
 
-/// What a record says of the root that a wheel was built in. It names no path of this machine.
-record RootfsInfo(RootfsDirectory root) {
-  private static final Pattern PRETTY_NAME = Pattern.compile("PRETTY_NAME=\"?([^\"]*)\"?");
-  private static final long MOST_BYTES = 64L << 20;
+/// Reads the OS name and toolchain packages of a rootfs for the build record. The result contains
+/// no host paths.
+record RootfsInfoReader(RootfsDirectory rootfs) {
+  private static final Pattern PRETTY_NAME_PATTERN = Pattern.compile("PRETTY_NAME=\"?([^\"]*)\"?");
+  private static final long MAX_FILE_BYTES = 64L << 20;
 
-  private static final Pattern FIELD = Pattern.compile("(Package|Version|Architecture): (.*)");
+  private static final Pattern DPKG_FIELD_PATTERN = Pattern.compile("(Package|Version|Architecture): (.*)");
 
-  /// The packages that machine code comes from, as of the host's own.
-  private static final Pattern TOOLCHAIN =
+  /// Matches the Debian packages that affect native code, like those recorded for builds on the
+  /// host.
+  private static final Pattern TOOLCHAIN_PACKAGE_PATTERN =
       Pattern.compile(
           ".*-dev|(gcc|g\\+\\+|binutils|libgcc|libstdc\\+\\+|pkgconf).*|cmake|ninja-build|pkg-config|(rustc|cargo).*");
 
   BuildRecord.Root read() {
-    return new BuildRecord.Root(root.digest().toString(), system(), packages());
+    return new BuildRecord.Root(rootfs.digest().toString(), readOsName(), readToolchainPackages());
   }
 
-  private Optional<String> system() {
-    return lines("/etc/os-release")
-        .map(PRETTY_NAME::matcher)
+  private Optional<String> readOsName() {
+    return readLines("/etc/os-release")
+        .map(PRETTY_NAME_PATTERN::matcher)
         .filter(Matcher::matches)
         .map(matcher -> matcher.group(1))
         .findFirst();
   }
 
-  /// Of dpkg's own list: name, version and architecture.
-  private List<String> packages() {
+  /// Returns the name, version and architecture of each toolchain package in dpkg's status file.
+  private List<String> readToolchainPackages() {
     List<String> packages = new ArrayList<>();
     Map<String, String> fields = new LinkedHashMap<>();
-    Stream.concat(lines("/var/lib/dpkg/status"), Stream.of(""))
+    Stream.concat(readLines("/var/lib/dpkg/status"), Stream.of(""))
         .forEach(line -> {
-          Matcher field = FIELD.matcher(line);
+          Matcher field = DPKG_FIELD_PATTERN.matcher(line);
           if (field.matches()) {
             fields.put(field.group(1), field.group(2).strip());
           } else if (line.isEmpty()) {
-            if (TOOLCHAIN.matcher(fields.getOrDefault("Package", "")).matches()) {
+            if (TOOLCHAIN_PACKAGE_PATTERN.matcher(fields.getOrDefault("Package", "")).matches()) {
               packages.add(
                   Stream.of("Package", "Version", "Architecture")
                       .map(name -> fields.getOrDefault(name, "?"))
@@ -63,14 +65,15 @@ record RootfsInfo(RootfsDirectory root) {
     return packages.stream().sorted().toList();
   }
 
-  private Stream<String> lines(String path) {
-    Path file = root.at(path);
+  private Stream<String> readLines(String path) {
+    Path file = rootfs.at(path);
     try {
-      return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && Files.size(file) < MOST_BYTES
+      return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && Files.size(file) < MAX_FILE_BYTES
           ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8).lines()
           : Stream.empty();
     } catch (IOException _) {
-      return Stream.empty(); // only told of, never relied on
+      // Ignore unreadable files, because the rootfs description is only informational.
+      return Stream.empty();
     }
   }
 }

@@ -15,34 +15,34 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import org.asaman.formats.digest.Digest;
 
-/// A little package index on the loopback: JSON with upload times under `/dated/`, HTML without
-/// under `/undated/`; everything else is not found.
-final class TestingIndex implements AutoCloseable {
-  private record Offer(Path file, String uploaded) {}
+/// A minimal package index on the loopback interface. It serves JSON with upload times under
+/// `/dated/`, HTML without upload times under `/undated/`, and HTTP 403 under `/forbidden/`.
+final class FakeWheelIndex implements AutoCloseable {
+  private record HostedWheel(Path file, String uploadTime) {}
 
   private final HttpServer server;
-  private final Map<String, Map<String, Offer>> projects = new TreeMap<>();
+  private final Map<String, Map<String, HostedWheel>> projects = new TreeMap<>();
   private final List<String> requests = new CopyOnWriteArrayList<>();
 
-  TestingIndex() throws IOException {
+  FakeWheelIndex() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.createContext("/", this::answer);
+    server.createContext("/", this::handle);
     server.start();
   }
 
-  void add(Path wheel, String uploaded) {
+  void add(Path wheel, String uploadTime) {
     String name = wheel.getFileName().toString();
     projects
         .computeIfAbsent(name.substring(0, name.indexOf('-')), _ -> new TreeMap<>())
-        .put(name, new Offer(wheel, uploaded));
+        .put(name, new HostedWheel(wheel, uploadTime));
   }
 
-  /// The address of one of its indexes; `login` may be empty or `user:password@`.
-  String url(String login, String index) {
-    return "http://" + login + "127.0.0.1:" + server.getAddress().getPort() + "/" + index + "/";
+  /// Returns the URL of an index such as `dated`. `credentials` is empty or `user:password@`.
+  String url(String credentials, String index) {
+    return "http://" + credentials + "127.0.0.1:" + server.getAddress().getPort() + "/" + index + "/";
   }
 
-  /// What was asked for, each with its authorization if there was one.
+  /// Returns the requested paths, each followed by its `Authorization` header if it had one.
   List<String> requests() {
     return List.copyOf(requests);
   }
@@ -52,32 +52,32 @@ final class TestingIndex implements AutoCloseable {
     server.stop(0);
   }
 
-  private void answer(HttpExchange exchange) throws IOException {
+  private void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
       String path = exchange.getRequestURI().getPath();
       String authorization = exchange.getRequestHeaders().getFirst("Authorization");
       requests.add(path + (authorization == null ? "" : " " + authorization));
       String[] parts = path.split("/");
-      Map<String, Offer> offers = parts.length > 2 ? projects.get(parts[2]) : null;
+      Map<String, HostedWheel> wheels = parts.length > 2 ? projects.get(parts[2]) : null;
       if (parts[1].equals("forbidden")) {
         exchange.sendResponseHeaders(403, -1);
-      } else if (!exchange.getRequestMethod().equals("GET") || offers == null) {
+      } else if (!exchange.getRequestMethod().equals("GET") || wheels == null) {
         exchange.sendResponseHeaders(exchange.getRequestMethod().equals("GET") ? 404 : 405, -1);
       } else if (parts[1].equals("files")) {
-        send(exchange, "application/octet-stream", Files.readAllBytes(offers.get(parts[3]).file()));
+        send(exchange, "application/octet-stream", Files.readAllBytes(wheels.get(parts[3]).file()));
       } else if (parts[1].equals("dated")) {
-        send(exchange, "application/vnd.pypi.simple.v1+json", utf8(json(parts[2], offers)));
+        send(exchange, "application/vnd.pypi.simple.v1+json", utf8(renderJson(parts[2], wheels)));
       } else if (parts[1].equals("undated")) {
-        send(exchange, "text/html", utf8(html(parts[2], offers)));
+        send(exchange, "text/html", utf8(renderHtml(parts[2], wheels)));
       } else {
         exchange.sendResponseHeaders(404, -1);
       }
     }
   }
 
-  private static String json(String project, Map<String, Offer> offers) throws IOException {
+  private static String renderJson(String project, Map<String, HostedWheel> wheels) throws IOException {
     StringBuilder files = new StringBuilder();
-    for (var offer : offers.entrySet()) {
+    for (var entry : wheels.entrySet()) {
       files
           .append(files.isEmpty() ? "" : ",")
           .append(
@@ -85,11 +85,11 @@ final class TestingIndex implements AutoCloseable {
               {"filename": "%s", "url": "/files/%s/%s", "hashes": {"sha256": "%s"}, "upload-time": "%s"}\
               """
                   .formatted(
-                      offer.getKey(),
+                      entry.getKey(),
                       project,
-                      offer.getKey(),
-                      Digest.of(Files.readAllBytes(offer.getValue().file())).hash(),
-                      offer.getValue().uploaded()));
+                      entry.getKey(),
+                      Digest.of(Files.readAllBytes(entry.getValue().file())).hash(),
+                      entry.getValue().uploadTime()));
     }
     return """
     {"meta": {"api-version": "1.1"}, "name": "%s", "versions": [], "files": [%s]}\
@@ -97,8 +97,8 @@ final class TestingIndex implements AutoCloseable {
         .formatted(project, files);
   }
 
-  private static String html(String project, Map<String, Offer> offers) {
-    return offers.keySet().stream()
+  private static String renderHtml(String project, Map<String, HostedWheel> wheels) {
+    return wheels.keySet().stream()
         .map(name -> "<a href='/files/" + project + "/" + name + "'>" + name + "</a>")
         .collect(Collectors.joining("\n", "<html><body>", "</body></html>"));
   }
@@ -107,8 +107,8 @@ final class TestingIndex implements AutoCloseable {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  private static void send(HttpExchange exchange, String type, byte[] body) throws IOException {
-    exchange.getResponseHeaders().set("Content-Type", type);
+  private static void send(HttpExchange exchange, String contentType, byte[] body) throws IOException {
+    exchange.getResponseHeaders().set("Content-Type", contentType);
     exchange.sendResponseHeaders(200, body.length);
     exchange.getResponseBody().write(body);
   }

@@ -1,0 +1,127 @@
+package org.asaman.engine.buildenv.venv;
+
+import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
+import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
+import org.asaman.engine.buildenv.resolver.ResolverFixture;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
+import org.asaman.engine.buildenv.resolver.UvRunner;
+import static org.asaman.engine.buildenv.resolver.ResolverFixture.PYTHON;
+import static org.asaman.engine.buildenv.resolver.ResolverFixture.requirements;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import org.asaman.engine.execution.action.LazyInputDirectory;
+import org.asaman.engine.execution.action.MerkleTreeBuilder;
+import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.formats.requirements.Version;
+import org.asaman.testing.Needed;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Creates build environments from real packages. Needs access to the index that pip is configured
+/// to use.
+class RealIndexBuildEnvironmentTest {
+  private static final List<ResolutionCutoff> CUTOFF_2024 = List.of(ResolutionCutoff.parse("2024-01-01"));
+
+  @TempDir Path folder;
+
+  @AfterEach
+  void deleteSymlinks() throws IOException {
+    ResolverFixture.deleteSymlinks(folder);
+  }
+
+  private static IndexConfiguration requireReachableIndexes() {
+    IndexConfiguration configuration = Needed.configuredIndex();
+    ResolverFixture.requireAvailable(
+        configuration.indexes().stream().allMatch(index -> isReachable(index.url())),
+        "the index that pip is configured to use");
+    return configuration;
+  }
+
+  private static boolean isReachable(URI index) {
+    int port = index.getPort() >= 0 ? index.getPort() : index.getScheme().equals("http") ? 80 : 443;
+    try (Socket socket = new Socket()) {
+      socket.connect(new InetSocketAddress(index.getHost(), port), 5000);
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  @Test
+  void resolvesAndInstallsRealBackendsReproducibly() {
+    IndexConfiguration indexes = requireReachableIndexes();
+    BuildEnvironment first;
+    ResolvedBuildRequirements resolved;
+    try (CacheStore store = CacheStore.open(folder.resolve("one"))) {
+      UvRunner uv = ResolverFixture.uv(store, () -> indexes);
+      resolved =
+          ResolverFixture.resolver(uv, InstantSource.system())
+              .resolve(
+                  "foo 1.0",
+                  requirements("setuptools>=61", "hatchling"),
+                  () -> CUTOFF_2024,
+                  ResolverFixture.NO_CONSTRAINTS);
+      first =
+          new BuildEnvironmentFactory(uv, PYTHON)
+              .create("foo 1.0", ResolverFixture.downloadWheels(store, indexes, resolved.pins()));
+    }
+
+    assertThat(resolved.undatedProjects()).isEmpty();
+    assertThat(resolved.pins())
+        .filteredOn(pin -> pin.name().value().equals("setuptools"))
+        .extracting(PinnedBuildRequirement::version)
+        .containsExactly(Version.parse("69.0.3"));
+    assertThat(resolved.pins())
+        .filteredOn(pin -> pin.name().value().equals("hatchling"))
+        .extracting(PinnedBuildRequirement::version)
+        .containsExactly(Version.parse("1.21.0"));
+    assertThat(resolved.satisfiesAll(requirements("packaging", "wheel"), PYTHON.markers())).isFalse();
+    try (CacheStore store = CacheStore.open(folder.resolve("two"))) {
+      UvRunner uv = ResolverFixture.uv(store, () -> indexes);
+      BuildEnvironment second =
+          new BuildEnvironmentFactory(uv, PYTHON)
+              .create("bar 1.0", ResolverFixture.downloadWheels(store, indexes, resolved.pins()));
+      assertThat(second.entries()).isEqualTo(first.entries());
+      assertThat(second.digest()).isEqualTo(first.digest());
+      List<BuildToolWheel> wheels = ResolverFixture.downloadWheels(store, indexes, resolved.pins());
+      assertPackagesAreSharedAndRepaired(
+          new BuildEnvironmentFactory(ResolverFixture.missingUv(store, () -> indexes), PYTHON), store, wheels);
+      assertThat(new BuildToolInstaller(uv, PYTHON).installWithUv("foo 1.0", wheels))
+          .as("what uv installs")
+          .isEqualTo(second);
+    }
+  }
+
+  private static void assertPackagesAreSharedAndRepaired(
+      BuildEnvironmentFactory factoryWithoutUv, CacheStore store, List<BuildToolWheel> wheels) {
+    String setuptools = PYTHON.sitePackages() + "/setuptools";
+    List<BuildToolWheel> setuptoolsOnly =
+        wheels.stream().filter(wheel -> wheel.name().value().equals("setuptools")).toList();
+    Path setuptoolsFolder =
+        factoryWithoutUv.materialize("a", factoryWithoutUv.create("a", setuptoolsOnly), setuptoolsOnly).mounts().get(setuptools);
+    BuildEnvironment fullEnvironment = factoryWithoutUv.create("b", wheels);
+    assertThat(factoryWithoutUv.materialize("b", fullEnvironment, wheels).mounts()).containsEntry(setuptools, setuptoolsFolder);
+    assertThat(fullEnvironment.entries())
+        .filteredOn(entry -> entry.path().endsWith(".py"))
+        .noneMatch(entry -> store.has(((BuildEnvironment.Entry.File) entry).content()));
+
+    assertThat(setuptoolsFolder.resolve("dist.py").toFile().delete()).isTrue();
+    BuildEnvironmentFactory nextRunFactory = new BuildEnvironmentFactory(ResolverFixture.missingUv(store, () -> null), PYTHON);
+    assertThat(nextRunFactory.materialize("b", fullEnvironment, wheels).mounts().get(setuptools).resolve("dist.py"))
+        .isNotEmptyFile();
+
+    LazyInputDirectory input = nextRunFactory.asActionInput("b", nextRunFactory.prepare("b", wheels));
+    input.storeFiles();
+    assertThat(MerkleTreeBuilder.isWhole(input.directory(), store)).as("for a cluster").isTrue();
+  }
+}
