@@ -115,7 +115,7 @@ public final class PackagePinner {
                 entries.sources().index(),
                 CachePolicy.REFRESH,
                 listener);
-    return entry.withPins(upgrader(entry, source).orElseThrow().move());
+    return entry.withPins(upgrader(entry, source).orElseThrow().upgrade());
   }
 
   private Optional<CondaPinUpgrader> upgrader(LockedPackage entry, SourcePackage source) {

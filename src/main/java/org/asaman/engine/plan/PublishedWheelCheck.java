@@ -106,7 +106,7 @@ public record PublishedWheelCheck(BuildLock lock, RequirementLine line, Distribu
     LockedInterpreter locked = lock.interpreter();
     if (lock.hermetic().isPresent()) {
       return Stream.of(
-          SupportedTags.ofCPython(locked.name(), locked.platform(), lock.hermetic().get().glibc()));
+          SupportedTags.ofCPython(locked.name(), locked.platform(), lock.hermetic().get().glibcVersion()));
     }
     SupportedTags machine =
         pythons.get().stream()

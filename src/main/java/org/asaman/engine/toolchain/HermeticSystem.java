@@ -44,11 +44,11 @@ final class HermeticSystem implements TargetSystem {
     this.conda = conda;
     this.store = context.store();
     this.sharedRootfs =
-        RootfsExecutionContext.startPinned(store, conda.root(sharedToolchain), sandbox, context.environment());
+        RootfsExecutionContext.startPinned(store, conda.materializeRootfs(sharedToolchain), sandbox, context.environment());
     this.toolPython =
         Interpreter.probe(
             "python" + sharedToolchain.spec().python(), context.environment(), sharedRootfs, context.hostFileCache());
-    this.python = sharedToolchain.spec().method().target(toolPython);
+    this.python = sharedToolchain.spec().buildStrategy().targetInterpreter(toolPython);
     this.pinCheck = new CondaPinCheck(store, conda, python.markers());
   }
 
@@ -78,7 +78,7 @@ final class HermeticSystem implements TargetSystem {
     return source.with(
         lockedPins.orElseGet(() ->
             new CondaPinResolver(store, conda, sharedToolchain, index, python.markers(), cachePolicy, listener)
-                .of(source)));
+                .resolve(source)));
   }
 
   @Override
@@ -90,18 +90,18 @@ final class HermeticSystem implements TargetSystem {
 
   @Override
   public void checkPins(PinFile file, SourcePackage source, ProgressListener listener) {
-    pinCheck.require(file, source, sharedToolchain.with(source.pins()), listener);
+    pinCheck.validate(file, source, sharedToolchain.with(source.pins()), listener);
   }
 
   @Override
   public List<CondaPackage> packagesPublishedAfter(Instant cutoff, PackagePins pins) {
-    return conda.publishedAfter(cutoff, sharedToolchain.with(pins));
+    return conda.findPublishedAfter(cutoff, sharedToolchain.with(pins));
   }
 
   @Override
   public boolean isBasePackage(CondaPackage pin) {
     return sharedToolchain.packages().contains(pin)
-        && !conda.unneeded(sharedToolchain, List.of(), CachePolicy.USE).contains(pin);
+        && !conda.findUnneeded(sharedToolchain, List.of(), CachePolicy.USE).contains(pin);
   }
 
   @Override
@@ -111,17 +111,17 @@ final class HermeticSystem implements TargetSystem {
 
   @Override
   public Map<Digest, String> condaFiles(PackagePins pins) {
-    return conda.files(sharedToolchain.with(pins));
+    return conda.downloadOfflineFiles(sharedToolchain.with(pins));
   }
 
   @Override
   public Optional<RootfsExecutionContext> rootfs(PackagePins pins) {
-    return Optional.of(rootfsByPins.get(pins, () -> sharedRootfs.with(conda.root(sharedToolchain.with(pins)))));
+    return Optional.of(rootfsByPins.get(pins, () -> sharedRootfs.with(conda.materializeRootfs(sharedToolchain.with(pins)))));
   }
 
   @Override
   public Optional<Digest> rootfsDigest(PackagePins pins) {
-    return Optional.of(conda.rootDigest(sharedToolchain.with(pins)));
+    return Optional.of(conda.rootfsDigest(sharedToolchain.with(pins)));
   }
 
   @Override

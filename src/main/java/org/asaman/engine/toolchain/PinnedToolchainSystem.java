@@ -33,12 +33,12 @@ record PinnedToolchainSystem(
 
   @Override
   public void checkPins(PinFile file, SourcePackage source, ProgressListener listener) {
-    pinCheck.require(file, source, packages, listener);
+    pinCheck.validate(file, source, packages, listener);
   }
 
   @Override
   public Map<Digest, String> condaFiles(PackagePins pins) {
-    return conda.files(packages);
+    return conda.downloadOfflineFiles(packages);
   }
 
   @Override

@@ -77,7 +77,7 @@ public sealed interface TargetSystem permits HostSystem, ContainerImageSystem, P
   }
 
   default PlatformBuildStrategy buildStrategy() {
-    return toolchain().map(toolchain -> toolchain.spec().method()).orElse(PlatformBuildStrategy.NATIVE);
+    return toolchain().map(toolchain -> toolchain.spec().buildStrategy()).orElse(PlatformBuildStrategy.NATIVE);
   }
 
   /// Returns the pinned conda-forge packages shared by all builds, if any.

@@ -178,7 +178,7 @@ final class EmbeddedComponents {
                     && pin.name().equals(component.name())
                     && pin.version().equals(Optional.of(component.version())))
             // A cross-build may have the package for the builder too.
-            .max(Comparator.comparing(pin -> !pin.fullName().equals(pin.name())))
+            .max(Comparator.comparing(pin -> !pin.qualifiedName().equals(pin.name())))
             .map(pin -> component.withHash("SHA-256", pin.content().hash()))
             .orElse(component);
 

@@ -27,7 +27,7 @@ public record HermeticBuild(
     long epoch) {
   public HermeticBuild {
     Recipe.check(PinnedToolchain.parse(toolchain, packages).spec().python(), ".+");
-    switches.forEach(PackagePins::checked);
+    switches.forEach(PackagePins::requireValidSwitch);
     Recipe.check(platform, WheelRepairSettings.AUTO + "|" + Imitation.PLATFORM);
     if (epoch < 0 || epoch > BuildSettings.LAST_EPOCH) {
       throw new IllegalArgumentException("no wheel has that time");
@@ -53,7 +53,7 @@ public record HermeticBuild(
   public String remark() {
     return "was rebuilt with the packages of conda-forge that its source pins: "
         + pinned().packages().stream()
-            .map(CondaPackage::subject)
+            .map(CondaPackage::displayName)
             .sorted()
             .collect(Collectors.joining(", "))
         + switches.stream().map(name -> "; " + name + "=1").collect(Collectors.joining());

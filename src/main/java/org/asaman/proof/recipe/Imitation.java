@@ -69,7 +69,7 @@ public record Imitation(
     switches = List.copyOf(switches);
     mypyc = List.copyOf(mypyc);
     mypyc.forEach(path -> Recipe.check(path, MODULE));
-    switches.forEach(name -> Recipe.check(name, PackagePins.SWITCH));
+    switches.forEach(name -> Recipe.check(name, PackagePins.SWITCH_REGEX));
     options.forEach(option -> Recipe.check(option, OPTION));
     if (canonicalTime.filter(time -> time < 0 || time > BuildSettings.LAST_EPOCH).isPresent()) {
       throw new IllegalArgumentException("no wheel has that time");
@@ -173,7 +173,7 @@ public record Imitation(
 
   /// The tools that this way of building needs, even if the source does not name them.
   private Set<String> neededTools(SourcePackage source) {
-    Set<String> tools = new HashSet<>(PackagePins.tools(switches, source.name()));
+    Set<String> tools = new HashSet<>(PackagePins.impliedBuildTools(switches, source.name()));
     if (!mypyc.isEmpty()) {
       tools.add("mypy");
     }

@@ -146,7 +146,7 @@ final class Prefetch implements AutoCloseable {
       submit(
           fromChannel,
           () -> {
-            RootfsDirectory _ = channel.root(shared.get());
+            RootfsDirectory _ = channel.materializeRootfs(shared.get());
             stopped = true;
           });
       for (PlannedWheel wheel : wheels) {
@@ -214,13 +214,13 @@ final class Prefetch implements AutoCloseable {
               target.markers(),
               CachePolicy.USE,
               _ -> {})
-          .of(source.withDefaults(shared.get().spec().defaults()));
+          .resolve(source.withDefaults(shared.get().spec().defaults()));
     }
 
     /// This runs no code of a package, so the pins of a lock need no check yet.
     private void layOutRoot(PackagePins pins) {
       if (!pins.packages().isEmpty()) {
-        Digest _ = channel.rootDigest(shared.get().with(pins));
+        Digest _ = channel.rootfsDigest(shared.get().with(pins));
       }
     }
   }

@@ -66,7 +66,7 @@ public final class BuildActionFactory {
             String.valueOf(python.getParent()),
             system.variables(),
             system.compilers().isPresent(),
-            system.toolchain().map(pinned -> pinned.spec().variables()).orElse(Map.of()));
+            system.toolchain().map(pinned -> pinned.spec().environmentVariables()).orElse(Map.of()));
     this.timeout = settings.timeout();
     this.runner = runner(interpreter.platform());
     this.salt =
@@ -126,7 +126,7 @@ public final class BuildActionFactory {
             : interpreter.executable().toString();
     ActionCommand command =
         new ActionCommand(
-            system.buildStrategy().command(List.of(python, script)),
+            system.buildStrategy().wrapCommand(List.of(python, script)),
             interpreter.libraryPath().addTo(fixed.environment(source, variant)),
             work,
             List.of(OUTPUT));
@@ -164,7 +164,7 @@ public final class BuildActionFactory {
         .pins()
         .wraps()
         .forEach(
-            wrap -> cache.file(source.inProject(MesonWrapFetcher.CACHE + wrap.name()), wrap.content()));
+            wrap -> cache.file(source.inProject(MesonWrapFetcher.PACKAGE_CACHE_FOLDER + wrap.name()), wrap.content()));
     return new MerkleTreeStore(store).merge(input, cache.store(store));
   }
 

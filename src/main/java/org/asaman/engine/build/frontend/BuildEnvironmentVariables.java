@@ -117,7 +117,7 @@ public record BuildEnvironmentVariables(
     String work = "/" + workingDirectory(release, BuildVariant.NONE);
     String compilers =
         pinnedToolchain
-            ? InstalledToolchain.programs(workingDirectory(release, variant)) + ":"
+            ? InstalledToolchain.pathEntry(workingDirectory(release, variant)) + ":"
             : "";
     SortedMap<String, String> variables = new TreeMap<>(root);
     variables.putAll(

@@ -74,7 +74,7 @@ public record BuildLogs(
     return new AsamanException(
         new Problem.BuildFailed(
             source.subject(),
-            method.failure(what),
+            method.describeFailure(what),
             explanation.lines(),
             keep(source, result).toString(),
             explanation.hint().text(),
@@ -83,12 +83,12 @@ public record BuildLogs(
 
   /// A build that ended well, and gave a wheel for another platform.
   public AsamanException wrongPlatform(SourcePackage source, String what) {
-    return withoutLog(source, method.failure(what), wayAround(source));
+    return withoutLog(source, method.describeFailure(what), wayAround(source));
   }
 
   /// The advice for a package that gives no wheel that works.
   public String wayAround(SourcePackage source) {
-    return source.isOwnProject() ? "correct its build" : method.takeWheel(source.name());
+    return source.isOwnProject() ? "correct its build" : method.onlyBinaryHint(source.name());
   }
 
   public static AsamanException nativeCode(SourcePackage source) {

@@ -95,8 +95,8 @@ public record LoadTestAction(CacheStore store, TargetSystem system, BuildActionF
     request.put(
         "system-libraries",
         Stream.concat(wheel.leftToSystem().stream(), OF_SYSTEM.stream()).toList());
-    request.put("python", system.buildStrategy().loadingPython());
-    request.put("emulator", system.buildStrategy().emulator());
+    request.put("python", system.buildStrategy().loadTestPython());
+    request.put("emulator", system.buildStrategy().emulatorCommand());
     request.put("seconds", IMPORT_LIMIT.toSeconds());
     String work = BuildEnvironmentVariables.workingDirectory(wheel.release(), BuildVariant.NONE);
     MerkleTreeBuilder root = new MerkleTreeBuilder();
@@ -110,7 +110,7 @@ public record LoadTestAction(CacheStore store, TargetSystem system, BuildActionF
         new ActionCommand(
             system
                 .buildStrategy()
-                .command(List.of(system.python().binary().toString(), "-I", "-B", "load.py")),
+                .wrapCommand(List.of(system.python().binary().toString(), "-I", "-B", "load.py")),
             system
                 .python()
                 .libraryPath()

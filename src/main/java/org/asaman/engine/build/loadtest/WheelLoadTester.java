@@ -97,14 +97,14 @@ public record WheelLoadTester(
               imported,
               advised.flatMap(BuildFailureHint::advice));
       String what = "does not load: " + fault.get();
-      if (system.rules().requiresLoading() && !switchedOff) {
+      if (system.rules().requiresLoadTest() && !switchedOff) {
         BuildFailureHint hint = advised.orElseGet(() -> BuildFailureHint.of(byHand(fault.get(), source)));
         return new Tried(
             fails,
             Optional.of(
                 new Problem.BuildFailed(
                     source.subject(),
-                    system.buildStrategy().failure(what),
+                    system.buildStrategy().describeFailure(what),
                     List.of(),
                     answer.log(),
                     hint.text(),

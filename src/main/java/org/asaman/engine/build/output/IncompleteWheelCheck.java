@@ -117,7 +117,7 @@ public final class IncompleteWheelCheck {
   }
 
   private String takeWheel(BuiltWheel wheel) {
-    return system.buildStrategy().takeWheel(wheel.release().name());
+    return system.buildStrategy().onlyBinaryHint(wheel.release().name());
   }
 
   private String advice(BuiltWheel wheel, List<String> lacks) {

@@ -57,7 +57,7 @@ public record WheelWarnings(
               + ProblemFormatter.some(made.copied(), MOST_SHOWN));
     }
     PackageConfig settings = made.source().config();
-    if (!rules.shipsFiles()
+    if (!rules.bundlesExtraFiles()
         && (settings.get(PackageSettings.INCLUDE).isPresent()
             || settings.get(PackageSettings.SYSTEM_LIBRARIES).isPresent())) {
       warnings.add(

@@ -237,11 +237,11 @@ public record RecipeRebuilder(
   public Made release(SourcePackage source, Tools tools, WheelRepairSettings repair)
       throws InterruptedException {
     SourcePackage pinned =
-        new MesonWrapFetcher(sources, with(source, tools), MesonWrapFetcher.Hosts.PUBLIC)
-            .fetch(
+        new MesonWrapFetcher(sources, with(source, tools), MesonWrapFetcher.AllowedHosts.PUBLIC)
+            .fetchPinned(
                 new PinFile(Path.of(BuildLockFile.OF_PROJECT), PinFile.Kind.RECORD_OR_RECIPE),
                 new NativeDependencyScanner(source, store())
-                    .lock()
+                    .readProjectLock()
                     .map(lock -> lock.nearest(plan.python().target()).project().pins().wraps())
                     .orElse(List.of()));
     BuiltWheel wheel =

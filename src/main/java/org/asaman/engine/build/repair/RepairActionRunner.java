@@ -88,9 +88,9 @@ public record RepairActionRunner(
     Map<String, Object> request = new TreeMap<>(asked);
     request.put("wheel", wheel.fileName());
     request.put("umask", variant.umask());
-    if (system.rules().shipsFiles()) {
+    if (system.rules().bundlesExtraFiles()) {
       Map<String, String> included = new TreeMap<>(source.config().includedPaths());
-      included.replaceAll((_, path) -> system.buildStrategy().includedPath(path));
+      included.replaceAll((_, path) -> system.buildStrategy().adaptIncludedPath(path));
       request.put("include", included);
       request.put("system-libraries", system.unbundledLibraryPatterns(source));
     }
@@ -99,7 +99,7 @@ public record RepairActionRunner(
     system.compilers().ifPresent(tools -> tools.get().addTo(root, work));
     root.file(work + "/" + wheel.fileName(), wheel.wheel());
     List<String> scripts =
-        system.rules().shipsFiles()
+        system.rules().bundlesExtraFiles()
             ? List.of("shipping.py", "repair.py", "portable.py", "certificates.c")
             : system.bundlesLibraries()
                 ? List.of("repair.py", "portable.py")
@@ -113,7 +113,7 @@ public record RepairActionRunner(
     variant.applyTo(variables);
     ActionCommand command =
         new ActionCommand(
-            system.buildStrategy().command(List.of("/" + work + "/env/bin/python", scripts.getFirst())),
+            system.buildStrategy().wrapCommand(List.of("/" + work + "/env/bin/python", scripts.getFirst())),
             system.python().libraryPath().addTo(variables),
             work,
             List.of(BuildActionFactory.OUTPUT));

@@ -73,7 +73,7 @@ public record WheelRepairer(
       throws InterruptedException {
     WheelRepairSettings repair = target.bundlesLibraries() ? asked.withLibraryBundling() : asked;
     boolean byContent =
-        target.rules().shipsFiles() && (compiled || !source.config().includedPaths().isEmpty());
+        target.rules().bundlesExtraFiles() && (compiled || !source.config().includedPaths().isEmpty());
     return repair.isNone() || (wheel.isForAnyPlatform() && !byContent)
         ? Optional.empty()
         : Optional.of(of(source, wheel, repair, variant, cachePolicy));

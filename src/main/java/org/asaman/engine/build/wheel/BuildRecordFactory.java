@@ -73,7 +73,7 @@ public record BuildRecordFactory(
             system
                 .toolchain()
                 .map(shared -> shared.with(source.pins()))
-                .map(pinned -> new BuildRecord.Compilers(pinned.spec().toString(), pinned.lines())),
+                .map(pinned -> new BuildRecord.Compilers(pinned.spec().toString(), pinned.packageLines())),
             source.config().network(),
             settings.epoch(),
             environment,

@@ -107,7 +107,7 @@ public record ExcludeNewerCheck(
             .collect(
                 Collectors.partitioningBy(
                     system::isBasePackage,
-                    Collectors.mapping(CondaPackage::subject, Collectors.toList())));
+                    Collectors.mapping(CondaPackage::displayName, Collectors.toList())));
     List<String> own = byShared.getOrDefault(false, List.of());
     List<String> shared = byShared.getOrDefault(true, List.of());
     if (!own.isEmpty()) {

@@ -160,7 +160,7 @@ public record GitDependencyArchiver(
         source(wanted, target, Kind.UNVERSIONED_COMMIT, pack(target, Optional.empty(), hiddenTags));
     Optional<Version> stated =
         new NativeDependencyScanner(unnamed, store)
-            .pyproject()
+            .readPyproject()
             .at("project")
             .parsedIfAny("version", Version::parse);
     if (stated.isPresent()) {

@@ -102,7 +102,7 @@ public final class LockedBuildTools {
   static List<String> ofOtherStep(SourcePackage source, InstallerConfig installer) {
     return Stream.of(
             source.buildSystem().requires().stream(),
-            PackagePins.tools(source.pins().switches(), source.name()).stream(),
+            PackagePins.impliedBuildTools(source.pins().switches(), source.name()).stream(),
             installer.config().entries().stream()
                 .map(Config.Entry::settings)
                 .flatMap(one -> one.namedTools().stream()))

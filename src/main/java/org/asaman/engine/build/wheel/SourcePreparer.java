@@ -128,14 +128,14 @@ public record SourcePreparer(
   private SourcePackage pinned(PinFile file, SourcePackage source, PackagePins pins) {
     SourcePackage pinned =
         system.withPins(source, Optional.of(pins), sources.index(), cachePolicy, listener);
-    return new MesonWrapFetcher(sources, pinned, MesonWrapFetcher.Hosts.ANY).fetch(file, pins.wraps());
+    return new MesonWrapFetcher(sources, pinned, MesonWrapFetcher.AllowedHosts.ANY).fetchPinned(file, pins.wraps());
   }
 
   private SourcePackage withNewPins(SourcePackage source) {
     SourcePackage pinned =
         system.withPins(source, Optional.empty(), sources.index(), cachePolicy, listener);
     return system.rules().pinsMesonWraps()
-        ? new MesonWrapFetcher(sources, pinned, MesonWrapFetcher.Hosts.ANY).choose(listener)
+        ? new MesonWrapFetcher(sources, pinned, MesonWrapFetcher.AllowedHosts.ANY).fetchAndPin(listener)
         : pinned;
   }
 

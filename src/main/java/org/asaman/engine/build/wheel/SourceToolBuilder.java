@@ -298,7 +298,7 @@ public final class SourceToolBuilder {
   /// A dependency from git may name other sources for its own build tools.
   private InstallerConfig withSources(SourcePackage user, InstallerConfig installer) {
     return user.isCommit()
-        ? installer.withSourcesOf(new NativeDependencyScanner(user, sources.store()).pyproject())
+        ? installer.withSourcesOf(new NativeDependencyScanner(user, sources.store()).readPyproject())
         : installer;
   }
 

@@ -50,7 +50,7 @@ public record WheelBuilder(
 
   /// The same wheel, if another build can use it.
   public BuiltWheel asTool(BuiltWheel wheel) {
-    Optional<String> fault = system.buildStrategy().faultAsTool(WheelName.parse(wheel.fileName()));
+    Optional<String> fault = system.buildStrategy().findBuildToolProblem(WheelName.parse(wheel.fileName()));
     if (fault.isPresent()) {
       throw logs.wrongPlatform(wheel.source(), fault.get());
     }
@@ -141,7 +141,7 @@ public record WheelBuilder(
         source.config().autoBuildTag() && !raw ? forms.withAutoBuildTag(wheel) : wheel,
         system.bundlesLibraries() ? wheel : plain,
         repaired,
-        last.filter(_ -> system.rules().shipsFiles()).orElse(form));
+        last.filter(_ -> system.rules().bundlesExtraFiles()).orElse(form));
   }
 
   /// Refuses a wheel for another platform than that of the build.
@@ -151,7 +151,7 @@ public record WheelBuilder(
     Optional<String> fault =
         system
             .buildStrategy()
-            .fault(
+            .findPlatformMismatch(
                 WheelName.parse(wheel.fileName()),
                 host.store().path(wheel.wheel()),
                 built.copied());

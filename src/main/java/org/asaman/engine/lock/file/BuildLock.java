@@ -249,7 +249,7 @@ public record BuildLock(
   /// so it must never change.
   public String pinsText(Release release) {
     return List.of(
-            toolchain.map(shared -> shared.spec().toString() + shared.lines()).orElse(python()),
+            toolchain.map(shared -> shared.spec().toString() + shared.packageLines()).orElse(python()),
             fromSource,
             withSourceTools(release).stream()
                 .flatMap(one -> Stream.ofNullable(packages.get(one)))

@@ -159,7 +159,7 @@ public record BuildLockDiff(Set<Release> removed, Set<Release> added, Map<Pin, U
     return toolchain.stream()
         .flatMap(all -> all.packages().stream())
         .collect(
-            Collectors.toMap(CondaPackage::fullName, CondaPackage::build, (first, _) -> first));
+            Collectors.toMap(CondaPackage::qualifiedName, CondaPackage::versionAndBuild, (first, _) -> first));
   }
 
   private static List<Pin> differences(

@@ -271,7 +271,7 @@ public record BuildLockReader(Path folder, boolean ofProject, boolean partial) {
     PackagePins pins =
         new PackagePins(
             table.parsedAll("toolchain", CondaPackage::parse),
-            table.parsedAll("switches", PackagePins::checked),
+            table.parsedAll("switches", PackagePins::requireValidSwitch),
             table.parsedAll("wraps", WrapFile::parse));
     if (!pins.wraps().isEmpty()
         && toolchain.map(shared -> !shared.spec().rules().pinsMesonWraps()).orElse(true)) {

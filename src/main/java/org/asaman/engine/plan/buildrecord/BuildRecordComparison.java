@@ -204,7 +204,7 @@ public final class BuildRecordComparison {
       compareMaps(
           "conda package",
           condaPackages(used.get().packages()),
-          condaPackages(pinned.get().lines()));
+          condaPackages(pinned.get().packageLines()));
     }
     if (pinned.filter(one -> one.spec().isHermetic()).isPresent()) {
       compare("root", recorded.root().map(BuildRecord.Root::digest).orElse(""), "");
@@ -215,7 +215,7 @@ public final class BuildRecordComparison {
     return byName(
         lines,
         line ->
-            ExceptionTranslator.parse(() -> CondaPackage.parse(line).fullName())
+            ExceptionTranslator.parse(() -> CondaPackage.parse(line).qualifiedName())
                 .orElse("with a malformed line"),
         line -> line);
   }
@@ -306,7 +306,7 @@ public final class BuildRecordComparison {
                 "",
                 ofRoot,
                 recorded.pinnedToolchain().isPresent() && !isHermetic(recorded),
-                ExpectedBuildInputs.toolchain(recorded).map(ToolchainSpec::variables).orElse(Map.of()))
+                ExpectedBuildInputs.toolchain(recorded).map(ToolchainSpec::environmentVariables).orElse(Map.of()))
             .environment(
                 release,
                 GitSource.isArchive(recorded.sdist().filename()),

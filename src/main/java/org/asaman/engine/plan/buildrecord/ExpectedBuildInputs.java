@@ -193,7 +193,7 @@ public record ExpectedBuildInputs(
             recorded.environment().keySet().stream()
                 .filter(name ->
                     BuildRecordComparison.isHermetic(recorded)
-                        && name.matches(PackagePins.SWITCH)
+                        && name.matches(PackagePins.SWITCH_REGEX)
                         && !variables(recorded).containsKey(name))
                 .toList());
   }

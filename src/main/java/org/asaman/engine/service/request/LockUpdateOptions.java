@@ -65,7 +65,7 @@ public record LockUpdateOptions(
                 .filter(old ->
                     upgrades.stream()
                         .noneMatch(
-                            name -> old.spec().sharesProgram(name) && !lock.hasProject(name))));
+                            name -> old.spec().isSharedProgram(name) && !lock.hasProject(name))));
   }
 
   /// A warning for each name that changes nothing: it may be misspelt, or only the build tools use
@@ -90,7 +90,7 @@ public record LockUpdateOptions(
     return lock.hasProject(name)
         || lock.hermetic()
             .map(shared ->
-                shared.spec().sharesProgram(name)
+                shared.spec().isSharedProgram(name)
                     || lock.packages().values().stream()
                         .anyMatch(new CondaUpgradeScope(Set.of(name), bundled, shared)::mayChange))
             .orElseGet(() -> lock.hasCondaPackage(name));

@@ -91,7 +91,7 @@ record CrateFetcher(
     rust.ifPresent(tools -> {
       tools.addTo(root, WORK);
       executor.offer(tools); // all actions share one copy on disk
-      variables.put("PATH", InstalledToolchain.programs(WORK) + ":" + variables.get("PATH"));
+      variables.put("PATH", InstalledToolchain.pathEntry(WORK) + ":" + variables.get("PATH"));
     });
     certificates
         .get()

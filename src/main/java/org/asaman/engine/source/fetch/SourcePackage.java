@@ -164,7 +164,7 @@ public record SourcePackage(
             config.extraBuildRequires(),
             installer.extraRequires(),
             heedsBackend() && !isFolder()
-                ? PackagePins.tools(pins.switches(), name)
+                ? PackagePins.impliedBuildTools(pins.switches(), name)
                 : List.<String>of())
         .flatMap(List::stream)
         .toList();

@@ -17,86 +17,89 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// Finds files in the folders of unpacked conda packages, so that the store needs no blob for each.
-/// A run checks each file once, before it first uses it.
+/// Locates files by digest in the folders of unpacked conda packages, so that the cache need not
+/// also store each file as a blob. A file's hash is verified once per run, before its first use.
 final class CondaFileLocator {
   private final CacheStore store;
-  private final FileDigestCache digests;
+  private final FileDigestCache digestCache;
   private final Map<Digest, Location> locations = new ConcurrentHashMap<>();
   private final Set<Path> damagedFolders = ConcurrentHashMap.newKeySet();
 
-  /// @param folder that of the whole package
-  private record Location(Path folder, String path, boolean hashed) {}
+  private record Location(Path packageFolder, String path, boolean verified) {}
 
   CondaFileLocator(CacheStore store) {
     this.store = store;
-    this.digests = new FileDigestCache(store, "conda packages");
+    this.digestCache = new FileDigestCache(store, "conda packages");
   }
 
-  /// Returns the folders in a part of the store that hold or link the files of packages.
-  VerifiedDirectoryCache folders(String part) {
-    return new VerifiedDirectoryCache(store, part, digests);
-  }
-
-  /// Returns the digest of a package's file.
-  Digest digest(Path file) throws IOException {
-    return digests.of(file, FileStatus.of(file));
-  }
-
-  /// Adds the files of a package.
+  /// Returns a cache for directories that contain or hard-link package files.
   ///
-  /// @param hashed whether this run has computed `tree` from that very folder
-  void add(Digest tree, Path folder, boolean hashed) {
+  /// @param cacheSubfolder where the directories are stored, such as `trees` or `roots`
+  VerifiedDirectoryCache directoryCache(String cacheSubfolder) {
+    return new VerifiedDirectoryCache(store, cacheSubfolder, digestCache);
+  }
+
+  Digest digest(Path file) throws IOException {
+    return digestCache.of(file, FileStatus.of(file));
+  }
+
+  /// Registers the files of the package that is unpacked in `folder`.
+  ///
+  /// @param verified true if this run has already hashed `folder` and found that it matches `tree`
+  void addPackage(Digest tree, Path folder, boolean verified) {
     new MerkleTreeStore(store)
         .forEachFile(
             tree,
             (path, file) ->
-                locations.putIfAbsent(file.content(), new Location(folder, path, hashed)));
+                locations.putIfAbsent(file.content(), new Location(folder, path, verified)));
   }
 
-  /// Links a file of a package to a new path. A blob of the store is copied, so that damage to the
-  /// new file leaves the blob intact for the repair.
-  void place(Digest content, Path target, boolean executable) throws IOException {
+  /// Creates `target` as a hard link to the package file with this digest. Content that exists only
+  /// as a cached blob is copied instead, so that a corrupted `target` can be restored from the
+  /// blob.
+  void materialize(Digest content, Path target, boolean executable) throws IOException {
     if (locations.containsKey(content)) {
-      CacheStore.link(path(content), target, executable);
+      CacheStore.link(locate(content), target, executable);
     } else {
       FilePermissions.readOnly(Files.copy(store.path(content), target), executable);
     }
   }
 
-  String text(Digest content) {
-    Path file = path(content);
+  String readText(Digest content) {
+    Path file = locate(content);
     return new String(ExceptionTranslator.read(file, () -> Files.readAllBytes(file)), StandardCharsets.UTF_8);
   }
 
-  /// Makes a blob of each file in a folder, as a cluster needs them.
+  /// Stores every file of `tree` as a blob in the cache, as remote execution requires.
   void storeBlobs(Digest tree) {
     new MerkleTreeStore(store)
         .forEachFile(
             tree,
             (_, file) -> {
               if (!store.has(file.content())) {
-                Digest _ = store.putFile(path(file.content()));
+                Digest _ = store.putFile(locate(file.content()));
               }
             });
   }
 
-  private Path path(Digest content) {
+  /// Returns the path of the file with this digest. If a package file is corrupt, evicts the whole
+  /// package from the cache and throws.
+  private Path locate(Digest content) {
     Location location = locations.get(content);
     if (location == null) {
       return store.path(content);
     }
-    Path file = location.folder().resolve(location.path());
-    if (damagedFolders.contains(location.folder())) {
-      throw CacheStore.changed(location.folder());
+    Path file = location.packageFolder().resolve(location.path());
+    if (damagedFolders.contains(location.packageFolder())) {
+      throw CacheStore.changed(location.packageFolder());
     }
-    if (!location.hashed()) {
+    if (!location.verified()) {
       if (!ExceptionTranslator.orEmpty(() -> digest(file)).equals(Optional.of(content))) {
-        damagedFolders.add(location.folder());
-        store.removeFolder(location.folder());
+        damagedFolders.add(location.packageFolder());
+        store.removeFolder(location.packageFolder());
         throw CacheStore.changed(file);
       }
-      locations.put(content, new Location(location.folder(), location.path(), /* hashed= */ true));
+      locations.put(content, new Location(location.packageFolder(), location.path(), /* verified= */ true));
     }
     return file;
   }

@@ -13,11 +13,11 @@ import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 
-/// One file of conda-forge.
+/// A conda-forge package archive, pinned by its hash.
 ///
-/// @param path below the address of the channel, so that it holds for every mirror
+/// @param path the archive's path relative to the channel URL, which is the same on every mirror
 public record CondaPackage(String path, Digest content) {
-  private static final Pattern LINE =
+  private static final Pattern LINE_PATTERN =
       Pattern.compile(
           "((?:"
               + Stream.of(Platform.values())
@@ -25,78 +25,79 @@ public record CondaPackage(String path, Digest content) {
                   .collect(Collectors.joining("|"))
               + "|noarch)/\\w[\\w.+!-]{0,200}\\.(?:conda|tar\\.bz2)) ([0-9]{1,9}) sha256:([0-9a-f]{64})");
 
-  /// `NAME-VERSION-BUILD.conda`
-  private static final Pattern FILE = Pattern.compile("^(.+)-([^-]+)-[^-]+$");
+  /// Matches `NAME-VERSION-BUILD.conda`, and captures the name and the version.
+  private static final Pattern FILE_NAME_PATTERN = Pattern.compile("^(.+)-([^-]+)-[^-]+$");
 
-  /// Reads what [#toString] gives.
+  /// Parses a line of the form `SUBDIR/FILE SIZE sha256:HASH`, as written by [#toString].
   public static CondaPackage parse(String line) {
-    Matcher parts = LINE.matcher(line);
-    if (!parts.matches()) {
+    Matcher matcher = LINE_PATTERN.matcher(line);
+    if (!matcher.matches()) {
       throw new IllegalArgumentException(
           "a toolchain package must have the form PLATFORM/FILE SIZE sha256:HASH");
     }
     return new CondaPackage(
-        parts.group(1), new Digest(parts.group(3), Long.parseLong(parts.group(2))));
+        matcher.group(1), new Digest(matcher.group(3), Long.parseLong(matcher.group(2))));
   }
 
-  /// Reads the solver's answers for each platform of a root. Of a package for all platforms, the
-  /// last answer counts.
+  /// Parses the concatenated solver output for one or more platforms. If a `noarch` package appears
+  /// more than once, the last entry wins.
   static List<CondaPackage> parseAll(List<String> lines) {
     Map<String, CondaPackage> byName = new LinkedHashMap<>();
-    lines.stream().map(CondaPackage::parse).forEach(one -> byName.put(one.fullName(), one));
+    lines.stream().map(CondaPackage::parse).forEach(pkg -> byName.put(pkg.qualifiedName(), pkg));
     return List.copyOf(byName.values());
   }
 
-  /// The channel's folder, such as `linux-64` or `noarch`.
-  String folder() {
+  /// Returns the channel subdirectory, such as `linux-64` or `noarch`.
+  String subdir() {
     return path.substring(0, path.indexOf('/'));
   }
 
   boolean runsOn(Platform platform) {
-    return folder().equals("noarch") || folder().equals(platform.condaSubdir());
+    return subdir().equals("noarch") || subdir().equals(platform.condaSubdir());
   }
 
-  /// Its name, and its platform unless the builder runs it. A root has one package of each.
-  public String fullName() {
-    return name() + (runsOn(Platform.BUILD_HOST) ? "" : ":" + folder());
+  /// Returns a name that is unique within a toolchain: `zlib` if the package runs on the build
+  /// machine, and otherwise the name with its platform, as in `zlib:linux-aarch64`.
+  public String qualifiedName() {
+    return name() + (runsOn(Platform.BUILD_HOST) ? "" : ":" + subdir());
   }
 
   public String fileName() {
     return path.substring(path.indexOf('/') + 1);
   }
 
-  /// The package's name, or the whole file name if that has an unusual form.
+  /// Returns the package name, or the whole file name if that is not `NAME-VERSION-BUILD`.
   public String name() {
-    return FILE.matcher(fileName()).replaceFirst("$1");
+    return FILE_NAME_PATTERN.matcher(fileName()).replaceFirst("$1");
   }
 
   public Optional<String> version() {
-    Matcher parts = FILE.matcher(fileName());
-    return parts.matches() ? Optional.of(parts.group(2)) : Optional.empty();
+    Matcher matcher = FILE_NAME_PATTERN.matcher(fileName());
+    return matcher.matches() ? Optional.of(matcher.group(2)) : Optional.empty();
   }
 
-  /// `VERSION-BUILD`
-  public String build() {
+  /// Returns the `VERSION-BUILD` part of the file name.
+  public String versionAndBuild() {
     return fileName().substring(name().length()).replaceAll("^-|\\.(conda|tar\\.bz2)$", "");
   }
 
-  /// Name and version, as they are shown.
-  public String subject() {
-    return fullName() + version().map(text -> " " + text).orElse("");
+  /// Returns the name and version for messages, such as `zlib 1.3.1`.
+  public String displayName() {
+    return qualifiedName() + version().map(version -> " " + version).orElse("");
   }
 
-  public boolean isAmong(Collection<ProjectName> names) {
+  public boolean hasNameIn(Collection<ProjectName> names) {
     return names.stream().anyMatch(name -> name.value().equals(ProjectName.normalise(name())));
   }
 
-  /// The requirement that only this build meets.
-  String requirement() {
+  /// Returns a conda requirement that matches only this build: `NAME ==VERSION BUILD`.
+  String exactRequirement() {
     return fileName().replaceFirst("^(.+)-([^-]+)-([^-]+)\\.(conda|tar\\.bz2)$", "$1 ==$2 $3");
   }
 
-  boolean is(String name, String version) {
+  boolean matches(String name, String versionPrefix) {
     return name().equals(name)
-        && fileName().matches(Pattern.quote(name + "-" + version) + "[.-].*");
+        && fileName().matches(Pattern.quote(name + "-" + versionPrefix) + "[.-].*");
   }
 
   @Override

@@ -25,96 +25,102 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PortablePath;
 
-/// Unpacks each conda package into a folder of the store, which all toolchains share.
+/// Unpacks each conda package into its own cache folder, which all toolchains share.
 ///
-/// The hashes of the files identify a root in the keys of cached builds. So they are computed, and
-/// not taken from the package's own list, where one package could claim those of another.
+/// The hashes of the unpacked files identify a rootfs in the cache keys of builds. They are
+/// therefore computed here and not read from the package's manifest, in which one package could
+/// claim the hashes of another.
 ///
-/// @param forRoot whether they are to lie in `/usr` of a root, or in any folder beside a system
-record CondaPackageCache(CacheStore store, RattlerClient client, CondaFileLocator files, boolean forRoot) {
-  /// Metadata, manuals, locales and compilers of other languages.
-  private static final Pattern UNUSED =
+/// @param forRootfs true if the packages go into `/usr` of a hermetic rootfs; false if they are
+///   used from an arbitrary folder on an existing system
+record CondaPackageCache(CacheStore store, RattlerClient client, CondaFileLocator fileLocator, boolean forRootfs) {
+  /// Matches files that builds do not need: metadata, manuals, locales and compilers for other
+  /// languages.
+  private static final Pattern UNUSED_FILES =
       Pattern.compile(
           "(info|share|etc|man)/.*|.*/sysroot/usr/(share|lib64/(locale|gconv))/.*|lib/gcc/.*/plugin/.*|.*/cc1obj(plus)?");
 
-  /// A root needs the data of its programs, the locale C.UTF-8, and the licence and file list of
-  /// each package.
-  private static final Pattern UNUSED_IN_ROOT =
+  /// Like [#UNUSED_FILES], but spares what a rootfs needs: program data, the C.UTF-8 locale, and
+  /// each package's licence and file list.
+  private static final Pattern UNUSED_ROOTFS_FILES =
       Pattern.compile(
           "info/(?!licenses/|LICENSE\\.txt|index\\.json|files$|paths\\.json).*|(man|share/(doc|gtk-doc|info|locale|man))/.*|.*/sysroot/usr/(share/.*|lib64/locale/locale-archive.*)|lib/gcc/.*/plugin/.*|.*/cc1obj(plus)?");
 
-  private static final Pattern BYTECODE =
+  private static final Pattern BYTECODE_PATTERN =
       Pattern.compile("(.*/)__pycache__/([^/.]+)\\.[^/]+\\.pyc");
 
-  private static final String PART = "trees";
-  private static final long LARGEST_CHANGED = 512L << 20;
+  private static final String CACHE_SUBFOLDER = "trees";
+  private static final long MAX_PATCHED_FILE_BYTES = 512L << 20;
 
-  boolean isKnown(CondaPackage one) {
-    return store.cachedDigest(key(one)).flatMap(this::folder).isPresent();
+  boolean contains(CondaPackage pkg) {
+    return store.cachedDigest(cacheKey(pkg)).flatMap(this::findFolder).isPresent();
   }
 
-  Optional<Digest> cached(CondaPackage one) {
-    return store.cachedDigest(key(one)).filter(this::reuse);
+  Optional<Digest> findTree(CondaPackage pkg) {
+    return store.cachedDigest(cacheKey(pkg)).filter(this::tryReuse);
   }
 
-  private Optional<Path> folder(Digest tree) {
-    return store.folder(PART, folderName(tree));
+  private Optional<Path> findFolder(Digest tree) {
+    return store.folder(CACHE_SUBFOLDER, folderName(tree));
   }
 
   private static String folderName(Digest tree) {
     return "conda-" + tree.hash();
   }
 
-  /// Takes the files of an intact folder, and removes a damaged one.
-  private boolean reuse(Digest tree) {
-    Optional<Path> folder = intactFolder(tree).filter(_ -> new MerkleTreeStore(store).hasListings(tree));
-    folder.ifPresent(path -> files.add(tree, path, /* hashed= */ true));
+  /// Registers the files of a cached package and returns true if its folder is intact. A corrupt
+  /// folder is deleted.
+  private boolean tryReuse(Digest tree) {
+    Optional<Path> folder = findIntactFolder(tree).filter(_ -> new MerkleTreeStore(store).hasListings(tree));
+    folder.ifPresent(path -> fileLocator.addPackage(tree, path, /* verified= */ true));
     return folder.isPresent();
   }
 
-  private Optional<Path> intactFolder(Digest tree) {
-    return files.folders(PART).findFiles(folderName(tree), tree);
+  private Optional<Path> findIntactFolder(Digest tree) {
+    return fileLocator.directoryCache(CACHE_SUBFOLDER).findFiles(folderName(tree), tree);
   }
 
-  /// @param size counts what the toolchain has unpacked
-  Digest unpack(CondaPackage one, UnpackedSizeLimiter size) {
-    try (ScratchFolder work = store.scratchFolder("toolchain")) {
-      Path unpacked = work.resolve("files");
-      store.place(one.content(), work.resolve(one.fileName()));
-      client.unpack(work.resolve(one.fileName()), unpacked, () -> size.check(one, unpacked));
-      size.add(one, unpacked);
-      Digest tree = prepare(unpacked);
-      Optional<Path> existing = intactFolder(tree);
+  /// Unpacks a downloaded package into the cache, and returns the digest of its file tree.
+  ///
+  /// @param sizeLimiter shared by all packages of the toolchain
+  Digest unpack(CondaPackage pkg, UnpackedSizeLimiter sizeLimiter) {
+    try (ScratchFolder scratch = store.scratchFolder("toolchain")) {
+      Path unpackedFolder = scratch.resolve("files");
+      store.place(pkg.content(), scratch.resolve(pkg.fileName()));
+      client.unpack(scratch.resolve(pkg.fileName()), unpackedFolder, () -> sizeLimiter.check(pkg, unpackedFolder));
+      sizeLimiter.add(pkg, unpackedFolder);
+      Digest tree = prepareFiles(unpackedFolder);
+      Optional<Path> cachedFolder = findIntactFolder(tree);
       Path folder =
-          existing.isPresent()
-              ? existing.get()
-              : store.keepFolder(unpacked, PART, folderName(tree));
-      // If another run has just stored the same package, this run has not checked that folder.
-      files.add(tree, folder, existing.isPresent() || Files.notExists(unpacked));
-      store.cache(key(one), tree);
+          cachedFolder.isPresent()
+              ? cachedFolder.get()
+              : store.keepFolder(unpackedFolder, CACHE_SUBFOLDER, folderName(tree));
+      // If a concurrent run cached the package first, its folder is used and still needs verifying.
+      fileLocator.addPackage(tree, folder, cachedFolder.isPresent() || Files.notExists(unpackedFolder));
+      store.cache(cacheKey(pkg), tree);
       return tree;
     } catch (IOException e) {
-      throw AsamanException.badFile(one.fileName(), "cannot be unpacked", e, "check the disk");
+      throw AsamanException.badFile(pkg.fileName(), "cannot be unpacked", e, "check the disk");
     }
   }
 
-  /// Deletes the files that no build uses, adapts the others, and returns the digest of the folder.
-  private Digest prepare(Path folder) throws IOException {
+  /// Deletes unused files from an unpacked package, patches the rest, and returns the tree digest.
+  private Digest prepareFiles(Path folder) throws IOException {
     MerkleTreeBuilder tree = new MerkleTreeBuilder();
-    CondaPrefixRelocator relocation = forRoot ? CondaPrefixRelocator.of(folder) : new CondaPrefixRelocator(Map.of());
+    CondaPrefixRelocator relocator = forRootfs ? CondaPrefixRelocator.read(folder) : new CondaPrefixRelocator(Map.of());
     FileTime now = FileTime.from(Instant.now());
     try (Stream<Path> entries =
-        Files.find(folder, Integer.MAX_VALUE, (_, entry) -> !entry.isDirectory())) {
+        Files.find(folder, Integer.MAX_VALUE, (_, attributes) -> !attributes.isDirectory())) {
       for (Path file : entries.toList()) {
         String path = PortablePath.between(folder, file);
-        if ((forRoot ? UNUSED_IN_ROOT : UNUSED).matcher(path).matches()) {
+        if ((forRootfs ? UNUSED_ROOTFS_FILES : UNUSED_FILES).matcher(path).matches()) {
           Files.delete(file);
         } else if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
           boolean executable = FilePermissions.isExecutable(file);
-          adapt(path, file, relocation);
+          patchFile(path, file, relocator);
           FilePermissions.readOnly(file, executable);
           Files.setLastModifiedTime(file, now);
-          tree.file(path, files.digest(file), executable);
+          tree.file(path, fileLocator.digest(file), executable);
         } else if (Files.isSymbolicLink(file)) {
           tree.symlink(path, Files.readSymbolicLink(file).toString());
         }
@@ -125,54 +131,55 @@ record CondaPackageCache(CacheStore store, RattlerClient client, CondaFileLocato
     return tree.store(store);
   }
 
-  private void adapt(String path, Path file, CondaPrefixRelocator relocation) throws IOException {
-    if (relocation.changes(path)) {
-      try (InputStream from = Files.newInputStream(bounded(file))) {
-        replace(file, to -> relocation.apply(path, from, to));
+  private void patchFile(String path, Path file, CondaPrefixRelocator relocator) throws IOException {
+    if (relocator.needsRelocation(path)) {
+      try (InputStream in = Files.newInputStream(requirePatchableSize(file))) {
+        replaceFile(file, out -> relocator.relocate(path, in, out));
       }
     }
     if (path.startsWith("lib/gcc/") && path.endsWith("/specs") && Files.size(file) < 1 << 20) {
-      removeRunPath(file);
+      removeRpath(file);
     }
-    Matcher bytecode = BYTECODE.matcher(path);
-    if (forRoot && path.endsWith(".pyc") && bytecode.matches()) {
-      makeTimeless(file, relocation.changes(bytecode.group(1) + bytecode.group(2) + ".py"));
+    Matcher bytecode = BYTECODE_PATTERN.matcher(path);
+    if (forRootfs && path.endsWith(".pyc") && bytecode.matches()) {
+      disableTimestampCheck(file, relocator.needsRelocation(bytecode.group(1) + bytecode.group(2) + ".py"));
     }
   }
 
-  /// Writes a new file, as the old one may be a hard link of another.
-  private static void replace(Path file, AtomicFile.Content content) throws IOException {
+  /// Deletes and recreates the file, because writing in place would also change its hard links.
+  private static void replaceFile(Path file, AtomicFile.Content content) throws IOException {
     Files.delete(file);
     try (OutputStream out = Files.newOutputStream(file)) {
       content.writeTo(out);
     }
   }
 
-  private static Path bounded(Path file) throws IOException {
-    if (Files.size(file) > LARGEST_CHANGED) {
+  private static Path requirePatchableSize(Path file) throws IOException {
+    if (Files.size(file) > MAX_PATCHED_FILE_BYTES) {
       throw new IOException(file.getFileName() + " has more than 512 MiB");
     }
     return file;
   }
 
-  /// Files of the store have any time, so Python must not compare the bytecode with its module (PEP
-  /// 552). It ignores an empty file.
-  private static void makeTimeless(Path bytecode, boolean stale) throws IOException {
-    byte[] content = stale ? new byte[0] : Files.readAllBytes(bounded(bytecode));
+  /// Marks a `.pyc` file as unchecked (PEP 552), because cached source files have arbitrary
+  /// modification times. Stale bytecode is emptied instead, which makes Python ignore it.
+  private static void disableTimestampCheck(Path bytecode, boolean isStale) throws IOException {
+    byte[] content = isStale ? new byte[0] : Files.readAllBytes(requirePatchableSize(bytecode));
     if (content.length > 4) {
       content[4] = 1;
     }
-    replace(bytecode, out -> out.write(content));
+    replaceFile(bytecode, out -> out.write(content));
   }
 
-  /// Conda's GCC makes every library search the conda environment at run time. A wheel must not.
-  private static void removeRunPath(Path specs) throws IOException {
+  /// Removes `-rpath` from a GCC specs file. Conda's GCC makes every library it links search the
+  /// conda environment at run time, which a wheel must not do.
+  private static void removeRpath(Path specs) throws IOException {
     String text = Files.readString(specs).replaceAll("-rpath /[^\\s}]*", "");
-    replace(specs, out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
+    replaceFile(specs, out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
   }
 
-  private Digest key(CondaPackage one) {
+  private Digest cacheKey(CondaPackage pkg) {
     return Digest.ofUtf8(
-        (forRoot ? "conda package in a root 2\n" : "conda package 1\n") + one.content());
+        (forRootfs ? "conda package in a root 2\n" : "conda package 1\n") + pkg.content());
   }
 }

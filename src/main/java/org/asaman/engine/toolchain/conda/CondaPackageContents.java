@@ -10,49 +10,51 @@ import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 
-/// What a package of conda-forge offers to a build.
+/// The shared libraries and pkg-config modules that a conda package provides. The component names
+/// are stored as JSON keys in the cache.
 ///
-/// @param libraries the hash or link target of each shared library in `lib`, by its file name
-/// @param pkgConfig what each of its pkg-config files requires, by the name of that file
+/// @param libraries maps the file name of each shared library in `lib` to its hash or symlink
+///   target
+/// @param pkgConfig maps each pkg-config module to the modules that it requires
 public record CondaPackageContents(
     SortedMap<String, String> libraries, SortedMap<String, List<String>> pkgConfig) {
-  private static final Pattern REQUIRES = Pattern.compile("(?m)^Requires(?:\\.private)? *+:(.*)");
+  private static final Pattern REQUIRES_PATTERN = Pattern.compile("(?m)^Requires(?:\\.private)? *+:(.*)");
 
-  static CondaPackageContents of(Digest tree, CacheStore store, CondaFileLocator files) {
-    MerkleTreeStore folders = new MerkleTreeStore(store);
-    CondaPackageContents found = new CondaPackageContents(new TreeMap<>(), new TreeMap<>());
-    if (folders.read(tree).get("lib") instanceof Node.Folder(Digest lib)) {
-      folders
+  static CondaPackageContents read(Digest tree, CacheStore store, CondaFileLocator fileLocator) {
+    MerkleTreeStore treeStore = new MerkleTreeStore(store);
+    CondaPackageContents contents = new CondaPackageContents(new TreeMap<>(), new TreeMap<>());
+    if (treeStore.read(tree).get("lib") instanceof Node.Folder(Digest lib)) {
+      treeStore
           .read(lib)
           .forEach((name, node) -> {
             if (name.matches("lib.*\\.so(\\.[0-9.]+)?")) {
-              found.libraries.put(
+              contents.libraries.put(
                   name, node instanceof Node.File file ? file.content().hash() : node.toString());
             }
           });
     }
     for (String parent : List.of("lib", "share")) {
-      if (folders.at(tree, parent + "/pkgconfig").orElse(null)
+      if (treeStore.at(tree, parent + "/pkgconfig").orElse(null)
           instanceof Node.Folder(Digest folder)) {
-        folders
+        treeStore
             .read(folder)
             .forEach((name, node) ->
-                found.pkgConfig.put(
+                contents.pkgConfig.put(
                     name.replaceFirst("\\.pc$", ""),
                     node instanceof Node.File file && file.content().size() < 1 << 20
-                        ? requires(files.text(file.content()))
+                        ? parseRequires(fileLocator.readText(file.content()))
                         : List.of()));
       }
     }
-    return found;
+    return contents;
   }
 
-  private static List<String> requires(String text) {
-    return REQUIRES
-        .matcher(text)
+  private static List<String> parseRequires(String pkgConfigText) {
+    return REQUIRES_PATTERN
+        .matcher(pkgConfigText)
         .results()
         .flatMap(line -> Stream.of(line.group(1).split("[\\s,<>=!]+")))
-        .filter(word -> word.matches("[A-Za-z][\\w.+-]{0,100}"))
+        .filter(token -> token.matches("[A-Za-z][\\w.+-]{0,100}"))
         .distinct()
         .toList();
   }

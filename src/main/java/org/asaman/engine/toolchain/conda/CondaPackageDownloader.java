@@ -19,92 +19,93 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 
-/// Downloads and unpacks the packages that the cache lacks: each once, and many side by side.
+/// Downloads and unpacks uncached conda packages concurrently, each at most once.
 final class CondaPackageDownloader {
-  private static final int AT_ONCE = Math.max(8, Runtime.getRuntime().availableProcessors());
+  private static final int MAX_CONCURRENCY = Math.max(8, Runtime.getRuntime().availableProcessors());
 
-  private static final long LARGE = 50_000_000;
+  private static final long LARGE_DOWNLOAD_BYTES = 50_000_000;
 
   private final CacheStore store;
   private final RattlerClient client;
-  private final CondaFileLocator packageFiles;
-  private final Optional<String> offline;
+  private final CondaFileLocator fileLocator;
+  private final Optional<String> offlineSource;
   private final ProgressListener listener;
   private final OnceMap<CondaPackage, CondaPackage> downloads = new OnceMap<>();
-  private final OnceMap<Unpacking, Digest> unpacked = new OnceMap<>();
+  private final OnceMap<UnpackKey, Digest> unpackedTrees = new OnceMap<>();
 
-  /// The packages that a note has counted, as several builds may wait for the same ones.
-  private final Set<CondaPackage> announced = ConcurrentHashMap.newKeySet();
+  /// The packages already counted in a progress message. Several builds may wait for the same
+  /// package, and it should be reported only once.
+  private final Set<CondaPackage> reportedPackages = ConcurrentHashMap.newKeySet();
 
-  private record Unpacking(CondaPackage one, boolean forRoot) {}
+  private record UnpackKey(CondaPackage pkg, boolean forRootfs) {}
 
   CondaPackageDownloader(
       CacheStore store,
       RattlerClient client,
-      CondaFileLocator packageFiles,
-      Optional<String> offline,
+      CondaFileLocator fileLocator,
+      Optional<String> offlineSource,
       ProgressListener listener) {
     this.store = store;
     this.client = client;
-    this.packageFiles = packageFiles;
-    this.offline = offline;
+    this.fileLocator = fileLocator;
+    this.offlineSource = offlineSource;
     this.listener = listener;
   }
 
   void download(PinnedToolchain toolchain) {
-    announce(toolchain.spec(), toolchain.packages());
-    sideBySide(toolchain.packages(), this::download);
+    reportDownload(toolchain.spec(), toolchain.packages());
+    forEachConcurrently(toolchain.packages(), this::download);
   }
 
-  /// The files of each package, in the order of the packages.
+  /// Downloads and unpacks the packages as needed, and returns their tree digests in input order.
   SequencedMap<CondaPackage, Digest> unpack(ToolchainSpec spec, List<CondaPackage> packages) {
-    CondaPackageCache trees = new CondaPackageCache(store, client, packageFiles, spec.isHermetic());
-    List<CondaPackage> fresh =
+    CondaPackageCache packageCache = new CondaPackageCache(store, client, fileLocator, spec.isHermetic());
+    List<CondaPackage> newPackages =
         packages.stream()
-            .filter(one -> !(isFromChannel(one) && trees.isKnown(one)) && announced.add(one))
+            .filter(pkg -> !(isFromChannel(pkg) && packageCache.contains(pkg)) && reportedPackages.add(pkg))
             .toList();
-    announce(spec, fresh);
-    AtomicInteger awaited = new AtomicInteger(fresh.size());
-    UnpackedSizeLimiter size = new UnpackedSizeLimiter();
-    Function<CondaPackage, Digest> files =
-        one ->
-            unpacked.get(
-                new Unpacking(one, spec.isHermetic()),
+    reportDownload(spec, newPackages);
+    AtomicInteger pendingDownloads = new AtomicInteger(newPackages.size());
+    UnpackedSizeLimiter sizeLimiter = new UnpackedSizeLimiter();
+    Function<CondaPackage, Digest> unpackOnce =
+        pkg ->
+            unpackedTrees.get(
+                new UnpackKey(pkg, spec.isHermetic()),
                 () ->
-                    Optional.of(one)
+                    Optional.of(pkg)
                         .filter(this::isFromChannel)
-                        .flatMap(trees::cached)
-                        .orElseGet(() -> trees.unpack(download(one), size)));
-    sideBySide(
+                        .flatMap(packageCache::findTree)
+                        .orElseGet(() -> packageCache.unpack(download(pkg), sizeLimiter)));
+    forEachConcurrently(
         packages,
-        one -> {
-          if (fresh.contains(one)) {
-            download(one);
-            if (awaited.decrementAndGet() == 0) {
-              listener.on(new ProgressEvent.Remark("unpacking " + shown(spec, fresh)));
+        pkg -> {
+          if (newPackages.contains(pkg)) {
+            download(pkg);
+            if (pendingDownloads.decrementAndGet() == 0) {
+              listener.on(new ProgressEvent.Remark("unpacking " + describe(spec, newPackages)));
             }
           }
-          return files.apply(one);
+          return unpackOnce.apply(pkg);
         });
-    SequencedMap<CondaPackage, Digest> all = new LinkedHashMap<>();
-    packages.forEach(one -> all.put(one, files.apply(one)));
-    return all;
+    SequencedMap<CondaPackage, Digest> trees = new LinkedHashMap<>();
+    packages.forEach(pkg -> trees.put(pkg, unpackOnce.apply(pkg)));
+    return trees;
   }
 
-  /// The largest start first. After a failure, those under way finish and stay, and no other
-  /// starts.
-  private static void sideBySide(List<CondaPackage> packages, Function<CondaPackage, ?> work) {
+  /// Runs `task` on the packages, largest first. After a failure no new task starts, but running
+  /// tasks finish so that their results are cached.
+  private static void forEachConcurrently(List<CondaPackage> packages, Function<CondaPackage, ?> task) {
     AtomicBoolean failed = new AtomicBoolean();
     try {
       var _ =
           ParallelTasks.build(
-              AT_ONCE,
+              MAX_CONCURRENCY,
               packages.stream()
-                  .sorted(Comparator.comparingLong(one -> -one.content().size()))
+                  .sorted(Comparator.comparingLong(pkg -> -pkg.content().size()))
                   .toList(),
-              one -> {
+              pkg -> {
                 try {
-                  return failed.get() ? one : work.apply(one);
+                  return failed.get() ? pkg : task.apply(pkg);
                 } catch (RuntimeException e) {
                   failed.set(true);
                   throw e;
@@ -115,53 +116,54 @@ final class CondaPackageDownloader {
     }
   }
 
-  private void announce(ToolchainSpec spec, List<CondaPackage> packages) {
-    List<CondaPackage> missing = packages.stream().filter(this::isMissing).toList();
-    if (!missing.isEmpty() && offline.isEmpty()) {
-      long bytes = missing.stream().mapToLong(one -> one.content().size()).sum();
+  private void reportDownload(ToolchainSpec spec, List<CondaPackage> packages) {
+    List<CondaPackage> missingPackages = packages.stream().filter(this::needsDownload).toList();
+    if (!missingPackages.isEmpty() && offlineSource.isEmpty()) {
+      long bytes = missingPackages.stream().mapToLong(pkg -> pkg.content().size()).sum();
       ProgressEvent note =
           new ProgressEvent.Note(
-              "downloading " + shown(spec, missing) + " (" + ProblemFormatter.megabytes(bytes) + ")");
-      listener.on(bytes < LARGE ? new ProgressEvent.Remark(note) : note);
+              "downloading " + describe(spec, missingPackages) + " (" + ProblemFormatter.megabytes(bytes) + ")");
+      listener.on(bytes < LARGE_DOWNLOAD_BYTES ? new ProgressEvent.Remark(note) : note);
     }
   }
 
-  private static String shown(ToolchainSpec spec, List<CondaPackage> packages) {
+  private static String describe(ToolchainSpec spec, List<CondaPackage> packages) {
     return spec.isHermetic()
         ? ProblemFormatter.count(packages.size(), "package") + " of conda-forge"
         : "the toolchain " + spec;
   }
 
-  private CondaPackage download(CondaPackage one) {
+  private CondaPackage download(CondaPackage pkg) {
     return downloads.get(
-        one,
+        pkg,
         () -> {
-          if (isMissing(one)) {
-            requireNetwork(one.fileName());
-            client.channel().download(one.path(), one.content());
-            store.cache(downloadKey(one), one.content());
+          if (needsDownload(pkg)) {
+            requireNetwork(pkg.fileName());
+            client.channel().download(pkg.path(), pkg.content());
+            store.cache(downloadKey(pkg), pkg.content());
           }
-          return one;
+          return pkg;
         });
   }
 
-  private boolean isMissing(CondaPackage one) {
-    return !store.has(one.content()) || !isFromChannel(one);
+  private boolean needsDownload(CondaPackage pkg) {
+    return !store.has(pkg.content()) || !isFromChannel(pkg);
   }
 
-  /// Pins may come from a stranger, and name the hash of any file in the cache. So a package counts
-  /// only if the channel gave it under its name.
-  private boolean isFromChannel(CondaPackage one) {
-    return offline.isPresent() || store.cached(downloadKey(one)).isPresent();
+  /// Returns true if the channel has served this content under this package name, or if the run is
+  /// offline. A cached blob alone is not enough: an untrusted pin could name the hash of any file
+  /// in the cache.
+  private boolean isFromChannel(CondaPackage pkg) {
+    return offlineSource.isPresent() || store.cached(downloadKey(pkg)).isPresent();
   }
 
-  private Digest downloadKey(CondaPackage one) {
-    return Digest.ofLines("conda download 1", client.source(), one.toString());
+  private Digest downloadKey(CondaPackage pkg) {
+    return Digest.ofLines("conda download 1", client.redactedLocation(), pkg.toString());
   }
 
-  void requireNetwork(String what) {
-    if (offline.isPresent()) {
-      throw AsamanException.notFound(what, offline.get(), "run asaman bundle again");
+  void requireNetwork(String description) {
+    if (offlineSource.isPresent()) {
+      throw AsamanException.notFound(description, offlineSource.get(), "run asaman bundle again");
     }
   }
 }

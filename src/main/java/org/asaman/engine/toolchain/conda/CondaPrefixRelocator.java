@@ -18,46 +18,48 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Puts `/usr` where the files of a conda package name the folder of their installation.
+/// Replaces the install prefix placeholder in the files of a conda package with `/usr`.
 ///
-/// @param placeholders by the path of each file that has one
+/// @param placeholders the placeholder of each file that contains one, keyed by path
 record CondaPrefixRelocator(Map<String, Placeholder> placeholders) {
   private static final String PREFIX = "/usr";
-  private static final long LONGEST_LIST = 64L << 20;
+  private static final long MAX_MANIFEST_BYTES = 64L << 20;
 
-  /// What old packages have where they state none.
-  private static final String USUAL = "/opt/anaconda1anaconda2anaconda3";
+  /// The placeholder used by old packages that do not declare one.
+  private static final String DEFAULT_PLACEHOLDER = "/opt/anaconda1anaconda2anaconda3";
 
-  /// A library keeps its paths in a wheel. So it gets those of the system that will run it, where
-  /// only root can write. The first that fits counts.
-  private static final List<Map.Entry<String, String>> IN_LIBRARIES =
+  /// Paths below the prefix that get a special replacement in binaries; the first match wins. A
+  /// library that is bundled into a wheel keeps its embedded paths, so they should point to
+  /// standard locations on the user's system that only root can write to.
+  private static final List<Map.Entry<String, String>> BINARY_PATH_MAPPINGS =
       List.of(
           Map.entry("/ssl/certs", "/etc/ssl/certs"),
           Map.entry("/ssl/cert.pem", "/etc/pki/tls/cert.pem"),
           Map.entry("/ssl/cacert.pem", "/etc/ssl/certs/ca-certificates.crt"),
           Map.entry("/etc", "/etc"),
           Map.entry("/var", "/var"),
-          // The loader expands this. `portable.py` puts these plug-ins beside their library.
+          // The dynamic loader expands $ORIGIN. `portable.py` puts these plug-ins next to their
+          // library.
           Map.entry("/lib/ossl-modules", "$ORIGIN/ossl-modules"),
           Map.entry("/lib/mariadb/plugin", "$ORIGIN/plugin"));
 
   record Placeholder(String text, boolean binary) {}
 
-  /// Reads the list of an unpacked package.
-  static CondaPrefixRelocator of(Path folder) throws IOException {
-    Map<String, Placeholder> found = new HashMap<>();
-    for (String line : text(folder.resolve("info/has_prefix")).lines().toList()) {
-      String[] words = line.replace("\"", "").split(" ", 3);
-      found.put(
-          words[words.length - 1],
-          words.length == 3
-              ? new Placeholder(words[0], words[1].equals("binary"))
-              : new Placeholder(USUAL, /* binary= */ false));
+  /// Reads the placeholders from an unpacked package's `info/has_prefix` and `info/paths.json`.
+  static CondaPrefixRelocator read(Path packageFolder) throws IOException {
+    Map<String, Placeholder> placeholders = new HashMap<>();
+    for (String line : readManifest(packageFolder.resolve("info/has_prefix")).lines().toList()) {
+      String[] fields = line.replace("\"", "").split(" ", 3);
+      placeholders.put(
+          fields[fields.length - 1],
+          fields.length == 3
+              ? new Placeholder(fields[0], fields[1].equals("binary"))
+              : new Placeholder(DEFAULT_PLACEHOLDER, /* binary= */ false));
     }
     try {
       for (JsonNode file :
-          JsonMapper.shared().readTree(text(folder.resolve("info/paths.json"))).path("paths")) {
-        found.put(
+          JsonMapper.shared().readTree(readManifest(packageFolder.resolve("info/paths.json"))).path("paths")) {
+        placeholders.put(
             file.path("_path").asString(""),
             new Placeholder(
                 file.path("prefix_placeholder").asString(""),
@@ -66,62 +68,63 @@ record CondaPrefixRelocator(Map<String, Placeholder> placeholders) {
     } catch (JacksonException e) {
       throw new IOException("info/paths.json is damaged", e);
     }
-    found.values().removeIf(one -> one.text().length() < PREFIX.length());
-    return new CondaPrefixRelocator(found);
+    placeholders.values().removeIf(placeholder -> placeholder.text().length() < PREFIX.length());
+    return new CondaPrefixRelocator(placeholders);
   }
 
-  private static String text(Path file) throws IOException {
+  private static String readManifest(Path file) throws IOException {
     if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
       return "";
     }
-    if (Files.size(file) > LONGEST_LIST) {
+    if (Files.size(file) > MAX_MANIFEST_BYTES) {
       throw new IOException(file.getFileName() + " is too large");
     }
     return Files.readString(file);
   }
 
-  boolean changes(String path) {
+  boolean needsRelocation(String path) {
     return placeholders.containsKey(path);
   }
 
-  /// Copies a file in pieces that end with a zero byte, so that no large library is in memory.
-  void apply(String path, InputStream from, OutputStream to) throws IOException {
+  /// Copies `in` to `out`, replacing the placeholder. Works on chunks that end at a NUL byte, to
+  /// avoid loading a large library into memory.
+  void relocate(String path, InputStream in, OutputStream out) throws IOException {
     Placeholder placeholder = Objects.requireNonNull(placeholders.get(path));
-    StringBuilder piece = new StringBuilder();
+    StringBuilder pendingText = new StringBuilder();
     byte[] buffer = new byte[1 << 16];
-    for (int length = from.read(buffer); length >= 0; length = from.read(buffer)) {
-      String read = new String(buffer, 0, length, ISO_8859_1);
-      int end = read.lastIndexOf(0) + 1;
+    for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
+      String chunk = new String(buffer, 0, length, ISO_8859_1);
+      int end = chunk.lastIndexOf(0) + 1;
       if (end > 0) {
-        to.write(relocated(piece + read.substring(0, end), placeholder));
-        piece.setLength(0);
+        out.write(replacePlaceholder(pendingText + chunk.substring(0, end), placeholder));
+        pendingText.setLength(0);
       }
-      piece.append(read, end, length);
+      pendingText.append(chunk, end, length);
     }
-    to.write(relocated(piece.toString(), placeholder));
+    out.write(replacePlaceholder(pendingText.toString(), placeholder));
   }
 
-  private static byte[] relocated(String text, Placeholder placeholder) {
+  private static byte[] replacePlaceholder(String text, Placeholder placeholder) {
     return (placeholder.binary() && text.contains(placeholder.text())
-            ? inBinary(text, placeholder.text())
+            ? replaceInBinary(text, placeholder.text())
             : text.replace(placeholder.text(), PREFIX))
         .getBytes(ISO_8859_1);
   }
 
-  /// Each C string keeps its length: zero bytes fill the rest.
-  private static String inBinary(String content, String placeholder) {
+  /// Replaces the placeholder in C strings, and pads each with NUL bytes to its original length.
+  private static String replaceInBinary(String content, String placeholder) {
     return Pattern.compile(Pattern.quote(placeholder) + "[^\0]*+")
         .matcher(content)
-        .replaceAll(found -> {
-          String text = found.group();
-          for (var place : IN_LIBRARIES) {
-            if (place.getValue().length() <= placeholder.length()) {
-              text = text.replace(placeholder + place.getKey(), place.getValue());
+        .replaceAll(match -> {
+          String text = match.group();
+          for (var mapping : BINARY_PATH_MAPPINGS) {
+            if (mapping.getValue().length() <= placeholder.length()) {
+              text = text.replace(placeholder + mapping.getKey(), mapping.getValue());
             }
           }
           text = text.replace(placeholder, PREFIX);
           return Matcher.quoteReplacement(
-              text + "\0".repeat(found.group().length() - text.length()));
+              text + "\0".repeat(match.group().length() - text.length()));
         });
   }
 }

@@ -6,22 +6,28 @@ import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
 import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.formats.config.PackageConfig;
 
-/// A requirement for conda's solver, and how firm it is.
+/// A requirement for the conda solver. The names of the components and of the kinds are stored in
+/// the cache.
+///
+/// @param requirement a conda match spec, such as `libsqlite >=3.50`
 public record CondaRequirement(Kind kind, String requirement) {
-  /// Every kind of library also gets its package of headers.
+  /// Where a requirement comes from, which decides whether the solver may relax it. For a library,
+  /// the solver also adds the `-devel` package with its headers.
   public enum Kind {
-    /// What all builds of a lock have.
+    /// A base package that every build in the build lock gets, such as Python.
     SHARED,
     /// A compiler or another program.
     TOOL,
-    /// A library that the settings name.
+    /// A library listed in the `libraries` setting.
     NAMED,
-    /// A library that asaman found. If nothing fits, the solver drops its bounds, or all of it.
+    /// A library that asaman detected. If it is unsatisfiable, the solver drops its version
+    /// constraint or the whole requirement.
     FOUND,
-    /// A bound for a package that is already chosen. The solver drops it if nothing fits.
+    /// A version constraint on an already selected package. The solver drops it if it is
+    /// unsatisfiable.
     BOUND,
-    /// Names with `|` between them. The first that the channel has counts, unless it is a Python
-    /// package.
+    /// Guessed package names, such as `libfoo|foo`. The solver takes the first one that is
+    /// available and is not a Python package.
     GUESSED;
 
     public CondaRequirement of(String requirement) {
@@ -29,24 +35,25 @@ public record CondaRequirement(Kind kind, String requirement) {
     }
   }
 
-  /// The names of the packages that can meet it.
+  /// Returns the names of the packages that can satisfy this requirement.
   public Stream<String> names() {
     return (kind == Kind.GUESSED ? Stream.of(requirement.split("\\|")) : Stream.of(requirement))
         .map(PackageConfig::libraryName);
   }
 
-  /// What stands for it among the packages of one platform of a root.
-  Stream<CondaRequirement> on(Platform side, PlatformBuildStrategy method) {
-    return method.requirements(side, requirement, isTool()).map(kind::of);
+  /// Translates this requirement into those to solve on `platform`. A cross-build solves the build
+  /// platform and the target platform separately.
+  Stream<CondaRequirement> forPlatform(Platform platform, PlatformBuildStrategy strategy) {
+    return strategy.translateRequirement(platform, requirement, isTool()).map(kind::of);
   }
 
-  /// The packages that it can bring: a library comes with that of its headers.
+  /// Returns [#names] plus, for a library, the names of its `-devel` header packages.
   public Stream<String> namesWithHeaders() {
     return names().flatMap(name -> isTool() ? Stream.of(name) : Stream.of(name, name + "-devel"));
   }
 
-  /// Returns what follows the package's name, such as `>=3.50`; empty if any version will do.
-  public String bound() {
+  /// Returns the text after the package name, such as `>=3.50`; empty if any version is allowed.
+  public String versionConstraint() {
     return requirement.substring(PackageConfig.libraryName(requirement).length());
   }
 

@@ -3,63 +3,64 @@ package org.asaman.engine.toolchain.conda;
 import java.util.List;
 import java.util.function.Function;
 
-/// What conda's solver chose for one build.
+/// The result of running the conda solver for one build.
 ///
-/// @param relaxed the requirements whose version bounds it dropped
-/// @param dropped those that it left out
+/// @param relaxedRequirements the requirements whose version constraints the solver had to ignore
+/// @param droppedNames the requested packages that the solver had to omit
 public record CondaSolution(
     List<CondaPackage> packages,
-    List<String> relaxed,
-    List<String> dropped,
-    List<HeldBack> heldBack) {
-  /// A library that is behind the channel's newest version.
+    List<String> relaxedRequirements,
+    List<String> droppedNames,
+    List<HeldBackPackage> heldBack) {
+  /// A library that was resolved to an older version than the newest in the channel.
   ///
-  /// @param holder the package with that requirement; empty if the request had it
-  /// @param requirement what excludes the newest version; empty if no single one does
-  /// @param isTooNew whether that version is newer than the user's cutoff date allows
-  public record HeldBack(
-      String name, String newest, String holder, String requirement, boolean isTooNew) {
-    /// Returns the reason, as a clause of a message.
+  /// @param requiredBy the package that declares `requirement`; empty for a direct requirement
+  /// @param requirement the requirement that excludes the newest version; empty if no single one
+  ///   does
+  /// @param isAfterCutoff true if the newest version was published after the user's cutoff date
+  public record HeldBackPackage(
+      String name, String newestVersion, String requiredBy, String requirement, boolean isAfterCutoff) {
+    /// Returns a message fragment that explains why the newest version was not selected.
     ///
-    /// @param libraries what the build's source and settings ask for
-    public String cause(List<CondaRequirement> libraries) {
+    /// @param libraries the library requirements from the build's source and settings
+    public String describeCause(List<CondaRequirement> libraries) {
       if (requirement.isEmpty()) {
-        return isTooNew
+        return isAfterCutoff
             ? "your cooldown or --exclude-newer excludes it"
             : "no newer one fits the other libraries";
       }
-      String requires = " requires " + requirement;
-      if (!holder.isEmpty()) {
-        return holder + requires;
+      String requiresClause = " requires " + requirement;
+      if (!requiredBy.isEmpty()) {
+        return requiredBy + requiresClause;
       }
       return libraries.contains(CondaRequirement.Kind.NAMED.of(requirement))
-          ? "the setting 'libraries'" + requires
-          : "its source, or conda-forge's build of it," + requires;
+          ? "the setting 'libraries'" + requiresClause
+          : "its source, or conda-forge's build of it," + requiresClause;
     }
   }
 
-  /// Each line of `client.py` starts with its kind.
+  /// Parses the output of `client.py`, in which each line starts with a type such as `package`.
   static CondaSolution parse(List<String> lines) {
-    Function<String, List<String>> of =
-        kind ->
+    Function<String, List<String>> linesWithPrefix =
+        prefix ->
             lines.stream()
-                .filter(line -> line.startsWith(kind))
-                .map(line -> line.substring(kind.length()))
+                .filter(line -> line.startsWith(prefix))
+                .map(line -> line.substring(prefix.length()))
                 .toList();
     return new CondaSolution(
-        CondaPackage.parseAll(of.apply("package ")),
-        of.apply("relaxed "),
-        of.apply("dropped "),
-        of.apply("behind ").stream()
+        CondaPackage.parseAll(linesWithPrefix.apply("package ")),
+        linesWithPrefix.apply("relaxed "),
+        linesWithPrefix.apply("dropped "),
+        linesWithPrefix.apply("behind ").stream()
             .map(line -> line.split(";", 4))
-            .filter(parts -> parts.length == 4)
-            .map(parts ->
-                new HeldBack(
-                    parts[0],
-                    parts[1],
-                    parts[2],
-                    parts[3],
-                    of.apply("too-new ").contains(parts[0])))
+            .filter(fields -> fields.length == 4)
+            .map(fields ->
+                new HeldBackPackage(
+                    fields[0],
+                    fields[1],
+                    fields[2],
+                    fields[3],
+                    linesWithPrefix.apply("too-new ").contains(fields[0])))
             .toList());
   }
 }

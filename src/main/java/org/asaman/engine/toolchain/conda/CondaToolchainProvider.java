@@ -42,27 +42,29 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
-/// The toolchains that conda-forge or its mirror offers. Downloads are checked against their
-/// hashes.
+/// Resolves, downloads and installs toolchains from conda-forge or a mirror. Every download is
+/// verified against its hash.
 public final class CondaToolchainProvider {
-  private static final String BEFORE = "@before ";
+  private static final String CUTOFF_PREFIX = "@before ";
 
   private final CacheStore store;
   private final RattlerClient client;
-  private final Optional<String> offline;
-  private final CondaFileLocator packageFiles;
-  private final CondaPackageDownloader supply;
-  private final KeyedLocks<Digest> questions = new KeyedLocks<>();
+  private final Optional<String> offlineSource;
+  private final CondaFileLocator fileLocator;
+  private final CondaPackageDownloader downloader;
+  private final KeyedLocks<Digest> queryLocks = new KeyedLocks<>();
   private final Supplier<Optional<Instant>> cutoff;
-  private final OnceMap<PinnedToolchain, InstalledToolchain> installed = new OnceMap<>();
-  private final OnceMap<PinnedToolchain, RootfsDirectory> roots = new OnceMap<>();
+  private final OnceMap<PinnedToolchain, InstalledToolchain> installedToolchains = new OnceMap<>();
+  private final OnceMap<PinnedToolchain, RootfsDirectory> rootfsDirectories = new OnceMap<>();
 
-  /// @param offline where everything comes from, if no network is used
-  /// @param cutoff the user takes no package that is newer
+  /// Creates a provider, or throws if this machine is not x86-64 Linux.
+  ///
+  /// @param offlineSource in an offline run, describes the bundle that supplies all packages
+  /// @param cutoff the user's cutoff date; packages published later are excluded
   public CondaToolchainProvider(
       CacheStore store,
       RattlerClient client,
-      Optional<String> offline,
+      Optional<String> offlineSource,
       Supplier<Optional<Instant>> cutoff,
       ProgressListener listener) {
     AsamanException.refuseIf(
@@ -71,21 +73,21 @@ public final class CondaToolchainProvider {
         "use the compilers of this machine, or --root");
     this.store = store;
     this.client = client;
-    this.offline = offline;
-    this.packageFiles = new CondaFileLocator(store);
-    this.supply = new CondaPackageDownloader(store, client, packageFiles, offline, listener);
+    this.offlineSource = offlineSource;
+    this.fileLocator = new CondaFileLocator(store);
+    this.downloader = new CondaPackageDownloader(store, client, fileLocator, offlineSource, listener);
     this.cutoff = cutoff;
   }
 
-  /// The versions on offer, oldest first. The list is cached for a day.
-  public List<Version> versions(ToolchainSpec.Component component) {
+  /// Returns the available versions of a component, oldest first. The list is cached for the day.
+  public List<Version> listVersions(ToolchainSpec.Component component) {
     List<String> names =
         Stream.of(ToolchainSpec.Component.values())
-            .filter(one -> one != ToolchainSpec.Component.PYTHON)
-            .map(one -> one.packageName)
+            .filter(candidate -> candidate != ToolchainSpec.Component.PYTHON)
+            .map(candidate -> candidate.packageName)
             .toList();
     String prefix = component.packageName + " ";
-    return ask(
+    return query(
         RattlerClient.Task.VERSIONS,
         names,
         today(),
@@ -100,11 +102,11 @@ public final class CondaToolchainProvider {
                 .toList());
   }
 
-  /// The versions of a package within the user's cutoff, oldest first.
-  public List<Version> versions(String name, Platform platform) {
-    return ask(
+  /// Returns the versions of a package published up to the user's cutoff date, oldest first.
+  public List<Version> listVersions(String name, Platform platform) {
+    return query(
         RattlerClient.Task.VERSIONS,
-        on(platform, withCutoff(List.of(name), List.of())),
+        withPlatform(platform, withCutoff(List.of(name), List.of())),
         today(),
         CachePolicy.USE,
         lines ->
@@ -114,202 +116,210 @@ public final class CondaToolchainProvider {
                 .toList());
   }
 
-  /// Chooses the packages, and downloads none. The cache keeps the choice.
+  /// Resolves a spec to pinned packages without downloading them. The result is cached, and the
+  /// user's cutoff date does not apply.
   public PinnedToolchain resolve(ToolchainSpec spec) {
-    return solve(spec, items -> items, CachePolicy.USE);
+    return solve(spec, arguments -> arguments, CachePolicy.USE);
   }
 
-  /// The same within the user's cutoff. With [CachePolicy#REFRESH] it ignores an earlier choice.
+  /// Resolves a spec to packages published up to the user's cutoff date. [CachePolicy#REFRESH]
+  /// ignores a cached resolution.
   public PinnedToolchain resolve(ToolchainSpec spec, CachePolicy cachePolicy) {
-    return solve(spec, items -> withCutoff(items, List.of()), cachePolicy);
+    return solve(spec, arguments -> withCutoff(arguments, List.of()), cachePolicy);
   }
 
-  /// Names the user's cutoff after a statement of what the channel lacks. Empty without a cutoff.
-  public String cutoffPhrase() {
+  /// Returns a suffix for "not found" messages that mentions the user's cutoff date, or an empty
+  /// string if none is set.
+  public String describeCutoff() {
     return cutoff
         .get()
-        .map(moment -> " before " + moment + ", the limit of your cooldown or --exclude-newer")
+        .map(cutoffDate -> " before " + cutoffDate + ", the limit of your cooldown or --exclude-newer")
         .orElse("");
   }
 
-  /// What a lock already pins stays allowed, however new it is.
-  private List<String> withCutoff(List<String> items, List<CondaPackage> pinned) {
+  /// Appends the user's cutoff date, if any, to the solver arguments. Packages that are already
+  /// pinned are exempt from the cutoff.
+  private List<String> withCutoff(List<String> arguments, List<CondaPackage> pinnedPackages) {
     return Stream.concat(
-            items.stream(), cutoff.get().stream().flatMap(moment -> cutoffItems(moment, pinned)))
+            arguments.stream(), cutoff.get().stream().flatMap(cutoffDate -> cutoffArguments(cutoffDate, pinnedPackages)))
         .toList();
   }
 
-  private static Stream<String> cutoffItems(Instant moment, List<CondaPackage> pinned) {
+  private static Stream<String> cutoffArguments(Instant cutoffDate, List<CondaPackage> pinnedPackages) {
     return Stream.concat(
-        Stream.of(BEFORE + moment.getEpochSecond()),
-        pinned.stream().map(pin -> "@pinned " + pin.requirement()));
+        Stream.of(CUTOFF_PREFIX + cutoffDate.getEpochSecond()),
+        pinnedPackages.stream().map(pin -> "@pinned " + pin.exactRequirement()));
   }
 
-  /// Each later platform gets the release of Python that the first one has.
+  /// Solves the spec for each platform. In a cross-build, the second platform is constrained to the
+  /// exact Python version selected for the first.
   private PinnedToolchain solve(
-      ToolchainSpec spec, UnaryOperator<List<String>> limit, CachePolicy cachePolicy) {
-    List<String> found = new ArrayList<>();
-    for (Platform side : spec.method().platforms()) {
-      Stream<String> python =
-          CondaPackage.parseAll(found).stream()
-              .filter(one -> one.name().equals("python"))
-              .map(one -> "python ==" + one.version().orElse(""));
-      List<String> items = Stream.concat(shared(spec, side), python).toList();
-      found.addAll(
-          ask(
+      ToolchainSpec spec, UnaryOperator<List<String>> applyCutoff, CachePolicy cachePolicy) {
+    List<String> outputLines = new ArrayList<>();
+    for (Platform platform : spec.buildStrategy().platforms()) {
+      Stream<String> pythonRequirement =
+          CondaPackage.parseAll(outputLines).stream()
+              .filter(pkg -> pkg.name().equals("python"))
+              .map(pkg -> "python ==" + pkg.version().orElse(""));
+      List<String> arguments = Stream.concat(sharedRequirements(spec, platform), pythonRequirement).toList();
+      outputLines.addAll(
+          query(
               RattlerClient.Task.SOLVE,
-              on(side, limit.apply(items)),
+              withPlatform(platform, applyCutoff.apply(arguments)),
               spec.isHermetic() ? today() : "",
               cachePolicy,
-              checkedBy(CondaPackage::parseAll)));
+              validateWith(CondaPackage::parseAll)));
     }
-    return usable(() -> new PinnedToolchain(spec, CondaPackage.parseAll(found)));
+    return parseOrThrow(() -> new PinnedToolchain(spec, CondaPackage.parseAll(outputLines)));
   }
 
-  /// Chooses all packages of one hermetic build, with the Python and glibc that all builds share.
-  /// Libraries get security fixes, so a choice holds for a day.
+  /// Resolves all packages of one hermetic build, keeping the Python and glibc of
+  /// `sharedToolchain`. The result is cached only for the day, so that libraries pick up security
+  /// fixes.
   public CondaSolution resolve(
-      PinnedToolchain shared, Collection<CondaRequirement> requests, CachePolicy cachePolicy) {
-    PlatformBuildStrategy method = shared.spec().method();
-    List<String> found = new ArrayList<>();
-    for (Platform side : method.platforms()) {
-      Stream<String> exact =
-          shared.on(side).stream()
-              .filter(one -> one.name().matches("python|sysroot_.*"))
-              .map(CondaPackage::requirement);
-      List<String> items =
+      PinnedToolchain sharedToolchain, Collection<CondaRequirement> requirements, CachePolicy cachePolicy) {
+    PlatformBuildStrategy strategy = sharedToolchain.spec().buildStrategy();
+    List<String> outputLines = new ArrayList<>();
+    for (Platform platform : strategy.platforms()) {
+      Stream<String> exactRequirements =
+          sharedToolchain.packagesFor(platform).stream()
+              .filter(pkg -> pkg.name().matches("python|sysroot_.*"))
+              .map(CondaPackage::exactRequirement);
+      List<String> arguments =
           Stream.concat(
-                  Stream.concat(shared(shared.spec(), side), exact)
+                  Stream.concat(sharedRequirements(sharedToolchain.spec(), platform), exactRequirements)
                       .map(CondaRequirement.Kind.SHARED::of),
-                  requests.stream().flatMap(request -> request.on(side, method)))
+                  requirements.stream().flatMap(requirement -> requirement.forPlatform(platform, strategy)))
               .map(CondaRequirement::toString)
               .collect(Collectors.toCollection(ArrayList::new));
-      if (shared.spec().rules().avoidsIcu()) {
-        items.add("avoid icu");
+      if (sharedToolchain.spec().rules().avoidsIcu()) {
+        arguments.add("avoid icu");
       }
-      found.addAll(
-          ask(
+      outputLines.addAll(
+          query(
               RattlerClient.Task.CHOOSE,
-              on(side, withCutoff(items, shared.on(side))),
+              withPlatform(platform, withCutoff(arguments, sharedToolchain.packagesFor(platform))),
               today(),
               cachePolicy,
-              checkedBy(CondaSolution::parse)));
+              validateWith(CondaSolution::parse)));
     }
-    CondaSolution solution = CondaSolution.parse(found);
-    PinnedToolchain _ = usable(() -> new PinnedToolchain(shared.spec(), solution.packages()));
+    CondaSolution solution = CondaSolution.parse(outputLines);
+    PinnedToolchain _ = parseOrThrow(() -> new PinnedToolchain(sharedToolchain.spec(), solution.packages()));
     return solution;
   }
 
-  /// Finds the newest versions of some packages of a build that fit its Python, its compilers and
-  /// its `requests`.
+  /// Upgrades `packages` to the newest versions that are compatible with the toolchain's Python,
+  /// its compilers and `requirements`.
   ///
-  /// @return the packages that change, and those that stay behind
+  /// @return only the packages that change, and those that are held back
   public CondaSolution upgrade(
-      PinnedToolchain root, Collection<CondaRequirement> requests, List<CondaPackage> wanted) {
-    return askUpgrade(root, requests, wanted, "move ");
+      PinnedToolchain toolchain, Collection<CondaRequirement> requirements, List<CondaPackage> packages) {
+    return queryUpgrade(toolchain, requirements, packages, "move ");
   }
 
-  /// Returns those of some packages of a build that are not the newest, and keeps all pins.
-  public List<CondaSolution.HeldBack> heldBack(
-      PinnedToolchain root, Collection<CondaRequirement> requests, List<CondaPackage> wanted) {
-    return askUpgrade(root, requests, wanted, "check ").heldBack();
+  /// Returns the members of `packages` for which a newer version exists, without changing any pin.
+  public List<CondaSolution.HeldBackPackage> findHeldBack(
+      PinnedToolchain toolchain, Collection<CondaRequirement> requirements, List<CondaPackage> packages) {
+    return queryUpgrade(toolchain, requirements, packages, "check ").heldBack();
   }
 
-  private CondaSolution askUpgrade(
-      PinnedToolchain root,
-      Collection<CondaRequirement> requests,
-      List<CondaPackage> wanted,
-      String action) {
-    List<String> found = new ArrayList<>();
-    for (Platform side : root.spec().method().platforms()) {
-      List<String> names =
-          root.on(side).stream().filter(wanted::contains).map(pin -> action + pin.name()).toList();
-      List<String> items =
+  private CondaSolution queryUpgrade(
+      PinnedToolchain toolchain,
+      Collection<CondaRequirement> requirements,
+      List<CondaPackage> packages,
+      String commandPrefix) {
+    List<String> outputLines = new ArrayList<>();
+    for (Platform platform : toolchain.spec().buildStrategy().platforms()) {
+      List<String> commands =
+          toolchain.packagesFor(platform).stream().filter(packages::contains).map(pin -> commandPrefix + pin.name()).toList();
+      List<String> arguments =
           Stream.of(
-                  names.stream(),
-                  pins(root, side),
-                  Stream.concat(shared(root.spec(), side), compilers(root.spec(), side))
+                  commands.stream(),
+                  pinArguments(toolchain, platform),
+                  Stream.concat(sharedRequirements(toolchain.spec(), platform), compilerRequirements(toolchain.spec(), platform))
                       .map("bound "::concat),
-                  bounds(requests, side, root.spec().method()))
+                  constraintArguments(requirements, platform, toolchain.spec().buildStrategy()))
               .flatMap(lines -> lines)
               .toList();
-      if (!names.isEmpty()) {
-        found.addAll(
-            ask(
+      if (!commands.isEmpty()) {
+        outputLines.addAll(
+            query(
                 RattlerClient.Task.UPGRADE,
-                on(side, withCutoff(items, root.on(side))),
+                withPlatform(platform, withCutoff(arguments, toolchain.packagesFor(platform))),
                 today(),
                 CachePolicy.REFRESH,
-                checkedBy(CondaSolution::parse)));
+                validateWith(CondaSolution::parse)));
       }
     }
-    CondaSolution solution = CondaSolution.parse(found);
-    PinnedToolchain _ = usable(() -> root.with(new PackagePins(solution.packages(), List.of())));
+    CondaSolution solution = CondaSolution.parse(outputLines);
+    PinnedToolchain _ = parseOrThrow(() -> toolchain.with(new PackagePins(solution.packages(), List.of())));
     return solution;
   }
 
-  private static Stream<String> compilers(ToolchainSpec spec, Platform side) {
+  private static Stream<String> compilerRequirements(ToolchainSpec spec, Platform platform) {
     return Stream.of(
             ToolchainSpec.Component.GCC,
             ToolchainSpec.Component.BINUTILS,
             ToolchainSpec.Component.RUST)
-        .flatMap(compiler -> spec.method().toolRequirements(side, spec.requirement(compiler)));
+        .flatMap(compiler -> spec.buildStrategy().translateToolRequirement(platform, spec.requirement(compiler)));
   }
 
-  private static UnaryOperator<List<String>> checkedBy(Consumer<List<String>> reader) {
+  private static UnaryOperator<List<String>> validateWith(Consumer<List<String>> parser) {
     return lines -> {
-      reader.accept(lines);
+      parser.accept(lines);
       return lines;
     };
   }
 
-  /// Adds the platform to a request. Without one, `client.py` searches the builder's packages.
-  private static List<String> on(Platform side, List<String> items) {
-    return side == Platform.BUILD_HOST
-        ? items
-        : Stream.concat(items.stream(), Stream.of("@platform " + side.condaSubdir())).toList();
+  /// Appends the platform to the arguments, unless it is the build platform, which is the default
+  /// of `client.py`.
+  private static List<String> withPlatform(Platform platform, List<String> arguments) {
+    return platform == Platform.BUILD_HOST
+        ? arguments
+        : Stream.concat(arguments.stream(), Stream.of("@platform " + platform.condaSubdir())).toList();
   }
 
-  /// What every build gets of one platform, with the glibc that the solver may count on.
-  private static Stream<String> shared(ToolchainSpec spec, Platform side) {
-    List<String> items = new ArrayList<>(spec.requirements());
+  /// Returns the requirements on `platform` that all builds share. For a hermetic spec they include
+  /// the virtual package `__glibc`, which tells the solver what glibc version to assume.
+  private static Stream<String> sharedRequirements(ToolchainSpec spec, Platform platform) {
+    List<String> requirements = new ArrayList<>(spec.sharedRequirements());
     if (spec.isHermetic()) {
-      items.add("__glibc " + spec.versions().get(ToolchainSpec.Component.SYSROOT));
+      requirements.add("__glibc " + spec.versions().get(ToolchainSpec.Component.SYSROOT));
     }
-    return items.stream().flatMap(one -> spec.method().toolRequirements(side, one));
+    return requirements.stream().flatMap(requirement -> spec.buildStrategy().translateToolRequirement(platform, requirement));
   }
 
-  /// The libraries and pkg-config files of each package for the target. It downloads those that it
-  /// has never seen.
-  public SequencedMap<CondaPackage, CondaPackageContents> contents(PinnedToolchain toolchain) {
+  /// Returns the shared libraries and pkg-config modules of each package for the target platform. A
+  /// package is downloaded only if its listing is not cached.
+  public SequencedMap<CondaPackage, CondaPackageContents> readContents(PinnedToolchain toolchain) {
     Function<CondaPackage, Digest> key =
-        one -> Digest.ofLines("conda contents 1", origin(), one.toString());
-    Map<CondaPackage, CondaPackageContents> known = new HashMap<>();
+        pkg -> Digest.ofLines("conda contents 1", origin(), pkg.toString());
+    Map<CondaPackage, CondaPackageContents> contentsByPackage = new HashMap<>();
     toolchain
-        .on(toolchain.spec().platform())
-        .forEach(one ->
-            JsonCache.find(store, key.apply(one), CondaPackageContents.class)
-                .ifPresent(found -> known.put(one, found)));
+        .packagesFor(toolchain.spec().platform())
+        .forEach(pkg ->
+            JsonCache.find(store, key.apply(pkg), CondaPackageContents.class)
+                .ifPresent(contents -> contentsByPackage.put(pkg, contents)));
     Map<CondaPackage, Digest> trees =
-        supply.unpack(
+        downloader.unpack(
             toolchain.spec(),
-            toolchain.on(toolchain.spec().platform()).stream()
-                .filter(one -> !known.containsKey(one))
+            toolchain.packagesFor(toolchain.spec().platform()).stream()
+                .filter(pkg -> !contentsByPackage.containsKey(pkg))
                 .toList());
-    trees.forEach((one, tree) ->
-        known.put(
-            one,
-            JsonCache.keep(store, key.apply(one), CondaPackageContents.of(tree, store, packageFiles))));
-    SequencedMap<CondaPackage, CondaPackageContents> all =
+    trees.forEach((pkg, tree) ->
+        contentsByPackage.put(
+            pkg,
+            JsonCache.keep(store, key.apply(pkg), CondaPackageContents.read(tree, store, fileLocator))));
+    SequencedMap<CondaPackage, CondaPackageContents> sortedContents =
         new TreeMap<>(Comparator.comparing(CondaPackage::path));
-    all.putAll(known);
-    return all;
+    sortedContents.putAll(contentsByPackage);
+    return sortedContents;
   }
 
-  /// The libraries that conda-forge's own build of a release needs, as requirements. It takes the
-  /// nearest version, and gives nothing for a project that it lacks.
-  public List<String> libraries(Release release) {
-    return ask(
+  /// Returns the native library requirements of conda-forge's own build of a release, or of the
+  /// nearest version. The list is empty if conda-forge does not package the project.
+  public List<String> findLibraries(Release release) {
+    return query(
         RattlerClient.Task.LIBRARIES,
         List.of(release.name().value(), release.version().toString()),
         today(),
@@ -317,79 +327,81 @@ public final class CondaToolchainProvider {
         lines -> lines);
   }
 
-  /// The libraries that any of conda-forge's builds of a project needs. The cache keeps the answer
-  /// until a refresh.
-  public List<String> librariesOfAnyRelease(ProjectName project, CachePolicy cachePolicy) {
-    return ask(RattlerClient.Task.LIBRARIES, List.of(project.value()), "", cachePolicy, lines -> lines);
+  /// Returns the native library requirements of all conda-forge builds of a project. The result
+  /// stays cached until [CachePolicy#REFRESH] is passed.
+  public List<String> findLibrariesOfAnyRelease(ProjectName project, CachePolicy cachePolicy) {
+    return query(RattlerClient.Task.LIBRARIES, List.of(project.value()), "", cachePolicy, lines -> lines);
   }
 
-  /// The packages of a toolchain that neither its spec nor these requests lead to. conda-forge
-  /// corrects the dependencies of published builds, so those of any build of a package count.
-  public List<CondaPackage> unneeded(
-      PinnedToolchain toolchain, Collection<CondaRequirement> requests, CachePolicy cachePolicy) {
-    List<CondaPackage> left = new ArrayList<>(toolchain.packages());
-    for (Platform side : toolchain.spec().method().platforms()) {
-      Set<String> needed =
-          needed(toolchain, side, shared(toolchain.spec(), side).toList(), requests, cachePolicy);
-      left.removeIf(one -> one.runsOn(side) && needed.contains(one.name()));
+  /// Returns the pinned packages that neither the toolchain's spec nor `requirements` depend on,
+  /// even transitively. conda-forge patches dependency metadata after publication, so the
+  /// dependencies of every build of a package are followed.
+  public List<CondaPackage> findUnneeded(
+      PinnedToolchain toolchain, Collection<CondaRequirement> requirements, CachePolicy cachePolicy) {
+    List<CondaPackage> unneededPackages = new ArrayList<>(toolchain.packages());
+    for (Platform platform : toolchain.spec().buildStrategy().platforms()) {
+      Set<String> reachableNames =
+          findTransitiveClosure(toolchain, platform, sharedRequirements(toolchain.spec(), platform).toList(), requirements, cachePolicy);
+      unneededPackages.removeIf(pkg -> pkg.runsOn(platform) && reachableNames.contains(pkg.name()));
     }
-    return left;
+    return unneededPackages;
   }
 
-  /// Returns the requirements that no package of a toolchain meets.
-  public List<String> unmet(PinnedToolchain toolchain, Collection<CondaRequirement> requests) {
-    PlatformBuildStrategy method = toolchain.spec().method();
-    List<String> unmet = new ArrayList<>();
-    for (Platform side : method.platforms()) {
-      List<String> bounds = bounds(requests, side, method).toList();
-      if (!bounds.isEmpty()) {
-        List<String> items = Stream.concat(bounds.stream(), pins(toolchain, side)).toList();
-        unmet.addAll(ask(RattlerClient.Task.UNMET, items, "", CachePolicy.USE, lines -> lines));
+  /// Returns the requirements that no package in the toolchain satisfies.
+  public List<String> findUnsatisfied(PinnedToolchain toolchain, Collection<CondaRequirement> requirements) {
+    PlatformBuildStrategy strategy = toolchain.spec().buildStrategy();
+    List<String> unsatisfiedRequirements = new ArrayList<>();
+    for (Platform platform : strategy.platforms()) {
+      List<String> constraints = constraintArguments(requirements, platform, strategy).toList();
+      if (!constraints.isEmpty()) {
+        List<String> arguments = Stream.concat(constraints.stream(), pinArguments(toolchain, platform)).toList();
+        unsatisfiedRequirements.addAll(query(RattlerClient.Task.UNMET, arguments, "", CachePolicy.USE, lines -> lines));
       }
     }
-    return unmet;
+    return unsatisfiedRequirements;
   }
 
-  /// Returns the packages that the channel's index dates after `moment`.
-  public List<CondaPackage> publishedAfter(Instant moment, PinnedToolchain toolchain) {
-    Set<CondaPackage> recent = new LinkedHashSet<>();
-    for (Platform side : toolchain.spec().method().platforms()) {
-      List<String> builds =
-          ask(
+  /// Returns the pinned packages whose timestamp in the channel index is after `cutoffDate`.
+  public List<CondaPackage> findPublishedAfter(Instant cutoffDate, PinnedToolchain toolchain) {
+    Set<CondaPackage> recentPackages = new LinkedHashSet<>();
+    for (Platform platform : toolchain.spec().buildStrategy().platforms()) {
+      List<String> recentBuilds =
+          query(
               RattlerClient.Task.TOO_RECENT,
-              on(side, cutoffItems(moment, toolchain.on(side)).toList()),
+              withPlatform(platform, cutoffArguments(cutoffDate, toolchain.packagesFor(platform)).toList()),
               today(),
               CachePolicy.USE,
               lines -> lines);
-      toolchain.on(side).stream()
-          .filter(pin -> builds.contains(pin.requirement()))
-          .forEach(recent::add);
+      toolchain.packagesFor(platform).stream()
+          .filter(pin -> recentBuilds.contains(pin.exactRequirement()))
+          .forEach(recentPackages::add);
     }
-    return List.copyOf(recent);
+    return List.copyOf(recentPackages);
   }
 
-  /// Describes each way in which the files of a root break these requests, although its pins may
-  /// meet them by name. It downloads the packages, unless the cache has the answer.
-  public List<String> violations(PinnedToolchain toolchain, Collection<CondaRequirement> requests) {
+  /// Checks the files of the toolchain's packages against `requirements`, and returns a message for
+  /// each violation. [LibraryVersionCheck] explains why matching the pins by name is not enough.
+  /// Downloads the packages unless the result is cached.
+  public List<String> findViolations(PinnedToolchain toolchain, Collection<CondaRequirement> requirements) {
     Digest key =
-        Digest.ofLines("conda violations 1", origin(), toolchain.toString(), requests.toString());
+        Digest.ofLines("conda violations 1", origin(), toolchain.toString(), requirements.toString());
     return store
         .cachedText(key)
         .map(text -> text.lines().toList())
         .orElseGet(() -> {
           List<String> violations = new ArrayList<>();
-          PlatformBuildStrategy method = toolchain.spec().method();
-          for (Platform side : method.platforms()) {
-            LibraryVersionCheck root =
+          PlatformBuildStrategy strategy = toolchain.spec().buildStrategy();
+          for (Platform platform : strategy.platforms()) {
+            LibraryVersionCheck versionCheck =
                 new LibraryVersionCheck(
                     new MerkleTreeStore(store),
-                    packageFiles,
+                    fileLocator,
                     toolchain.spec(),
-                    supply.unpack(toolchain.spec(), toolchain.on(side)),
-                    this::meets);
-            requests.stream()
-                .flatMap(request -> request.on(side, method))
-                .flatMap(root::violations)
+                    downloader.unpack(toolchain.spec(), toolchain.packagesFor(platform)),
+                    this::satisfies);
+            requirements.stream()
+                .flatMap(requirement -> requirement.forPlatform(platform, strategy))
+                .flatMap(versionCheck::findViolations)
                 .forEach(violations::add);
           }
           store.cache(key, String.join("\n", violations));
@@ -397,42 +409,43 @@ public final class CondaToolchainProvider {
         });
   }
 
-  private boolean meets(CondaPackage pin, String requirement) {
-    return ask(
+  private boolean satisfies(CondaPackage pin, String requirement) {
+    return query(
         RattlerClient.Task.UNMET,
-        List.of("bound " + requirement, "pin " + pin.requirement()),
+        List.of("bound " + requirement, "pin " + pin.exactRequirement()),
         "",
         CachePolicy.USE,
         List::isEmpty);
   }
 
-  private static Stream<String> pins(PinnedToolchain toolchain, Platform side) {
-    return toolchain.on(side).stream().map(pin -> "pin " + pin.requirement());
+  private static Stream<String> pinArguments(PinnedToolchain toolchain, Platform platform) {
+    return toolchain.packagesFor(platform).stream().map(pin -> "pin " + pin.exactRequirement());
   }
 
-  private static Stream<String> bounds(
-      Collection<CondaRequirement> requests, Platform side, PlatformBuildStrategy method) {
-    return requests.stream()
-        .filter(request -> request.kind() != CondaRequirement.Kind.GUESSED)
-        .flatMap(request -> request.on(side, method))
-        .map(request -> "bound " + request.requirement());
+  private static Stream<String> constraintArguments(
+      Collection<CondaRequirement> requirements, Platform platform, PlatformBuildStrategy strategy) {
+    return requirements.stream()
+        .filter(requirement -> requirement.kind() != CondaRequirement.Kind.GUESSED)
+        .flatMap(requirement -> requirement.forPlatform(platform, strategy))
+        .map(requirement -> "bound " + requirement.requirement());
   }
 
-  /// The names of the packages that these libraries lead to, and that a wheel may therefore bundle.
-  public Set<String> linkedBy(PinnedToolchain toolchain, Collection<CondaRequirement> libraries) {
-    return needed(toolchain, toolchain.spec().platform(), List.of(), libraries, CachePolicy.USE);
+  /// Returns the names of `libraries` and their transitive dependencies, which are the packages
+  /// that a wheel may bundle.
+  public Set<String> findLinkablePackages(PinnedToolchain toolchain, Collection<CondaRequirement> libraries) {
+    return findTransitiveClosure(toolchain, toolchain.spec().platform(), List.of(), libraries, CachePolicy.USE);
   }
 
-  private Set<String> needed(
+  private Set<String> findTransitiveClosure(
       PinnedToolchain toolchain,
-      Platform side,
-      List<String> shared,
-      Collection<CondaRequirement> requests,
+      Platform platform,
+      List<String> sharedRequirements,
+      Collection<CondaRequirement> requirements,
       CachePolicy cachePolicy) {
     Map<String, List<String>> dependencies =
-        ask(
+        query(
             RattlerClient.Task.DEPENDENCIES,
-            on(side, toolchain.on(side).stream().map(CondaPackage::name).toList()),
+            withPlatform(platform, toolchain.packagesFor(platform).stream().map(CondaPackage::name).toList()),
             "",
             cachePolicy,
             lines ->
@@ -442,136 +455,142 @@ public final class CondaToolchainProvider {
                         Collectors.groupingBy(
                             pair -> pair[0],
                             Collectors.mapping(pair -> pair[1], Collectors.toList()))));
-    Set<String> needed = new HashSet<>();
-    Deque<String> open = new ArrayDeque<>(shared);
-    requests.stream()
-        .flatMap(request -> request.on(side, toolchain.spec().method()))
+    Set<String> reachableNames = new HashSet<>();
+    Deque<String> queue = new ArrayDeque<>(sharedRequirements);
+    requirements.stream()
+        .flatMap(requirement -> requirement.forPlatform(platform, toolchain.spec().buildStrategy()))
         .flatMap(CondaRequirement::namesWithHeaders)
-        .forEach(open::add);
-    while (!open.isEmpty()) {
-      String name = PackageConfig.libraryName(open.remove());
-      if (needed.add(name)) {
-        open.addAll(dependencies.getOrDefault(name, List.of()));
+        .forEach(queue::add);
+    while (!queue.isEmpty()) {
+      String name = PackageConfig.libraryName(queue.remove());
+      if (reachableNames.add(name)) {
+        queue.addAll(dependencies.getOrDefault(name, List.of()));
       }
     }
-    return needed;
+    return reachableNames;
   }
 
   private static String today() {
     return LocalDate.now(ZoneOffset.UTC).toString();
   }
 
-  /// The files that an offline build needs, with their names.
-  public Map<Digest, String> files(PinnedToolchain toolchain) {
-    supply.download(toolchain);
-    Map<Digest, String> files = new HashMap<>(Map.of(client.wheel(), RattlerClient.FILE));
-    toolchain.packages().forEach(one -> files.put(one.content(), one.fileName()));
+  /// Downloads the toolchain's packages and the py-rattler wheel for an offline build, and returns
+  /// their file names by digest.
+  public Map<Digest, String> downloadOfflineFiles(PinnedToolchain toolchain) {
+    downloader.download(toolchain);
+    Map<Digest, String> files = new HashMap<>(Map.of(client.fetchWheel(), RattlerClient.WHEEL_FILE_NAME));
+    toolchain.packages().forEach(pkg -> files.put(pkg.content(), pkg.fileName()));
     return files;
   }
 
-  /// Downloads and unpacks what the cache lacks.
+  /// Installs a toolchain into the cache, downloading and unpacking any missing packages.
   public InstalledToolchain install(PinnedToolchain toolchain) {
-    return installed.get(
+    return installedToolchains.get(
         toolchain,
         () ->
             new InstalledToolchain(
                 store,
-                packageFiles,
+                fileLocator,
                 new ToolchainLayout(store)
-                    .of(
+                    .buildTree(
                         List.copyOf(
-                            supply.unpack(toolchain.spec(), toolchain.packages()).values()))));
+                            downloader.unpack(toolchain.spec(), toolchain.packages()).values()))));
   }
 
-  /// The digest of the root that hermetic packages make. The cache keeps it without the packages.
-  public Digest rootDigest(PinnedToolchain toolchain) {
-    return store.cachedDigest(rootKey(toolchain)).orElseGet(() -> root(toolchain).digest());
+  /// Returns the digest of a hermetic toolchain's rootfs. Once cached, the digest is available even
+  /// without the packages.
+  public Digest rootfsDigest(PinnedToolchain toolchain) {
+    return store.cachedDigest(rootfsKey(toolchain)).orElseGet(() -> materializeRootfs(toolchain).digest());
   }
 
-  /// Returns the folder of that root. It is laid out again if it is missing or damaged.
-  public RootfsDirectory root(PinnedToolchain toolchain) {
-    return roots.get(
+  /// Returns the rootfs directory of a hermetic toolchain, and creates it if it is missing or
+  /// corrupt.
+  public RootfsDirectory materializeRootfs(PinnedToolchain toolchain) {
+    return rootfsDirectories.get(
         toolchain,
         () ->
             store
-                .cachedDigest(rootKey(toolchain))
+                .cachedDigest(rootfsKey(toolchain))
                 .flatMap(digest ->
-                    packageFiles
-                        .folders("roots")
+                    fileLocator
+                        .directoryCache("roots")
                         .find(digest.hash())
                         .map(folder -> new RootfsDirectory(folder, digest)))
                 .orElseGet(() -> {
-                  HermeticRootLayout layout = new HermeticRootLayout(store, packageFiles);
-                  RootfsDirectory root =
-                      layout.write(
-                          layout.of(
-                              supply.unpack(toolchain.spec(), toolchain.packages()),
+                  HermeticRootLayout layout = new HermeticRootLayout(store, fileLocator);
+                  RootfsDirectory rootfs =
+                      layout.materialize(
+                          layout.buildTree(
+                              downloader.unpack(toolchain.spec(), toolchain.packages()),
                               toolchain.spec()));
-                  store.cache(rootKey(toolchain), root.digest());
-                  return root;
+                  store.cache(rootfsKey(toolchain), rootfs.digest());
+                  return rootfs;
                 }));
   }
 
-  private Digest rootKey(PinnedToolchain toolchain) {
+  private Digest rootfsKey(PinnedToolchain toolchain) {
     return Digest.ofLines(
-        "pinned root 1", HermeticRootLayout.additions(toolchain.spec()), origin(), toolchain.toString());
+        "pinned root 1", HermeticRootLayout.addedFilesFingerprint(toolchain.spec()), origin(), toolchain.toString());
   }
 
   private String origin() {
-    return offline.isPresent() ? "a bundle" : client.source();
+    return offlineSource.isPresent() ? "a bundle" : client.redactedLocation();
   }
 
-  /// Caches an answer only if `reader` accepts it.
-  private <T> T ask(
+  /// Runs a py-rattler task, or reuses its cached output. Output is cached only if `parser` accepts
+  /// it.
+  ///
+  /// @param cacheDate today's date to make the cache entry expire daily, or empty for no expiry
+  private <T> T query(
       RattlerClient.Task task,
-      List<String> items,
-      String day,
+      List<String> arguments,
+      String cacheDate,
       CachePolicy cachePolicy,
-      Function<List<String>, T> reader) {
+      Function<List<String>, T> parser) {
     Digest key =
         Digest.ofLines(
-            day.isEmpty() ? "conda 1" : "conda of a day 1",
-            client.source(),
+            cacheDate.isEmpty() ? "conda 1" : "conda of a day 1",
+            client.redactedLocation(),
             task.name(),
-            items.toString(),
-            day);
-    // A thread that has the same question as another waits for its cached answer.
+            arguments.toString(),
+            cacheDate);
+    // Lock per key, so that concurrent identical queries wait for the first one's cached result.
     return ParallelTasks.exclusively(
-        questions.of(key),
+        queryLocks.of(key),
         () ->
             store
                 .cachedText(key)
                 .filter(_ -> cachePolicy == CachePolicy.USE)
-                .map(text -> reader.apply(text.lines().toList()))
-                .orElseGet(() -> askClient(key, task, items, reader)));
+                .map(text -> parser.apply(text.lines().toList()))
+                .orElseGet(() -> queryAndCache(key, task, arguments, parser)));
   }
 
-  private <T> T askClient(
-      Digest key, RattlerClient.Task task, List<String> items, Function<List<String>, T> reader) {
-    supply.requireNetwork("the toolchain");
+  private <T> T queryAndCache(
+      Digest key, RattlerClient.Task task, List<String> arguments, Function<List<String>, T> parser) {
+    downloader.requireNetwork("the toolchain");
     try {
-      List<String> lines = client.ask(task, items);
-      T answer = usable(() -> reader.apply(lines));
+      List<String> lines = client.query(task, arguments);
+      T result = parseOrThrow(() -> parser.apply(lines));
       store.cache(key, String.join("\n", lines));
-      return answer;
+      return result;
     } catch (AsamanException e) {
-      if (e.problem() instanceof Problem.NotFound(String what, String where, String hint, _)
-          && items.stream().anyMatch(item -> item.startsWith(BEFORE))) {
+      if (e.problem() instanceof Problem.NotFound(String description, String location, String hint, _)
+          && arguments.stream().anyMatch(item -> item.startsWith(CUTOFF_PREFIX))) {
         throw new AsamanException(
-            new Problem.NotFound(what, where + cutoffPhrase(), "allow a later date, or " + hint),
+            new Problem.NotFound(description, location + describeCutoff(), "allow a later date, or " + hint),
             e);
       }
       throw e;
     }
   }
 
-  private <T> T usable(Supplier<T> answer) {
+  private <T> T parseOrThrow(Supplier<T> parser) {
     try {
-      return answer.get();
+      return parser.get();
     } catch (IllegalArgumentException e) {
       throw new AsamanException(
           new Problem.IndexFailed(
-              client.source(),
+              client.redactedLocation(),
               "lists an unusable package: " + e.getMessage(),
               "choose other versions, or another --toolchain-mirror"),
           e);

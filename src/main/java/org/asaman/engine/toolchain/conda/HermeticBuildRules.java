@@ -11,30 +11,30 @@ import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.formats.config.PackageDefaults;
 import org.asaman.formats.resource.Resource;
 
-/// A revision of all that asaman itself adds to the bytes of a hermetic wheel. A lock names one,
-/// and a released one never changes.
+/// A revision of everything that asaman itself does to affect the bytes of a hermetic wheel. A
+/// build lock records its revision, so a released revision must never change.
 public enum HermeticBuildRules {
-  /// That of locks in format 1.0, and of builds that are not hermetic.
+  /// The revision used by build locks in format 1.0 and by non-hermetic builds.
   FIRST,
-  /// Adds defaults, hardening, a fixed processor, Meson's downloads, normalized names and all that
-  /// `shipping.py` does.
+  /// Adds per-package default settings, compiler hardening, a fixed target CPU, pinned Meson wraps,
+  /// normalized wheel names and the post-processing in `shipping.py`.
   SECOND("defaults.toml"),
-  /// Adds more defaults, `-O3` in Python's flags, the usual names of zlib-ng and the 64-bit
-  /// OpenBLAS, libraries without ICU, and [#variables].
+  /// Adds more default settings, `-O3` in Python's compiler flags, aliases for zlib-ng and 64-bit
+  /// OpenBLAS, library variants without ICU, and [#environmentVariables].
   THIRD("defaults.toml", "defaults-3.toml");
 
   public static final HermeticBuildRules NEWEST = THIRD;
 
-  @SuppressWarnings("ImmutableEnumChecker") // they are read once, when a build needs them
+  @SuppressWarnings("ImmutableEnumChecker") // only lazily loaded, never modified
   private final Map<Platform, Supplier<PackageDefaults>> defaults = new EnumMap<>(Platform.class);
 
-  HermeticBuildRules(String... files) {
+  HermeticBuildRules(String... defaultsFiles) {
     for (Platform platform : Platform.values()) {
       defaults.put(
           platform,
           new Lazy<>(() ->
               new PackageDefaults(
-                  Stream.of(files).map(file -> Resource.text("engine/toolchain/" + file)).toList(),
+                  Stream.of(defaultsFiles).map(file -> Resource.text("engine/toolchain/" + file)).toList(),
                   platform.toString())));
     }
   }
@@ -52,24 +52,25 @@ public enum HermeticBuildRules {
                     + "; upgrade asaman"));
   }
 
-  /// Whether a toolchain names this revision. One that names none has the first.
-  public boolean isNamed() {
+  /// Returns true if a toolchain spec must state this revision as `rules=N`. A spec without `rules`
+  /// uses [#FIRST].
+  public boolean isExplicitInSpec() {
     return this != FIRST;
   }
 
-  /// Whether its lock has format 2.0, with a target for each Python.
+  /// Returns true if the build lock uses format 2.0, which has a target for each Python.
   public boolean hasLockTargets() {
     return this != FIRST;
   }
 
-  /// Whether the compilers harden their code, and build for one fixed processor.
+  /// Returns true if the compilers are configured with hardening flags and a fixed target CPU.
   public boolean configuresCompilers() {
     return this != FIRST;
   }
 
-  /// Whether `shipping.py` adds licences and data files to a wheel, and leaves out system
+  /// Returns true if `shipping.py` adds licences and data files to a wheel and excludes system
   /// libraries.
-  public boolean shipsFiles() {
+  public boolean bundlesExtraFiles() {
     return this != FIRST;
   }
 
@@ -81,35 +82,38 @@ public enum HermeticBuildRules {
     return this != FIRST;
   }
 
-  /// Whether a wheel that does not load is a failed build, and not just a warning.
-  public boolean requiresLoading() {
+  /// Returns true if a wheel that fails to load fails the build, instead of causing a warning.
+  public boolean requiresLoadTest() {
     return this != FIRST;
   }
 
-  /// Whether a lock may pin a library by the very name that the source gives it.
+  /// Returns true if a build lock may pin a library under the name that the source declares, even
+  /// though `needs.tsv` maps that name to other packages.
   public boolean allowsUnmappedLibraries() {
     return this == FIRST;
   }
 
-  /// Whether extension modules are optimized as in the manylinux images, and find their libraries.
+  /// Returns true if extension modules are compiled with `-O3`, as in the manylinux images, and can
+  /// find zlib-ng and 64-bit OpenBLAS under the names they expect.
   boolean optimizesExtensions() {
     return compareTo(THIRD) >= 0;
   }
 
-  /// Whether new pins prefer the variant of a library that does not need ICU.
+  /// Returns true if the solver should prefer library variants that do not depend on ICU.
   boolean avoidsIcu() {
     return compareTo(THIRD) >= 0;
   }
 
-  /// The environment variables that each build for a platform gets.
-  Map<String, String> variables(Platform platform) {
+  /// Returns the environment variables that this revision sets in every build for `platform`.
+  Map<String, String> environmentVariables(Platform platform) {
     Map<String, String> variables = new HashMap<>();
     if (compareTo(THIRD) >= 0) {
-      // Without a terminal, Cargo would not print the number of its steps.
+      // Force Cargo to print its progress counter, which it omits without a terminal.
       variables.put("CARGO_TERM_PROGRESS_WHEN", "always");
       variables.put("CARGO_TERM_PROGRESS_WIDTH", "80");
       if (platform == Platform.LINUX_AARCH64) {
-        // jemalloc aborts on larger pages than it was built for, and Arm's have up to 64 KiB.
+        // jemalloc aborts if the page size exceeds the one it was built for. Arm pages can be 64
+        // KiB.
         variables.put("JEMALLOC_SYS_WITH_LG_PAGE", "16");
       }
     }

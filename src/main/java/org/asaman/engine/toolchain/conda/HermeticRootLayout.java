@@ -18,13 +18,14 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.resource.Resource;
 
-/// Makes a Linux system of conda's packages: they lie in `/usr`, and glibc comes from the sysroot.
-/// A change here can change the bytes of hermetic wheels.
-record HermeticRootLayout(CacheStore store, CondaFileLocator packageFiles) {
+/// Assembles a Linux root file system from conda packages. The packages are merged into `/usr`, and
+/// glibc comes from the sysroot package. A change here can change the bytes of hermetic wheels.
+record HermeticRootLayout(CacheStore store, CondaFileLocator fileLocator) {
   private static final String SYSROOT = Platform.BUILD_HOST.sysroot();
 
-  /// Links by their paths. All are relative, so they also work where the root is only a folder.
-  private static final Map<String, String> LINKS =
+  /// Maps each symlink's path to its target. The targets are relative, so they also resolve when
+  /// the rootfs is not mounted at `/`.
+  private static final Map<String, String> SYMLINKS =
       Map.ofEntries(
           Map.entry("bin", "usr/bin"),
           Map.entry("lib", "usr/lib"),
@@ -38,128 +39,131 @@ record HermeticRootLayout(CacheStore store, CondaFileLocator packageFiles) {
           Map.entry("usr/lib/gconv", "../" + SYSROOT + "/usr/lib64/gconv"),
           Map.entry("usr/lib/locale", "../" + SYSROOT + "/usr/lib64/locale"));
 
-  /// Changes with each file that asaman adds to a root.
-  static String additions(ToolchainSpec spec) {
+  /// Returns the concatenated contents of the files that asaman adds to a rootfs, for use in a
+  /// cache key.
+  static String addedFilesFingerprint(ToolchainSpec spec) {
     return siteCustomize(spec)
         + (spec.rules().configuresCompilers()
-            ? text(spec, "hardening.specs") + text(spec, "rustc.sh")
+            ? readResource(spec, "hardening.specs") + readResource(spec, "rustc.sh")
             : "")
         + (spec.rules().optimizesExtensions()
-            ? text(spec, "zlib.h") + text(spec, "openblas64.ld")
+            ? readResource(spec, "zlib.h") + readResource(spec, "openblas64.ld")
             : "")
-        + spec.method().additions();
+        + spec.buildStrategy().addedFilesFingerprint();
   }
 
   private static String siteCustomize(ToolchainSpec spec) {
-    return spec.method().rootFile("sitecustomize.py", RootfsDirectory.listings());
+    return spec.buildStrategy().adaptRootfsFile("sitecustomize.py", RootfsDirectory.listings());
   }
 
-  private static String text(ToolchainSpec spec, String name) {
-    return spec.method().rootFile(name, Resource.text("engine/toolchain/" + name));
+  private static String readResource(ToolchainSpec spec, String name) {
+    return spec.buildStrategy().adaptRootfsFile(name, Resource.text("engine/toolchain/" + name));
   }
 
-  /// @param unpacked the files of each package, in the order in which they cover each other
-  Digest of(SequencedMap<CondaPackage, Digest> unpacked, ToolchainSpec spec) {
-    MerkleTreeStore folders = new MerkleTreeStore(store);
-    MerkleTreeBuilder added = new MerkleTreeBuilder();
+  /// Builds the Merkle tree of the rootfs, and returns its digest.
+  ///
+  /// @param packageTrees the file tree of each package; later packages overwrite earlier ones
+  Digest buildTree(SequencedMap<CondaPackage, Digest> packageTrees, ToolchainSpec spec) {
+    MerkleTreeStore treeStore = new MerkleTreeStore(store);
+    MerkleTreeBuilder overlay = new MerkleTreeBuilder();
     String triple = spec.platform().triple("conda");
-    List<PlatformBuildStrategy.Unpacked> packages = new ArrayList<>();
-    SequencedMap<CondaPackage, Digest> ofTarget = new LinkedHashMap<>();
-    unpacked.forEach((one, files) -> {
-      SortedMap<String, Node> top = folders.read(files);
-      Node info = top.remove("info");
-      Digest rest = store.put(new MerkleDirectory(top).toBytes());
-      packages.add(new PlatformBuildStrategy.Unpacked(one.folder(), rest));
-      if (one.runsOn(spec.platform())) {
-        ofTarget.put(one, rest);
-        if (info instanceof Node.Folder(Digest folder) && spec.rules().shipsFiles()) {
-          added.directory("usr/conda-info/" + one.name(), folder);
+    List<PlatformBuildStrategy.UnpackedPackage> packages = new ArrayList<>();
+    SequencedMap<CondaPackage, Digest> targetTrees = new LinkedHashMap<>();
+    packageTrees.forEach((pkg, tree) -> {
+      SortedMap<String, Node> topLevelEntries = treeStore.read(tree);
+      Node info = topLevelEntries.remove("info");
+      Digest treeWithoutInfo = store.put(new MerkleDirectory(topLevelEntries).toBytes());
+      packages.add(new PlatformBuildStrategy.UnpackedPackage(pkg.subdir(), treeWithoutInfo));
+      if (pkg.runsOn(spec.platform())) {
+        targetTrees.put(pkg, treeWithoutInfo);
+        if (info instanceof Node.Folder(Digest folder) && spec.rules().bundlesExtraFiles()) {
+          overlay.directory("usr/conda-info/" + pkg.name(), folder);
         }
       }
     });
-    Digest merged = spec.method().prefix(folders, packages, spec.python());
-    MerkleTreeBuilder names = new MerkleTreeBuilder();
-    if (folders.read(merged).get("bin") instanceof Node.Folder(Digest bin)) {
-      folders.read(bin).keySet().stream()
+    Digest usr = spec.buildStrategy().buildUsrTree(treeStore, packages, spec.python());
+    MerkleTreeBuilder toolAliases = new MerkleTreeBuilder();
+    if (treeStore.read(usr).get("bin") instanceof Node.Folder(Digest bin)) {
+      treeStore.read(bin).keySet().stream()
           .filter(name -> name.matches(triple + "-\\w.*"))
-          .forEach(name -> names.symlink("bin/" + name.substring(triple.length() + 1), name));
+          .forEach(name -> toolAliases.symlink("bin/" + name.substring(triple.length() + 1), name));
     }
-    MerkleTreeBuilder root = new MerkleTreeBuilder();
-    root.directory("usr", folders.merge(names.store(store), merged));
+    MerkleTreeBuilder rootfs = new MerkleTreeBuilder();
+    rootfs.directory("usr", treeStore.merge(toolAliases.store(store), usr));
     if (spec.rules().configuresCompilers()) {
-      configureCompilers(merged, spec, added);
+      configureCompilers(usr, spec, overlay);
     }
     if (spec.rules().optimizesExtensions()) {
-      optimizeExtensions(merged, spec, added);
-      addUsualNames(merged, spec, added);
+      optimizeExtensions(usr, spec, overlay);
+      addLibraryAliases(usr, spec, overlay);
     }
-    LINKS.forEach(added::symlink);
-    // GCC and the linker look only in the sysroot.
+    SYMLINKS.forEach(overlay::symlink);
+    // GCC and the linker search only the sysroot, so link /usr/include and /usr/lib into it.
     for (String folder : List.of("include", "lib")) {
-      added.symlink(
+      overlay.symlink(
           "usr/" + spec.platform().sysroot() + "/usr/local/" + folder, "../../../../" + folder);
     }
-    added.file(
+    overlay.file(
         "usr/lib/python" + spec.python() + "/sitecustomize.py", store.putText(siteCustomize(spec)));
-    added.file(RootfsDirectory.LIBRARIES, store.putText(libraries(ofTarget)));
-    return folders.merge(root.store(store), added.store(store));
+    overlay.file(RootfsDirectory.LIBRARIES, store.putText(formatLibraryIndex(targetTrees)));
+    return treeStore.merge(rootfs.store(store), overlay.store(store));
   }
 
-  /// Builds often ignore CFLAGS, so the compilers themselves get the hardening and the fixed
-  /// processor.
-  private void configureCompilers(Digest usr, ToolchainSpec spec, MerkleTreeBuilder added) {
-    MerkleTreeStore folders = new MerkleTreeStore(store);
-    for (String path : folders.files(usr, "lib/gcc")) {
+  /// Puts the hardening flags and the fixed target CPU into GCC's specs and a rustc wrapper,
+  /// because builds often ignore CFLAGS.
+  private void configureCompilers(Digest usr, ToolchainSpec spec, MerkleTreeBuilder overlay) {
+    MerkleTreeStore treeStore = new MerkleTreeStore(store);
+    for (String path : treeStore.files(usr, "lib/gcc")) {
       boolean forTarget =
           spec.platform() == Platform.BUILD_HOST || path.startsWith(spec.platform().machine());
       if (forTarget && path.endsWith("/specs")) {
-        String specs = packageFiles.text(folders.file(usr, "lib/gcc/" + path).orElseThrow());
-        added.file(
+        String specs = fileLocator.readText(treeStore.file(usr, "lib/gcc/" + path).orElseThrow());
+        overlay.file(
             "usr/lib/gcc/" + path,
-            store.putText(specs.stripTrailing() + "\n\n" + text(spec, "hardening.specs")));
+            store.putText(specs.stripTrailing() + "\n\n" + readResource(spec, "hardening.specs")));
       }
     }
-    folders
+    treeStore
         .file(usr, "bin/rustc")
         .ifPresent(rustc -> {
-          added.executableFile("usr/bin/rustc.real", rustc);
-          added.executableFile("usr/bin/rustc", store.putText(text(spec, "rustc.sh")));
+          overlay.executableFile("usr/bin/rustc.real", rustc);
+          overlay.executableFile("usr/bin/rustc", store.putText(readResource(spec, "rustc.sh")));
         });
   }
 
-  /// setuptools compiles with Python's own flags. conda-forge's have `-O2`, where the Pythons that
-  /// build published wheels have `-O3`.
-  private void optimizeExtensions(Digest usr, ToolchainSpec spec, MerkleTreeBuilder added) {
-    MerkleTreeStore folders = new MerkleTreeStore(store);
-    String library = "lib/python" + spec.python();
-    if (folders.at(usr, library).orElse(null) instanceof Node.Folder(Digest modules)) {
-      for (String name : folders.read(modules).keySet()) {
+  /// Replaces `-O2` with `-O3` in Python's sysconfig data, from which setuptools takes its compiler
+  /// flags. conda-forge uses `-O2`, but the Pythons that build published wheels use `-O3`.
+  private void optimizeExtensions(Digest usr, ToolchainSpec spec, MerkleTreeBuilder overlay) {
+    MerkleTreeStore treeStore = new MerkleTreeStore(store);
+    String stdlibPath = "lib/python" + spec.python();
+    if (treeStore.at(usr, stdlibPath).orElse(null) instanceof Node.Folder(Digest modules)) {
+      for (String name : treeStore.read(modules).keySet()) {
         if (name.matches("_sysconfigdata.*\\.py")) {
-          folders
+          treeStore
               .file(modules, name)
-              .map(file -> store.putText(packageFiles.text(file).replace("-O2", "-O3")))
-              .ifPresent(file -> added.file("usr/" + library + "/" + name, file));
+              .map(file -> store.putText(fileLocator.readText(file).replace("-O2", "-O3")))
+              .ifPresent(file -> overlay.file("usr/" + stdlibPath + "/" + name, file));
         }
       }
     }
   }
 
-  /// Offers two libraries under the names that builds look for.
-  private void addUsualNames(Digest usr, ToolchainSpec spec, MerkleTreeBuilder added) {
-    MerkleTreeStore folders = new MerkleTreeStore(store);
-    if (folders.at(usr, "include/zlib-ng.h").isPresent()) {
-      added.file("usr/include/zlib-ng/zlib.h", store.putText(text(spec, "zlib.h")));
+  /// Makes zlib-ng and 64-bit OpenBLAS available under the file names that builds look for.
+  private void addLibraryAliases(Digest usr, ToolchainSpec spec, MerkleTreeBuilder overlay) {
+    MerkleTreeStore treeStore = new MerkleTreeStore(store);
+    if (treeStore.at(usr, "include/zlib-ng.h").isPresent()) {
+      overlay.file("usr/include/zlib-ng/zlib.h", store.putText(readResource(spec, "zlib.h")));
     }
-    if (folders.at(usr, "lib/libopenblas64_.so").isPresent()) {
-      added.file("usr/lib/libopenblas64.so", store.putText(text(spec, "openblas64.ld")));
+    if (treeStore.at(usr, "lib/libopenblas64_.so").isPresent()) {
+      overlay.file("usr/lib/libopenblas64.so", store.putText(readResource(spec, "openblas64.ld")));
     }
   }
 
-  private String libraries(SequencedMap<CondaPackage, Digest> packages) {
+  private String formatLibraryIndex(SequencedMap<CondaPackage, Digest> packages) {
     SortedMap<String, String> lines = new TreeMap<>();
-    packages.forEach((one, files) ->
+    packages.forEach((pkg, tree) ->
         new MerkleTreeStore(store)
-            .files(files, "").stream()
+            .files(tree, "").stream()
                 .filter(path -> path.matches("\\S*\\.so(\\.[^/\\s]*)?"))
                 .forEach(path ->
                     lines.put(
@@ -167,15 +171,16 @@ record HermeticRootLayout(CacheStore store, CondaFileLocator packageFiles) {
                         "/usr/"
                             + path
                             + " "
-                            + one.name()
+                            + pkg.name()
                             + " "
-                            + one.version().orElse("")
+                            + pkg.version().orElse("")
                             + "\n")));
     return String.join("", lines.values());
   }
 
-  /// Lays a root out as `roots/DIGEST`. Roots share their files as hard links.
-  RootfsDirectory write(Digest root) {
-    return new RootfsDirectory(InstalledToolchain.keep(store, root, "roots", packageFiles), root);
+  /// Writes a rootfs to `roots/DIGEST` in the cache. Package files are hard-linked, so all root
+  /// file systems share them.
+  RootfsDirectory materialize(Digest rootfs) {
+    return new RootfsDirectory(InstalledToolchain.materialize(store, rootfs, "roots", fileLocator), rootfs);
   }
 }

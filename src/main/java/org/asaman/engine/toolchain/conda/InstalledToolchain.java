@@ -15,24 +15,25 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
-/// A toolchain in the store, ready to be an input of actions.
+/// An unpacked toolchain in the cache, ready to be added to the inputs of a build action.
 public final class InstalledToolchain implements LazyInputDirectory {
   private static final String FOLDER = "/toolchain";
   private final CacheStore store;
-  private final CondaFileLocator files;
+  private final CondaFileLocator fileLocator;
   private final Digest directory;
-  private final Lazy<Path> folder = new Lazy<>(this::layOut);
-  private volatile boolean stored;
+  private final Lazy<Path> folder = new Lazy<>(this::findOrMaterialize);
+  private volatile boolean blobsStored;
 
-  InstalledToolchain(CacheStore store, CondaFileLocator files, Digest directory) {
+  InstalledToolchain(CacheStore store, CondaFileLocator fileLocator, Digest directory) {
     this.store = store;
-    this.files = files;
+    this.fileLocator = fileLocator;
     this.directory = directory;
   }
 
-  /// The entry of PATH for an action with this working directory.
-  public static String programs(String work) {
-    return "/" + work + FOLDER + "/" + ToolchainLayout.PROGRAMS;
+  /// Returns the `PATH` entry for the toolchain's programs in an action with this working
+  /// directory.
+  public static String pathEntry(String workingDirectory) {
+    return "/" + workingDirectory + FOLDER + "/" + ToolchainLayout.PROGRAMS_FOLDER;
   }
 
   @Override
@@ -40,15 +41,15 @@ public final class InstalledToolchain implements LazyInputDirectory {
     return directory;
   }
 
-  public void addTo(MerkleTreeBuilder inputs, String work) {
-    inputs.directory(work + FOLDER, directory);
+  public void addTo(MerkleTreeBuilder inputs, String workingDirectory) {
+    inputs.directory(workingDirectory + FOLDER, directory);
   }
 
   @Override
   public void storeFiles() {
-    if (!stored) {
-      files.storeBlobs(directory);
-      stored = true;
+    if (!blobsStored) {
+      fileLocator.storeBlobs(directory);
+      blobsStored = true;
     }
   }
 
@@ -57,27 +58,27 @@ public final class InstalledToolchain implements LazyInputDirectory {
     return Optional.of(new OnDisk(folder.get(), new TreeMap<>()));
   }
 
-  private Path layOut() {
-    return files
-        .folders("trees")
+  private Path findOrMaterialize() {
+    return fileLocator
+        .directoryCache("trees")
         .find(directory.hash())
-        .orElseGet(() -> keep(store, directory, "trees", files));
+        .orElseGet(() -> materialize(store, directory, "trees", fileLocator));
   }
 
-  /// Writes the files of a toolchain into a part of the store, and returns their folder.
-  static Path keep(CacheStore store, Digest directory, String part, CondaFileLocator files) {
-    try (ScratchFolder work = store.scratchFolder("toolchain")) {
-      Path folder = work.resolve("tree");
-      Map<Path, Digest> contents = new HashMap<>();
+  /// Writes a toolchain's file tree to a folder below `cacheSubfolder`, and returns that folder.
+  static Path materialize(CacheStore store, Digest directory, String cacheSubfolder, CondaFileLocator fileLocator) {
+    try (ScratchFolder scratch = store.scratchFolder("toolchain")) {
+      Path folder = scratch.resolve("tree");
+      Map<Path, Digest> digestsByPath = new HashMap<>();
       new MerkleTreeStore(store)
           .write(
               directory,
               folder,
               (content, target, executable) -> {
-                files.place(content, target, executable);
-                contents.put(target, content);
+                fileLocator.materialize(content, target, executable);
+                digestsByPath.put(target, content);
               });
-      return files.folders(part).keep(folder, directory.hash(), contents);
+      return fileLocator.directoryCache(cacheSubfolder).keep(folder, directory.hash(), digestsByPath);
     } catch (IOException e) {
       throw AsamanException.badFile(
           store.root(), "cannot hold the toolchain", e, "choose another folder with --cache-dir");

@@ -26,137 +26,140 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Checks a version bound such as `libsqlite>=3.50` against the files that end up in a build's
-/// root.
+/// Checks a version constraint such as `libsqlite>=3.50` against the files that end up in a build's
+/// rootfs.
 ///
-/// A pin of that name and version is not enough. The library may lie in another package of the same
-/// project, and an unrelated pin may overwrite it or come first in a search path.
+/// A pin with a matching name and version is not enough. The library may be in another subpackage
+/// of the same project, and an unrelated package may overwrite it or shadow it in a search path.
 final class LibraryVersionCheck {
-  private static final Pattern LIBRARY =
+  private static final Pattern LIBRARY_PATTERN =
       Pattern.compile("(lib/lib[^/]+?)\\.(?:a|so(?:\\.[0-9.]+)?)");
 
-  /// Compilers and glibc, which honestly have their own `iconv.h` or `libgomp.so` in other folders.
-  private static final Pattern COMPILER_PACKAGE = Pattern.compile(".*_linux-.*");
+  /// Matches the compiler and glibc packages, which legitimately ship their own `iconv.h` or
+  /// `libgomp.so` in separate folders.
+  private static final Pattern COMPILER_PACKAGE_PATTERN = Pattern.compile(".*_linux-.*");
 
-  private final MerkleTreeStore folders;
-  private final CondaFileLocator packageFiles;
+  private final MerkleTreeStore treeStore;
+  private final CondaFileLocator fileLocator;
   private final ToolchainSpec spec;
   private final SequencedMap<CondaPackage, Digest> trees;
-  private final BiPredicate<CondaPackage, String> meets;
-  private final Map<CondaPackage, Set<String>> siblings = new HashMap<>();
+  private final BiPredicate<CondaPackage, String> satisfies;
+  private final Map<CondaPackage, Set<String>> siblingNamesCache = new HashMap<>();
 
-  /// A file or link of a package.
+  /// A regular file or symlink in a conda package.
   ///
-  /// @param name what a build asks for: `lib/libz` stands for `lib64/libz.a` and `lib/libz.so.1`
-  ///   alike
-  private record Member(String name, String path, Node node) {}
+  /// @param searchName the normalized name by which a build finds the file: `lib/libz` for both
+  ///   `lib64/libz.a` and `lib/libz.so.1`
+  private record PackageFile(String searchName, String path, Node node) {}
 
-  /// @param trees the unpacked packages of one platform
-  /// @param meets tells whether a package meets a requirement in conda's syntax
+  /// @param trees the file tree of each package of one platform
+  /// @param satisfies tests a package against a requirement in conda syntax
   LibraryVersionCheck(
-      MerkleTreeStore folders,
-      CondaFileLocator packageFiles,
+      MerkleTreeStore treeStore,
+      CondaFileLocator fileLocator,
       ToolchainSpec spec,
       SequencedMap<CondaPackage, Digest> trees,
-      BiPredicate<CondaPackage, String> meets) {
-    this.folders = folders;
-    this.packageFiles = packageFiles;
+      BiPredicate<CondaPackage, String> satisfies) {
+    this.treeStore = treeStore;
+    this.fileLocator = fileLocator;
     this.spec = spec;
     this.trees = trees;
-    this.meets = meets;
+    this.satisfies = satisfies;
   }
 
-  /// Describes each pin that breaks a request. A request for a package that is not pinned has none.
-  Stream<String> violations(CondaRequirement request) {
-    Set<CondaPackage> parts = parts(PackageConfig.libraryName(request.requirement()));
-    // Parts of one version differ in their build strings, so only the first of each version is
-    // judged.
+  /// Returns a message for each pinned package that violates the requirement. The result is empty
+  /// if the required package is not pinned at all.
+  Stream<String> findViolations(CondaRequirement requirement) {
+    Set<CondaPackage> subpackages = findSubpackages(PackageConfig.libraryName(requirement.requirement()));
+    // Subpackages with the same version have different build strings, so test only the first one of
+    // each version against the constraint.
     Set<Optional<String>> versions = new HashSet<>();
     List<String> violations = new ArrayList<>();
-    for (CondaPackage part : parts) {
-      if (versions.add(part.version()) && !meets.test(part, part.name() + request.bound())) {
-        violations.add(part.subject() + " does not meet " + request.requirement());
+    for (CondaPackage subpackage : subpackages) {
+      if (versions.add(subpackage.version()) && !satisfies.test(subpackage, subpackage.name() + requirement.versionConstraint())) {
+        violations.add(subpackage.displayName() + " does not meet " + requirement.requirement());
       }
     }
-    Map<String, List<Member>> bounded =
-        parts.stream()
-            .flatMap(part -> members(part, request).stream())
-            .collect(Collectors.groupingBy(Member::name));
-    for (CondaPackage other : trees.keySet()) {
-      if (!versions.contains(other.version())) {
-        List<Member> members = members(other, request);
-        members.stream()
-            .filter(member ->
-                replaces(other, members, member, bounded.getOrDefault(member.name(), List.of())))
+    Map<String, List<PackageFile>> constrainedFiles =
+        subpackages.stream()
+            .flatMap(subpackage -> listFiles(subpackage, requirement).stream())
+            .collect(Collectors.groupingBy(PackageFile::searchName));
+    for (CondaPackage otherPackage : trees.keySet()) {
+      if (!versions.contains(otherPackage.version())) {
+        List<PackageFile> files = listFiles(otherPackage, requirement);
+        files.stream()
+            .filter(file ->
+                overwritesOrShadows(otherPackage, files, file, constrainedFiles.getOrDefault(file.searchName(), List.of())))
             .findFirst()
-            .ifPresent(member ->
+            .ifPresent(file ->
                 violations.add(
                     "%s brings its own %s, which must come from %s"
-                        .formatted(other.subject(), member.path(), request.requirement())));
+                        .formatted(otherPackage.displayName(), file.path(), requirement.requirement())));
       }
     }
     return violations.stream();
   }
 
-  /// Whether a file overwrites one of `originals`, or could be found in its place. A library with
-  /// another ABI number harms nothing, unless its package also offers it to the linker.
-  private static boolean replaces(
-      CondaPackage owner, List<Member> ownerFiles, Member member, List<Member> originals) {
+  /// Returns true if `file` overwrites one of `originals` or could shadow it in a search path. A
+  /// library with a different ABI version is harmless, unless its package also has an unversioned
+  /// `.so` or `.a` that the linker would pick up.
+  private static boolean overwritesOrShadows(
+      CondaPackage owner, List<PackageFile> ownerFiles, PackageFile file, List<PackageFile> originals) {
     if (originals.isEmpty()) {
       return false;
     }
     boolean canShadow =
-        member.node() instanceof Node.File
-            && !COMPILER_PACKAGE.matcher(owner.name()).matches()
+        file.node() instanceof Node.File
+            && !COMPILER_PACKAGE_PATTERN.matcher(owner.name()).matches()
             && ownerFiles.stream()
                 .anyMatch(
-                    file -> file.name().equals(member.name()) && !file.path().contains(".so."));
-    return originals.stream().noneMatch(original -> original.node().equals(member.node()))
+                    ownerFile -> ownerFile.searchName().equals(file.searchName()) && !ownerFile.path().contains(".so."));
+    return originals.stream().noneMatch(original -> original.node().equals(file.node()))
         && originals.stream()
-            .anyMatch(original -> canShadow || original.path().equals(member.path()));
+            .anyMatch(original -> canShadow || original.path().equals(file.path()));
   }
 
-  /// Returns the named package first, and then the other packages that conda-forge has split its
-  /// project into, such as `libxml2-16` and `libxml2-devel`. The bound on GCC names its C++
-  /// compiler, which a lock may leave out.
-  private Set<CondaPackage> parts(String name) {
-    Deque<CondaPackage> pending =
+  /// Returns the named package, followed by the other packages that conda-forge splits the same
+  /// project into, such as `libxml2-16` and `libxml2-devel`. The GCC constraint names `gxx_impl`,
+  /// which a build lock may omit, so `gcc_impl` is looked up too.
+  private Set<CondaPackage> findSubpackages(String name) {
+    Deque<CondaPackage> queue =
         Stream.of(name, name.replaceFirst("^gxx_impl_", "gcc_impl_"))
-            .flatMap(start -> trees.keySet().stream().filter(pin -> pin.name().equals(start)))
+            .flatMap(startName -> trees.keySet().stream().filter(pin -> pin.name().equals(startName)))
             .collect(Collectors.toCollection(ArrayDeque::new));
-    Set<CondaPackage> parts = new LinkedHashSet<>();
-    while (!pending.isEmpty()) {
-      CondaPackage part = pending.remove();
-      if (parts.add(part)) {
+    Set<CondaPackage> subpackages = new LinkedHashSet<>();
+    while (!queue.isEmpty()) {
+      CondaPackage subpackage = queue.remove();
+      if (subpackages.add(subpackage)) {
         trees.keySet().stream()
-            .filter(other ->
-                siblings(part).contains(other.name()) || siblings(other).contains(part.name()))
-            .forEach(pending::add);
+            .filter(otherPackage ->
+                findSiblingNames(subpackage).contains(otherPackage.name()) || findSiblingNames(otherPackage).contains(subpackage.name()))
+            .forEach(queue::add);
       }
     }
-    return parts;
+    return subpackages;
   }
 
-  /// Returns the names of the packages that a package requires in exactly its own version. Its own
-  /// metadata says that, which unlike the channel's index never changes.
-  private Set<String> siblings(CondaPackage pin) {
-    return siblings.computeIfAbsent(
+  /// Returns the names of the dependencies that `pin` requires at exactly its own version. They are
+  /// read from the package's metadata, which, unlike the channel index, never changes.
+  private Set<String> findSiblingNames(CondaPackage pin) {
+    return siblingNamesCache.computeIfAbsent(
         pin,
         _ -> {
           Pattern sameVersion =
               Pattern.compile("\\S+ (==)?" + Pattern.quote(pin.version().orElse("")) + "( .*)?");
-          return dependencies(pin)
+          return readDependencies(pin)
               .filter(sameVersion.asMatchPredicate())
               .map(PackageConfig::libraryName)
               .collect(Collectors.toSet());
         });
   }
 
-  private Stream<String> dependencies(CondaPackage pin) {
+  private Stream<String> readDependencies(CondaPackage pin) {
     try {
-      return folders
+      return treeStore
           .file(tree(pin), "info/index.json")
-          .map(file -> JsonMapper.shared().readTree(packageFiles.text(file)).path("depends"))
+          .map(file -> JsonMapper.shared().readTree(fileLocator.readText(file)).path("depends"))
           .stream()
           .flatMap(JsonNode::valueStream)
           .filter(JsonNode::isString)
@@ -166,35 +169,35 @@ final class LibraryVersionCheck {
     }
   }
 
-  /// Lists a package's files in the search paths of a build. For a compiler or Python only programs
-  /// count, because newer versions of their runtime libraries are packages of their own.
-  private List<Member> members(CondaPackage pin, CondaRequirement request) {
+  /// Lists the files of a package that are in a build's search paths. For a compiler or Python only
+  /// `bin` is listed, because their runtime libraries are separate packages that may be newer.
+  private List<PackageFile> listFiles(CondaPackage pin, CondaRequirement requirement) {
     String sysroot = spec.platform().sysroot();
-    List<Member> members = new ArrayList<>();
+    List<PackageFile> files = new ArrayList<>();
     for (String prefix :
         List.of("", spec.platform().triple("conda") + "/", sysroot + "/", sysroot + "/usr/")) {
       for (String folder :
-          request.isTool()
+          requirement.isTool()
               ? List.of("bin")
               : List.of("lib", "lib64", "lib/pkgconfig", "include", "bin")) {
-        if (folders.at(tree(pin), prefix + folder).orElse(null)
+        if (treeStore.at(tree(pin), prefix + folder).orElse(null)
             instanceof Node.Folder(Digest content)) {
-          collect(prefix, folder, content, members);
+          collectFiles(prefix, folder, content, files);
         }
       }
     }
-    return members;
+    return files;
   }
 
-  private void collect(String prefix, String folder, Digest content, List<Member> members) {
-    folders
+  private void collectFiles(String prefix, String folder, Digest content, List<PackageFile> files) {
+    treeStore
         .read(content)
         .forEach((name, node) -> {
           String path = folder + "/" + name;
-          if (!(node instanceof Node.Folder(Digest inner))) {
-            members.add(new Member(searchName(path), prefix + path, node));
+          if (!(node instanceof Node.Folder(Digest subtree))) {
+            files.add(new PackageFile(searchName(path), prefix + path, node));
           } else if (folder.startsWith("include")) {
-            collect(prefix, path, inner, members);
+            collectFiles(prefix, path, subtree, files);
           }
         });
   }
@@ -203,7 +206,7 @@ final class LibraryVersionCheck {
     String name =
         path.replace("lib64/", "lib/")
             .replace("bin/" + spec.platform().triple("conda") + "-", "bin/");
-    Matcher library = LIBRARY.matcher(name);
+    Matcher library = LIBRARY_PATTERN.matcher(name);
     return library.matches() ? library.group(1) : name;
   }
 

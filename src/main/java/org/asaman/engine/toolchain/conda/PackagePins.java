@@ -6,24 +6,27 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.ProjectName;
 
-/// What the hermetic build of one package gets beside what all builds get.
+/// The pins that one package's hermetic build adds to the shared toolchain. The record and
+/// component names reach stored data.
 ///
-/// @param packages its compilers and libraries
-/// @param switches variables that are 1, by which its build script is asked for speed-ups
-/// @param wraps what Meson would download for it
+/// @param packages the conda packages with the build's compilers and libraries
+/// @param switches environment variables that are set to 1 to enable optional extension modules,
+///   such as `WITH_CYTHON`
+/// @param wraps the subproject archives that Meson would otherwise download
 public record PackagePins(
     List<CondaPackage> packages, List<String> switches, List<WrapFile> wraps) {
-  /// How build scripts name a variable that asks for extension modules.
-  public static final String SWITCH =
+  /// Matches the names of environment variables that enable extension modules, such as
+  /// `FOO_USE_MYPYC`, but not `FOO_NO_EXTENSIONS`.
+  public static final String SWITCH_REGEX =
       "(?!(?:[A-Z0-9_]*_)?(?:NO|DISABLE|SKIP|WITHOUT|PURE)_)[A-Z][A-Z0-9_]*(?:MYPYC|CYTHON|EXTENSION|SPEEDUP)[A-Z0-9_]*"
           + "|HATCH_BUILD_HOOKS_ENABLE";
 
   public static final PackagePins NONE = new PackagePins(List.of(), List.of());
 
-  /// @throws IllegalArgumentException if a switch is any other variable
+  /// @throws IllegalArgumentException if a name in `switches` does not match [#SWITCH_REGEX]
   public PackagePins {
     packages = packages.stream().sorted(Comparator.comparing(CondaPackage::path)).toList();
-    switches = switches.stream().map(PackagePins::checked).sorted().toList();
+    switches = switches.stream().map(PackagePins::requireValidSwitch).sorted().toList();
   }
 
   public PackagePins(List<CondaPackage> packages, List<String> switches) {
@@ -34,17 +37,19 @@ public record PackagePins(
     return wraps.stream().map(WrapFile::toString).toList();
   }
 
-  public static String checked(String name) {
-    if (name.length() > 100 || !name.matches(SWITCH)) {
+  public static String requireValidSwitch(String name) {
+    if (name.length() > 100 || !name.matches(SWITCH_REGEX)) {
       throw new IllegalArgumentException("it is not a switch for extension modules");
     }
     return name;
   }
 
-  /// The build tools that a project's script needs if these switches are on.
-  public static List<String> tools(List<String> switches, ProjectName project) {
+  /// Returns the extra build requirements that these variables imply, such as `cython` for
+  /// `WITH_CYTHON`.
+  public static List<String> impliedBuildTools(List<String> switches, ProjectName project) {
     return Stream.of("cython", "mypy")
-        .filter(tool -> !tool.equals(project.value())) // which has itself at hand
+        // Cython and mypy compile themselves
+        .filter(tool -> !tool.equals(project.value()))
         .filter(tool ->
             switches.stream().anyMatch(name -> name.contains(tool.toUpperCase(Locale.ROOT))))
         .toList();

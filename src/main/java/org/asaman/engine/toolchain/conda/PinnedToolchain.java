@@ -7,74 +7,76 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.toolchain.platform.Platform;
 
-/// A toolchain with the hash of every package.
+/// A toolchain spec resolved to exact conda packages with their hashes. This record's `toString()`
+/// is part of cache keys.
 public record PinnedToolchain(ToolchainSpec spec, List<CondaPackage> packages) {
-  private static final int MOST_PACKAGES = 300;
-  private static final long MOST_BYTES = 4L << 30;
+  private static final int MAX_PACKAGES = 300;
+  private static final long MAX_TOTAL_BYTES = 4L << 30;
 
-  /// @throws IllegalArgumentException if the packages do not meet the spec
+  /// @throws IllegalArgumentException if the packages do not satisfy the spec, or exceed the size
+  ///   limits
   public PinnedToolchain {
     packages = packages.stream().sorted(Comparator.comparing(CondaPackage::path)).toList();
-    if (packages.size() > MOST_PACKAGES) {
+    if (packages.size() > MAX_PACKAGES) {
       throw new IllegalArgumentException(
-          "the toolchain has more than " + MOST_PACKAGES + " packages");
+          "the toolchain has more than " + MAX_PACKAGES + " packages");
     }
-    if (packages.stream().mapToLong(one -> one.content().size()).sum() > MOST_BYTES) {
+    if (packages.stream().mapToLong(pkg -> pkg.content().size()).sum() > MAX_TOTAL_BYTES) {
       throw new IllegalArgumentException(
-          "the toolchain has more than " + (MOST_BYTES >> 30) + " GiB");
+          "the toolchain has more than " + (MAX_TOTAL_BYTES >> 30) + " GiB");
     }
     if (spec.isHermetic()
-        && (packages.stream().map(CondaPackage::fullName).distinct().count() < packages.size()
+        && (packages.stream().map(CondaPackage::qualifiedName).distinct().count() < packages.size()
             || packages.stream()
-                    .filter(one -> one.name().equals("python"))
+                    .filter(pkg -> pkg.name().equals("python"))
                     .map(CondaPackage::version)
                     .distinct()
                     .count()
                 > 1)) {
       throw new IllegalArgumentException("the toolchain has two versions of one package");
     }
-    for (CondaPackage one : packages) {
-      if (spec.method().platforms().stream().noneMatch(one::runsOn)) {
-        throw new IllegalArgumentException(one.path() + " is for another platform");
+    for (CondaPackage pkg : packages) {
+      if (spec.buildStrategy().platforms().stream().noneMatch(pkg::runsOn)) {
+        throw new IllegalArgumentException(pkg.path() + " is for another platform");
       }
     }
-    for (ToolchainSpec.Component wanted : spec.shared()) {
-      String version = spec.packageVersion(wanted);
-      for (Platform side : spec.method().platforms()) {
+    for (ToolchainSpec.Component component : spec.sharedComponents()) {
+      String version = spec.versionPrefix(component);
+      for (Platform platform : spec.buildStrategy().platforms()) {
         String name =
-            wanted.packageName.replace(Platform.BUILD_HOST.condaSubdir(), side.condaSubdir());
-        if (packages.stream().noneMatch(one -> one.runsOn(side) && one.is(name, version))) {
+            component.packageName.replace(Platform.BUILD_HOST.condaSubdir(), platform.condaSubdir());
+        if (packages.stream().noneMatch(pkg -> pkg.runsOn(platform) && pkg.matches(name, version))) {
           throw new IllegalArgumentException(
               "the toolchain has no package for "
-                  + wanted
+                  + component
                   + " "
                   + version
-                  + Platform.messageSuffix(List.of(side)));
+                  + Platform.messageSuffix(List.of(platform)));
         }
       }
     }
   }
 
-  /// The packages of one hermetic build. Its own replace those of the same names.
-  public PinnedToolchain with(PackagePins own) {
-    Set<String> replaced =
-        own.packages().stream().map(CondaPackage::fullName).collect(Collectors.toSet());
+  /// Returns this toolchain plus the pins of one build, which replace packages of the same name.
+  public PinnedToolchain with(PackagePins pins) {
+    Set<String> replacedNames =
+        pins.packages().stream().map(CondaPackage::qualifiedName).collect(Collectors.toSet());
     return new PinnedToolchain(
         spec,
         Stream.concat(
-                packages.stream().filter(one -> !replaced.contains(one.fullName())),
-                own.packages().stream())
+                packages.stream().filter(pkg -> !replacedNames.contains(pkg.qualifiedName())),
+                pins.packages().stream())
             .toList());
   }
 
-  public PinnedToolchain without(List<CondaPackage> others) {
+  public PinnedToolchain without(List<CondaPackage> excludedPackages) {
     return new PinnedToolchain(
-        spec, packages.stream().filter(one -> !others.contains(one)).toList());
+        spec, packages.stream().filter(pkg -> !excludedPackages.contains(pkg)).toList());
   }
 
-  /// Its packages for one platform, with those for all.
-  public List<CondaPackage> on(Platform platform) {
-    return packages.stream().filter(one -> one.runsOn(platform)).toList();
+  /// Returns the packages for `platform`, including `noarch` packages.
+  public List<CondaPackage> packagesFor(Platform platform) {
+    return packages.stream().filter(pkg -> pkg.runsOn(platform)).toList();
   }
 
   public static PinnedToolchain parse(String spec, List<String> lines) {
@@ -82,26 +84,26 @@ public record PinnedToolchain(ToolchainSpec spec, List<CondaPackage> packages) {
         ToolchainSpec.parse(spec), lines.stream().map(CondaPackage::parse).toList());
   }
 
-  /// The full version of a hermetic toolchain's Python.
-  public String python() {
+  /// Returns the full Python version of a hermetic toolchain, such as `3.13.5`.
+  public String pythonVersion() {
     return version(ToolchainSpec.Component.PYTHON);
   }
 
-  /// The version of glibc that its builds see, such as `2.28`.
-  public String glibc() {
+  /// Returns the glibc version that builds compile against, such as `2.28`.
+  public String glibcVersion() {
     return version(ToolchainSpec.Component.SYSROOT);
   }
 
   private String version(ToolchainSpec.Component component) {
     return packages.stream()
         .filter(pin -> pin.name().equals(component.packageName))
-        .flatMap(one -> one.version().stream())
+        .flatMap(pkg -> pkg.version().stream())
         .findFirst()
         .orElseThrow();
   }
 
-  /// The packages as locks and records list them.
-  public List<String> lines() {
+  /// Returns one line per package, in the format used in build locks and build records.
+  public List<String> packageLines() {
     return packages.stream().map(CondaPackage::toString).toList();
   }
 }

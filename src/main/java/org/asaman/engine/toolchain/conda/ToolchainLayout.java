@@ -9,47 +9,48 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.resource.Resource;
 
-/// Merges unpacked packages into one folder, and gives their programs the usual names.
+/// Merges unpacked conda packages into one toolchain folder, and exposes their programs under
+/// standard names, such as `gcc` for `x86_64-conda-linux-gnu-gcc`.
 record ToolchainLayout(CacheStore store) {
-  /// The folder that builds have on their PATH.
-  static final String PROGRAMS = "path";
+  /// The toolchain subfolder that is put on a build's `PATH`.
+  static final String PROGRAMS_FOLDER = "path";
 
-  static final String TARGET = Platform.BUILD_HOST.triple("conda");
-  private static final List<String> PREFIXES =
+  static final String TARGET_TRIPLE = Platform.BUILD_HOST.triple("conda");
+  private static final List<String> PROGRAM_PREFIXES =
       List.of("", Platform.BUILD_HOST.multiarch() + "-", Platform.BUILD_HOST.triple("pc") + "-");
   private static final List<String> COMPILERS = List.of("cc", "gcc", "c++", "g++");
-  private static final List<String> RUST = List.of("cargo", "rustc", "rustdoc");
+  private static final List<String> RUST_PROGRAMS = List.of("cargo", "rustc", "rustdoc");
 
-  Digest of(List<Digest> packages) {
-    MerkleTreeStore folders = new MerkleTreeStore(store);
-    Digest merged = packages.stream().reduce(folders::merge).orElseThrow();
-    MerkleTreeBuilder added = new MerkleTreeBuilder();
-    if (folders.read(merged).get("bin") instanceof Node.Folder(Digest bin)) {
-      for (String name : folders.read(bin).keySet()) {
-        if (RUST.contains(name)) {
-          added.symlink(PROGRAMS + "/" + name, "../bin/" + name);
-        } else if (name.matches(TARGET + "-\\w.*")) {
-          PREFIXES.forEach(prefix ->
-              added.symlink(
-                  PROGRAMS + "/" + prefix + name.substring(TARGET.length() + 1), "../bin/" + name));
+  Digest buildTree(List<Digest> packageTrees) {
+    MerkleTreeStore treeStore = new MerkleTreeStore(store);
+    Digest mergedTree = packageTrees.stream().reduce(treeStore::merge).orElseThrow();
+    MerkleTreeBuilder overlay = new MerkleTreeBuilder();
+    if (treeStore.read(mergedTree).get("bin") instanceof Node.Folder(Digest bin)) {
+      for (String name : treeStore.read(bin).keySet()) {
+        if (RUST_PROGRAMS.contains(name)) {
+          overlay.symlink(PROGRAMS_FOLDER + "/" + name, "../bin/" + name);
+        } else if (name.matches(TARGET_TRIPLE + "-\\w.*")) {
+          PROGRAM_PREFIXES.forEach(prefix ->
+              overlay.symlink(
+                  PROGRAMS_FOLDER + "/" + prefix + name.substring(TARGET_TRIPLE.length() + 1), "../bin/" + name));
         }
       }
     }
-    Digest script =
+    Digest compilerWrapper =
         store.putText(
             Resource.text("engine/toolchain/compiler.sh")
                 .replace("@TRIPLE@", Platform.BUILD_HOST.triple("conda"))
                 .replace("@MULTIARCH@", Platform.BUILD_HOST.multiarch()));
-    PREFIXES.forEach(prefix ->
-        COMPILERS.forEach(name -> added.executableFile(PROGRAMS + "/" + prefix + name, script)));
-    // Debian keeps one of Python's headers among those of the system, where this compiler does not
-    // look.
+    PROGRAM_PREFIXES.forEach(prefix ->
+        COMPILERS.forEach(name -> overlay.executableFile(PROGRAMS_FOLDER + "/" + prefix + name, compilerWrapper)));
+    // Debian puts pyconfig.h in the system's multiarch include folder, which conda's compiler does
+    // not search. Add forwarding headers to the sysroot.
     for (int minor = 8; minor < 30; minor++) {
       String header =
           "/usr/include/" + Platform.BUILD_HOST.multiarch() + "/python3." + minor + "/pyconfig.h";
-      added.file(
+      overlay.file(
           Platform.BUILD_HOST.sysroot() + header, store.putText("#include \"" + header + "\"\n"));
     }
-    return folders.merge(merged, added.store(store));
+    return treeStore.merge(mergedTree, overlay.store(store));
   }
 }

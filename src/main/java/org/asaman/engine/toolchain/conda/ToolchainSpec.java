@@ -20,23 +20,26 @@ import org.asaman.formats.config.PackageDefaults;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.requirements.ProjectName;
 
-/// The compilers that a user asks for, such as `gcc=14.2,rust=1.89`.
+/// The requested compiler versions, such as `gcc=14.2,rust=1.89`.
 ///
 /// Every toolchain has GCC for C and C++, a linker and a sysroot. A version is a prefix: `14`
-/// allows 14.2.0. With a Python it is hermetic: builds then see its packages and nothing else.
+/// allows 14.2.0. A toolchain that includes Python is hermetic: builds see its packages and nothing
+/// else.
 ///
-/// @param platform the one that its wheels are for
+/// @param platform the target platform of the wheels
 public record ToolchainSpec(
     SortedMap<Component, String> versions, Platform platform, HermeticBuildRules rules) {
-  private static final Pattern VERSION = Pattern.compile("[0-9]{1,4}(\\.[0-9]{1,4}){0,2}");
+  private static final Pattern VERSION_PATTERN = Pattern.compile("[0-9]{1,4}(\\.[0-9]{1,4}){0,2}");
 
-  private static final String RULES = ",rules=";
+  private static final String RULES_PREFIX = ",rules=";
 
-  /// A build on that platform itself would give other bytes, so the text names the builder too.
-  private static final Pattern PLATFORMS = Pattern.compile("(.*),platform=([^,]*),builder=([^,]*)");
+  /// Matches the spec of a cross-build. The spec also records the build platform, because a native
+  /// build for the same target would produce different bytes.
+  private static final Pattern PLATFORMS_PATTERN = Pattern.compile("(.*),platform=([^,]*),builder=([^,]*)");
 
-  /// What sandboxes and `asaman stress` need in a root, and what scripts take for granted.
-  private static final List<String> SHELL =
+  /// The tools in every hermetic rootfs. The sandbox and `asaman stress` need some of them, and
+  /// build scripts assume that the others exist.
+  private static final List<String> BASE_TOOLS =
       List.of("bash", "coreutils", "findutils", "grep", "libfaketime", "sed", "tar");
 
   public static final ToolchainSpec DEFAULT =
@@ -52,7 +55,7 @@ public record ToolchainSpec(
     /// The headers and libraries of glibc.
     SYSROOT(Platform.BUILD_HOST.condaPackage("sysroot")),
     RUST("rust"),
-    /// It takes GCC's place as the compiler, and uses its libraries and start-up files.
+    /// Replaces GCC as the compiler, but still uses GCC's libraries and start-up files.
     CLANG("clang"),
     PYTHON("python");
     final String packageName;
@@ -70,7 +73,7 @@ public record ToolchainSpec(
   /// @throws IllegalArgumentException if a version is malformed
   public ToolchainSpec {
     versions = Collections.unmodifiableSortedMap(new TreeMap<>(versions));
-    if ((rules.isNamed() || platform != Platform.BUILD_HOST)
+    if ((rules.isExplicitInSpec() || platform != Platform.BUILD_HOST)
         && !versions.containsKey(Component.PYTHON)) {
       throw new IllegalArgumentException("only hermetic builds have build rules or a platform");
     }
@@ -91,16 +94,16 @@ public record ToolchainSpec(
   }
 
   static boolean isVersion(String text) {
-    return VERSION.matcher(text).matches();
+    return VERSION_PATTERN.matcher(text).matches();
   }
 
-  /// Reads the value of `--toolchain`. What it leaves out comes from [#DEFAULT].
+  /// Parses the value of `--toolchain`. Omitted components take their versions from [#DEFAULT].
   public static ToolchainSpec parse(String text) {
-    String[] revision = text.split(RULES, 2);
-    if (revision.length == 2) {
-      return parse(revision[0]).with(HermeticBuildRules.parse(revision[1]));
+    String[] specAndRules = text.split(RULES_PREFIX, 2);
+    if (specAndRules.length == 2) {
+      return parse(specAndRules[0]).with(HermeticBuildRules.parse(specAndRules[1]));
     }
-    Matcher platforms = PLATFORMS.matcher(text);
+    Matcher platforms = PLATFORMS_PATTERN.matcher(text);
     if (platforms.matches()) {
       if (!platforms.group(3).equals(Platform.BUILD_HOST.toString())) {
         throw new IllegalArgumentException(
@@ -109,55 +112,55 @@ public record ToolchainSpec(
       return parse(platforms.group(1)).with(Platform.parse(platforms.group(2)));
     }
     ToolchainSpec spec = DEFAULT;
-    Set<Component> named = new HashSet<>();
+    Set<Component> seenComponents = new HashSet<>();
     for (String item : text.split(",", -1)) {
-      String[] sides = item.split("=", 2);
+      String[] nameAndVersion = item.split("=", 2);
       Component component =
           Stream.of(Component.values())
-              .filter(one -> sides.length == 2 && one.toString().equals(sides[0].strip()))
+              .filter(candidate -> nameAndVersion.length == 2 && candidate.toString().equals(nameAndVersion[0].strip()))
               .findFirst()
               .orElseThrow(() ->
                   new IllegalArgumentException(
                       "'"
                           + item
                           + "' is not part of a toolchain; write NAME=VERSION with gcc, binutils, sysroot, rust or clang"));
-      if (!named.add(component)) {
+      if (!seenComponents.add(component)) {
         throw new IllegalArgumentException(component + " is named twice; name one version");
       }
-      spec = spec.with(component, sides[1].strip());
+      spec = spec.with(component, nameAndVersion[1].strip());
     }
     return spec;
   }
 
   public ToolchainSpec with(Component component, String version) {
-    SortedMap<Component, String> all = new TreeMap<>(versions);
-    all.put(component, version);
-    return new ToolchainSpec(all, platform, rules);
+    SortedMap<Component, String> newVersions = new TreeMap<>(versions);
+    newVersions.put(component, version);
+    return new ToolchainSpec(newVersions, platform, rules);
   }
 
-  public ToolchainSpec with(HermeticBuildRules other) {
-    return new ToolchainSpec(versions, platform, other);
+  public ToolchainSpec with(HermeticBuildRules newRules) {
+    return new ToolchainSpec(versions, platform, newRules);
   }
 
-  public ToolchainSpec with(Platform other) {
-    return new ToolchainSpec(versions, other, rules);
+  public ToolchainSpec with(Platform newPlatform) {
+    return new ToolchainSpec(versions, newPlatform, rules);
   }
 
-  public PlatformBuildStrategy method() {
+  public PlatformBuildStrategy buildStrategy() {
     return PlatformBuildStrategy.of(platform);
   }
 
-  /// The settings that its build rules bring for its platform.
+  /// Returns the default package settings for this spec's build rules and platform.
   public PackageDefaults defaults() {
     return rules.defaults(platform);
   }
 
-  /// The environment variables that its build rules give to each build.
-  public Map<String, String> variables() {
-    return rules.variables(platform);
+  /// Returns the environment variables that this spec's build rules set in every build.
+  public Map<String, String> environmentVariables() {
+    return rules.environmentVariables(platform);
   }
 
-  /// What a hermetic toolchain builds for.
+  /// Returns the Python and platform that a hermetic toolchain builds wheels for.
   public PythonTarget target() {
     return new PythonTarget(python(), platform);
   }
@@ -170,47 +173,50 @@ public record ToolchainSpec(
     return versions.containsKey(Component.PYTHON);
   }
 
-  /// The minor version of a hermetic toolchain's Python, such as `3.14` or `3.14t`.
+  /// Returns the Python version, such as `3.14` or `3.14t`; empty if the toolchain is not hermetic.
   public String python() {
     return versions.getOrDefault(Component.PYTHON, "");
   }
 
-  /// The same compilers, on the system's Python.
+  /// Returns a non-hermetic spec with the same compilers, for use with the system's Python.
   public ToolchainSpec withoutPython() {
-    SortedMap<Component, String> all = new TreeMap<>(versions);
-    all.remove(Component.PYTHON);
-    return new ToolchainSpec(all, Platform.BUILD_HOST, HermeticBuildRules.FIRST);
+    SortedMap<Component, String> newVersions = new TreeMap<>(versions);
+    newVersions.remove(Component.PYTHON);
+    return new ToolchainSpec(newVersions, Platform.BUILD_HOST, HermeticBuildRules.FIRST);
   }
 
-  /// What every build gets. In a hermetic toolchain, only some packages get compilers.
-  List<Component> shared() {
+  /// Returns the components that every build gets. In a hermetic toolchain these exclude the
+  /// compilers, which are pinned only for the packages that need them.
+  List<Component> sharedComponents() {
     return isHermetic()
         ? List.of(Component.SYSROOT, Component.PYTHON)
         : List.copyOf(versions.keySet());
   }
 
-  /// The requirements of what every build gets, in conda's syntax.
-  List<String> requirements() {
-    List<String> all = new ArrayList<>(shared().stream().map(this::requirement).toList());
+  /// Returns the conda requirements that all builds with this toolchain share.
+  List<String> sharedRequirements() {
+    List<String> requirements = new ArrayList<>(sharedComponents().stream().map(this::requirement).toList());
     if (isHermetic()) {
-      all.add("python_abi * *_" + PythonName.of(python()).abi());
-      all.addAll(SHELL);
+      requirements.add("python_abi * *_" + PythonName.of(python()).abi());
+      requirements.addAll(BASE_TOOLS);
     }
-    if (rules.requiresLoading()) {
-      all.add("libstdcxx"); // every Linux has it, so the load test must too
+    if (rules.requiresLoadTest()) {
+      // Every Linux system has libstdc++, so the wheel load test must have it too.
+      requirements.add("libstdcxx");
     }
-    return all;
+    return requirements;
   }
 
-  /// Whether all builds ask for a program of this name, such as `python` or `bash`.
-  public boolean sharesProgram(ProjectName name) {
-    return Stream.concat(shared().stream().map(component -> component.packageName), SHELL.stream())
+  /// Returns true if `name` is a program that every build gets, such as `python` or `bash`.
+  public boolean isSharedProgram(ProjectName name) {
+    return Stream.concat(sharedComponents().stream().map(component -> component.packageName), BASE_TOOLS.stream())
         .map(ProjectName::normalise)
         .anyMatch(name.value()::equals);
   }
 
-  /// The start of the version of a component's package, or an empty text for any version.
-  String packageVersion(Component component) {
+  /// Returns the version prefix that a component's package must match; empty if any version is
+  /// allowed.
+  String versionPrefix(Component component) {
     return component == Component.PYTHON
         ? PythonName.of(python()).version()
         : versions.getOrDefault(component, "");
@@ -218,17 +224,17 @@ public record ToolchainSpec(
 
   public String requirement(Component component) {
     return component.packageName
-        + (versions.containsKey(component) ? " " + packageVersion(component) + ".*" : "");
+        + (versions.containsKey(component) ? " " + versionPrefix(component) + ".*" : "");
   }
 
   @Override
   public String toString() {
     return versions.entrySet().stream()
-            .map(one -> one.getKey() + "=" + one.getValue())
+            .map(entry -> entry.getKey() + "=" + entry.getValue())
             .collect(Collectors.joining(","))
         + (platform == Platform.BUILD_HOST
             ? ""
             : ",platform=" + platform + ",builder=" + Platform.BUILD_HOST)
-        + (rules.isNamed() ? RULES + rules : "");
+        + (rules.isExplicitInSpec() ? RULES_PREFIX + rules : "");
   }
 }

@@ -9,39 +9,40 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 
-/// Limits what the packages of one toolchain unpack to.
+/// Limits the unpacked size of a toolchain's conda packages, both per package and in total.
 final class UnpackedSizeLimiter {
-  private static final long MOST_OF_ONE = 2L << 30;
-  private static final long MOST_OF_ALL = 8L << 30;
-  private static final int MOST_FILES = 100_000;
+  private static final long MAX_PACKAGE_BYTES = 2L << 30;
+  private static final long MAX_TOOLCHAIN_BYTES = 8L << 30;
+  private static final int MAX_PACKAGE_FILES = 100_000;
 
-  private final AtomicLong finished = new AtomicLong();
+  private final AtomicLong completedBytes = new AtomicLong();
 
-  /// Counts a package that is unpacked completely.
-  void add(CondaPackage one, Path folder) {
-    finished.addAndGet(check(one, folder));
+  /// Checks a fully unpacked package, and adds its size to the total.
+  void add(CondaPackage pkg, Path folder) {
+    completedBytes.addAndGet(check(pkg, folder));
   }
 
-  /// The bytes in the folder of a package, which may still grow.
-  long check(CondaPackage one, Path folder) {
-    LongSummaryStatistics files;
-    try (Stream<Path> all = Files.walk(folder)) {
-      files =
-          all.limit(MOST_FILES + 1)
+  /// Returns the current size in bytes of a package that may still be unpacking. Throws if a limit
+  /// is exceeded.
+  long check(CondaPackage pkg, Path folder) {
+    LongSummaryStatistics fileSizes;
+    try (Stream<Path> paths = Files.walk(folder)) {
+      fileSizes =
+          paths.limit(MAX_PACKAGE_FILES + 1)
               .mapToLong(file -> Files.isSymbolicLink(file) ? 0 : file.toFile().length())
               .summaryStatistics();
     } catch (IOException | UncheckedIOException _) {
-      return 0; // it is not there yet, or a file was just replaced
+      return 0; // the folder does not exist yet, or a file was just replaced
     }
-    if (files.getCount() > MOST_FILES
-        || files.getSum() > MOST_OF_ONE
-        || finished.get() + files.getSum() > MOST_OF_ALL) {
+    if (fileSizes.getCount() > MAX_PACKAGE_FILES
+        || fileSizes.getSum() > MAX_PACKAGE_BYTES
+        || completedBytes.get() + fileSizes.getSum() > MAX_TOOLCHAIN_BYTES) {
       throw AsamanException.badFile(
-          one.fileName(),
+          pkg.fileName(),
           "unpacks to too much: a package may have %d GiB in %d files, and a toolchain %d GiB"
-              .formatted(MOST_OF_ONE >> 30, MOST_FILES, MOST_OF_ALL >> 30),
+              .formatted(MAX_PACKAGE_BYTES >> 30, MAX_PACKAGE_FILES, MAX_TOOLCHAIN_BYTES >> 30),
           "pin other packages");
     }
-    return files.getSum();
+    return fileSizes.getSum();
   }
 }

@@ -14,72 +14,74 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.resource.Resource;
 
-/// Lays out one `/usr` for two processors: `bin` has the builder's programs, and `include` and
-/// `lib` have the target's headers and libraries. So a build finds the right ones wherever it
-/// looks.
+/// Assembles the `/usr` of a cross-build from packages for two architectures. `bin` holds programs
+/// for the build machine, while `include` and `lib` hold the target's headers and libraries, so a
+/// build finds the right files in the standard locations.
 ///
-/// The builder's own libraries lie beside its glibc. Each loader passes over the other's files. The
-/// two Pythons are of one release, and share their standard library.
-record CrossBuildLayout(MerkleTreeStore folders, Platform target) {
-  private static final String OWN = "libexec/asaman/";
-  static final List<String> FILES = List.of("disguise.sh", "disguise.c", "emulator.sh");
-  static final String DISGUISE = OWN + "disguise.sh";
-  static final String EMULATOR = OWN + "emulator.sh";
-  static final String PYTHON = "bin/python-of-target";
+/// The build machine's libraries are moved next to its glibc. Each dynamic loader skips libraries
+/// of the other architecture. Both Pythons have the same version and share one standard library.
+record CrossBuildLayout(MerkleTreeStore treeStore, Platform target) {
+  private static final String HELPER_FOLDER = "libexec/asaman/";
+  static final List<String> HELPER_FILES = List.of("disguise.sh", "disguise.c", "emulator.sh");
+  static final String DISGUISE_SCRIPT = HELPER_FOLDER + "disguise.sh";
+  static final String EMULATOR_SCRIPT = HELPER_FOLDER + "emulator.sh";
+  static final String TARGET_PYTHON = "bin/python-of-target";
 
-  private static final String LIBRARY = ".*\\.so(\\.[^/]*)?";
+  private static final String SHARED_LIBRARY_REGEX = ".*\\.so(\\.[^/]*)?";
 
-  /// rustc finds its other files by the place of these.
-  private static final String OF_RUST = "librustc_driver-.*|libLLVM.*rust.*|libstd-.*";
+  /// Matches Rust's own libraries, which must stay in `lib` because rustc locates its other files
+  /// relative to them.
+  private static final String RUST_LIBRARY_REGEX = "librustc_driver-.*|libLLVM.*rust.*|libstd-.*";
 
-  static String text(String name) {
+  static String readResource(String name) {
     return Resource.text("engine/cross/" + name);
   }
 
-  /// A free-threaded Python has a `t` in the names of its folder and its configuration.
-  private static String text(String name, PythonName python) {
+  /// Reads a helper file and adapts it to `python`. A free-threaded Python has a `t` in the names
+  /// of its library folder and its sysconfig module.
+  private static String readResource(String name, PythonName python) {
     return python.freeThreaded()
-        ? text(name)
+        ? readResource(name)
             .replace("_sysconfigdata__", "_sysconfigdata_t_")
             .replace("python3.??", "python3.??t")
-        : text(name);
+        : readResource(name);
   }
 
-  Digest of(List<PlatformBuildStrategy.Unpacked> packages, String python) {
-    Digest builder = merged(packages, Platform.BUILD_HOST.condaSubdir());
-    Digest ofTarget = merged(packages, target.condaSubdir());
-    Digest neutral = merged(packages, "noarch");
+  Digest buildTree(List<PlatformBuildStrategy.UnpackedPackage> packages, String python) {
+    Digest builderTree = mergePackages(packages, Platform.BUILD_HOST.condaSubdir());
+    Digest targetTree = mergePackages(packages, target.condaSubdir());
+    Digest noarchTree = mergePackages(packages, "noarch");
     MerkleTreeBuilder programs = new MerkleTreeBuilder();
-    // A script such as xml2-config describes a library, so the target's counts.
-    programs.directory("bin", store(only(builder, "bin", name -> !name.matches(".*[-_]config"))));
-    MerkleTreeBuilder added = new MerkleTreeBuilder();
-    added.executableFile(PYTHON, program(ofTarget, "python" + python));
-    Digest _ = program(builder, "qemu-execve-" + target.machine());
-    for (String name : FILES) {
-      added.executableFile(OWN + name, folders.store().putText(text(name, PythonName.of(python))));
+    // Scripts such as xml2-config describe a library, so they must come from the target's packages.
+    programs.directory("bin", storeDirectory(listEntries(builderTree, "bin", name -> !name.matches(".*[-_]config"))));
+    MerkleTreeBuilder overlay = new MerkleTreeBuilder();
+    overlay.executableFile(TARGET_PYTHON, requireProgram(targetTree, "python" + python));
+    Digest _ = requireProgram(builderTree, "qemu-execve-" + target.machine());
+    for (String name : HELPER_FILES) {
+      overlay.executableFile(HELPER_FOLDER + name, treeStore.store().putText(readResource(name, PythonName.of(python))));
     }
     return List.of(
-            glibc(neutral),
-            neutral,
-            withoutLibraries(builder),
-            ofTarget,
-            programs.store(folders.store()),
-            added.store(folders.store()))
+            linkTargetGlibc(noarchTree),
+            noarchTree,
+            hideLibraries(builderTree),
+            targetTree,
+            programs.store(treeStore.store()),
+            overlay.store(treeStore.store()))
         .stream()
-        .reduce(folders::merge)
+        .reduce(treeStore::merge)
         .orElseThrow();
   }
 
-  private Digest merged(List<PlatformBuildStrategy.Unpacked> packages, String folder) {
+  private Digest mergePackages(List<PlatformBuildStrategy.UnpackedPackage> packages, String subdir) {
     return packages.stream()
-        .filter(one -> one.folder().equals(folder))
-        .map(PlatformBuildStrategy.Unpacked::files)
-        .reduce(store(new TreeMap<>()), folders::merge);
+        .filter(pkg -> pkg.subdir().equals(subdir))
+        .map(PlatformBuildStrategy.UnpackedPackage::tree)
+        .reduce(storeDirectory(new TreeMap<>()), treeStore::merge);
   }
 
-  private Digest program(Digest prefix, String name) {
-    return folders
-        .file(prefix, "bin/" + name)
+  private Digest requireProgram(Digest tree, String name) {
+    return treeStore
+        .file(tree, "bin/" + name)
         .orElseThrow(() ->
             AsamanException.badFile(
                 "the hermetic lock",
@@ -87,52 +89,54 @@ record CrossBuildLayout(MerkleTreeStore folders, Platform target) {
                 "renew it with asaman lock --upgrade"));
   }
 
-  /// The builder's packages without anything that a build could compile or link with.
-  private Digest withoutLibraries(Digest builder) {
-    SortedMap<String, Node> top = folders.read(builder);
-    top.remove("include");
-    top.put(
+  /// Removes the build machine's headers and libraries from the locations that compilers search.
+  /// Shared libraries move to its sysroot, where its programs can still load them.
+  private Digest hideLibraries(Digest builderTree) {
+    SortedMap<String, Node> topLevelEntries = treeStore.read(builderTree);
+    topLevelEntries.remove("include");
+    topLevelEntries.put(
         "lib",
         new Node.Folder(
-            store(
-                only(
-                    builder,
+            storeDirectory(
+                listEntries(
+                    builderTree,
                     "lib",
                     name ->
-                        name.matches(OF_RUST)
-                            || !name.matches(LIBRARY + "|.*\\.a|pkgconfig|cmake")))));
+                        name.matches(RUST_LIBRARY_REGEX)
+                            || !name.matches(SHARED_LIBRARY_REGEX + "|.*\\.a|pkgconfig|cmake")))));
     SortedMap<String, Node> libraries =
-        only(builder, "lib", name -> name.matches(LIBRARY) && !name.matches(OF_RUST));
-    // Only a linker asks for a link without a version.
+        listEntries(builderTree, "lib", name -> name.matches(SHARED_LIBRARY_REGEX) && !name.matches(RUST_LIBRARY_REGEX));
+    // Drop unversioned symlinks such as libz.so, which only a linker uses.
     libraries
         .entrySet()
-        .removeIf(one -> one.getKey().endsWith(".so") && one.getValue() instanceof Node.Link);
-    MerkleTreeBuilder moved = new MerkleTreeBuilder();
-    moved.directory(Platform.BUILD_HOST.sysroot() + "/lib64", store(libraries));
-    return folders.merge(store(top), moved.store(folders.store()));
+        .removeIf(entry -> entry.getKey().endsWith(".so") && entry.getValue() instanceof Node.Link);
+    MerkleTreeBuilder movedLibraries = new MerkleTreeBuilder();
+    movedLibraries.directory(Platform.BUILD_HOST.sysroot() + "/lib64", storeDirectory(libraries));
+    return treeStore.merge(storeDirectory(topLevelEntries), movedLibraries.store(treeStore.store()));
   }
 
-  /// Links in `lib` to the target's glibc, for its loader and for builds that search there.
-  private Digest glibc(Digest sysroots) {
+  /// Returns a tree of symlinks from `lib` to the target's glibc, for the target's dynamic loader
+  /// and for builds that search `lib`.
+  private Digest linkTargetGlibc(Digest sysroots) {
     MerkleTreeBuilder links = new MerkleTreeBuilder();
     for (String folder : List.of(target.sysroot() + "/usr/lib64", target.sysroot() + "/lib64")) {
-      only(sysroots, folder, name -> name.matches(LIBRARY))
+      listEntries(sysroots, folder, name -> name.matches(SHARED_LIBRARY_REGEX))
           .keySet()
           .forEach(name -> links.symlink("lib/" + name, "../" + folder + "/" + name));
     }
-    return links.store(folders.store());
+    return links.store(treeStore.store());
   }
 
-  private SortedMap<String, Node> only(Digest prefix, String folder, Predicate<String> wanted) {
+  private SortedMap<String, Node> listEntries(Digest tree, String folder, Predicate<String> nameFilter) {
     SortedMap<String, Node> nodes =
-        folders.at(prefix, folder).orElse(null) instanceof Node.Folder(Digest found)
-            ? folders.read(found)
+        treeStore.at(tree, folder).orElse(null) instanceof Node.Folder(Digest subtree)
+            ? treeStore.read(subtree)
             : new TreeMap<>();
-    nodes.keySet().removeIf(wanted.negate());
+    nodes.keySet().removeIf(nameFilter.negate());
     return nodes;
   }
 
-  private Digest store(SortedMap<String, Node> nodes) {
-    return folders.store().put(new MerkleDirectory(nodes).toBytes());
+  private Digest storeDirectory(SortedMap<String, Node> nodes) {
+    return treeStore.store().put(new MerkleDirectory(nodes).toBytes());
   }
 }

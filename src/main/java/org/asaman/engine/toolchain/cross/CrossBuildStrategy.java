@@ -14,8 +14,9 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
 
-/// Builds for Arm on x86-64, in a root that calls itself Arm. So a package needs no support for
-/// cross-building. Its tools run at full speed, and only the programs that it compiles run in qemu.
+/// Builds Arm wheels on x86-64 in a rootfs that pretends to be an Arm machine, so packages need no
+/// cross-compilation support. Build tools run natively, and only the programs that a build compiles
+/// run in QEMU.
 ///
 /// A change here can change the bytes of hermetic wheels.
 record CrossBuildStrategy(Platform platform) implements PlatformBuildStrategy {
@@ -25,54 +26,55 @@ record CrossBuildStrategy(Platform platform) implements PlatformBuildStrategy {
   }
 
   @Override
-  public Stream<String> requirements(Platform side, String requirement, boolean isTool) {
-    CrossBuildRequirements both = CrossBuildRequirements.of(platform, requirement, isTool);
-    return (side == platform ? both.ofTarget() : both.ofBuilder()).stream();
+  public Stream<String> translateRequirement(Platform packagePlatform, String requirement, boolean isTool) {
+    CrossBuildRequirements requirements = CrossBuildRequirements.of(platform, requirement, isTool);
+    return (packagePlatform == platform ? requirements.forTarget() : requirements.forBuilder()).stream();
   }
 
   @Override
-  public Digest prefix(MerkleTreeStore folders, List<Unpacked> packages, String python) {
-    return new CrossBuildLayout(folders, platform).of(packages, python);
+  public Digest buildUsrTree(MerkleTreeStore treeStore, List<UnpackedPackage> packages, String python) {
+    return new CrossBuildLayout(treeStore, platform).buildTree(packages, python);
   }
 
   @Override
-  public String rootFile(String name, String text) {
+  public String adaptRootfsFile(String name, String text) {
     return switch (name) {
-      case "sitecustomize.py" -> text + "\n\n" + CrossBuildLayout.text("disguise.py");
-      case "hardening.specs" -> text + CrossBuildLayout.text("processor.specs");
+      case "sitecustomize.py" -> text + "\n\n" + CrossBuildLayout.readResource("disguise.py");
+      case "hardening.specs" -> text + CrossBuildLayout.readResource("processor.specs");
       case "rustc.sh" -> text.replace("x86-64-v2", "generic");
       default -> text;
     };
   }
 
   @Override
-  public String additions() {
-    return CrossBuildLayout.FILES.stream().map(CrossBuildLayout::text).collect(Collectors.joining());
+  public String addedFilesFingerprint() {
+    return CrossBuildLayout.HELPER_FILES.stream().map(CrossBuildLayout::readResource).collect(Collectors.joining());
   }
 
   @Override
-  public Interpreter target(Interpreter builder) {
-    return builder.on(platform.toString(), platform.machine());
+  public Interpreter targetInterpreter(Interpreter buildInterpreter) {
+    return buildInterpreter.on(platform.toString(), platform.machine());
   }
 
   @Override
-  public List<String> command(List<String> words) {
-    return Stream.concat(Stream.of("/usr/" + CrossBuildLayout.DISGUISE), words.stream()).toList();
+  public List<String> wrapCommand(List<String> command) {
+    return Stream.concat(Stream.of("/usr/" + CrossBuildLayout.DISGUISE_SCRIPT), command.stream()).toList();
   }
 
   @Override
-  public List<String> emulator() {
-    return List.of("/usr/" + CrossBuildLayout.EMULATOR);
+  public List<String> emulatorCommand() {
+    return List.of("/usr/" + CrossBuildLayout.EMULATOR_SCRIPT);
   }
 
   @Override
-  public Optional<String> loadingPython() {
-    return Optional.of("/usr/" + CrossBuildLayout.PYTHON);
+  public Optional<String> loadTestPython() {
+    return Optional.of("/usr/" + CrossBuildLayout.TARGET_PYTHON);
   }
 
-  /// asaman's defaults have one name with a processor: that of soundfile's library.
+  /// Renames soundfile's library, the only path in asaman's default settings that contains an
+  /// architecture name.
   @Override
-  public String includedPath(String path) {
+  public String adaptIncludedPath(String path) {
     return path.replace("/libsndfile_x86_64.so", "/libsndfile_arm64.so");
   }
 
@@ -82,21 +84,21 @@ record CrossBuildStrategy(Platform platform) implements PlatformBuildStrategy {
   }
 
   @Override
-  public String failure(String what) {
-    return "cannot be cross-built for " + platform + ": " + what;
+  public String describeFailure(String message) {
+    return "cannot be cross-built for " + platform + ": " + message;
   }
 
   @Override
-  public Optional<String> fault(WheelName name, Path wheel, Collection<String> copied) {
+  public Optional<String> findPlatformMismatch(WheelName name, Path wheel, Collection<String> sdistBinaries) {
     return name.tags().stream()
         .filter(tag -> !tag.isAnyPlatform() && !tag.platform().matches(platform.wheelTagRegex()))
         .findFirst()
         .map(tag -> "its wheel has the tag " + tag.platform())
-        .or(() -> X86CodeDetector.in(wheel, copied, name.isForAnyPlatform()));
+        .or(() -> X86CodeDetector.detect(wheel, sdistBinaries, name.isForAnyPlatform()));
   }
 
   @Override
-  public Optional<String> faultAsTool(WheelName name) {
+  public Optional<String> findBuildToolProblem(WheelName name) {
     return Optional.of("it has machine code, and another build needs it as a tool on x86-64")
         .filter(_ -> !name.isForAnyPlatform());
   }

@@ -14,8 +14,8 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
 
-/// How the builder makes hermetic wheels for a platform. The defaults are those for its own
-/// platform, and [CrossBuildStrategy] has those for another.
+/// The parts of a hermetic build that depend on the target platform. The default methods implement
+/// a native build, and [CrossBuildStrategy] overrides them for a cross-build.
 public interface PlatformBuildStrategy {
   PlatformBuildStrategy NATIVE = new PlatformBuildStrategy() {};
 
@@ -23,94 +23,101 @@ public interface PlatformBuildStrategy {
     return target == Platform.BUILD_HOST ? NATIVE : new CrossBuildStrategy(target);
   }
 
-  /// The files of a conda package.
+  /// The file tree of a conda package.
   ///
-  /// @param folder the one of conda-forge that it is from
-  record Unpacked(String folder, Digest files) {}
+  /// @param subdir the package's channel subdirectory, such as `linux-64` or `noarch`
+  record UnpackedPackage(String subdir, Digest tree) {}
 
-  /// The platforms whose conda packages a root has, the target first.
+  /// Returns the platforms whose conda packages go into the rootfs, with the target platform first.
   default List<Platform> platforms() {
     return List.of(Platform.BUILD_HOST);
   }
 
-  /// What stands for a requirement of a native build among the packages of one of those platforms.
+  /// Translates a conda requirement of a native build into the requirements to solve on one of
+  /// [#platforms].
   ///
-  /// @param isTool false for a library, and for what may be either
-  default Stream<String> requirements(Platform side, String requirement, boolean isTool) {
+  /// @param isTool true for a program that runs during the build; false for a library, or if
+  ///   unknown
+  default Stream<String> translateRequirement(Platform packagePlatform, String requirement, boolean isTool) {
     return Stream.of(requirement);
   }
 
-  /// Like [#requirements], for a program that runs during the build.
-  default Stream<String> toolRequirements(Platform side, String requirement) {
-    return requirements(side, requirement, /* isTool= */ true);
+  /// Like [#translateRequirement], for a program that runs during the build.
+  default Stream<String> translateToolRequirement(Platform packagePlatform, String requirement) {
+    return translateRequirement(packagePlatform, requirement, /* isTool= */ true);
   }
 
-  /// Puts the packages of a root into one folder, which becomes its `/usr`.
+  /// Merges the packages into the tree that becomes `/usr` in the rootfs.
   ///
-  /// @param python its minor version
-  default Digest prefix(MerkleTreeStore folders, List<Unpacked> packages, String python) {
-    return packages.stream().map(Unpacked::files).reduce(folders::merge).orElseThrow();
+  /// @param python the Python version, such as `3.14`
+  default Digest buildUsrTree(MerkleTreeStore treeStore, List<UnpackedPackage> packages, String python) {
+    return packages.stream().map(UnpackedPackage::tree).reduce(treeStore::merge).orElseThrow();
   }
 
-  /// One of asaman's own files in a root, as it is for this platform.
-  default String rootFile(String name, String text) {
+  /// Adapts the text of a file that asaman adds to the rootfs, such as `rustc.sh`, to the target
+  /// platform.
+  default String adaptRootfsFile(String name, String text) {
     return text;
   }
 
-  /// Changes with each file that [#prefix] adds.
-  default String additions() {
+  /// Returns the concatenated contents of the files that [#buildUsrTree] adds, for use in a cache
+  /// key.
+  default String addedFilesFingerprint() {
     return "";
   }
 
-  /// The Python that the wheels are for, given the one that builds them.
-  default Interpreter target(Interpreter builder) {
-    return builder;
+  /// Returns the interpreter that the wheels target, given the one that runs the build.
+  default Interpreter targetInterpreter(Interpreter buildInterpreter) {
+    return buildInterpreter;
   }
 
-  /// The command that runs a step of a build in its root.
-  default List<String> command(List<String> words) {
-    return words;
+  /// Prepends any launcher that a build command needs inside the rootfs.
+  default List<String> wrapCommand(List<String> command) {
+    return command;
   }
 
-  /// The emulator that starts the target's programs, if they need one.
-  default List<String> emulator() {
+  /// Returns the command prefix that runs a target program in an emulator; empty for a native
+  /// build.
+  default List<String> emulatorCommand() {
     return List.of();
   }
 
-  /// The program that loads the target's wheels, if that is not the Python that builds them.
-  default Optional<String> loadingPython() {
+  /// Returns the path of the Python that test-loads built wheels, if it differs from the one that
+  /// builds them.
+  default Optional<String> loadTestPython() {
     return Optional.empty();
   }
 
-  /// Where a file of the setting `include` goes.
-  default String includedPath(String path) {
+  /// Adapts a destination path from the `include` setting to the target platform.
+  default String adaptIncludedPath(String path) {
     return path;
   }
 
-  /// A package, as `--only-binary` names it to get around a failed build.
+  /// Returns the `--only-binary` value that avoids building `project` for the target platform.
   default OnlyBinary onlyBinary(ProjectName project) {
     return OnlyBinary.of(project);
   }
 
-  /// The advice to get around such a build.
-  default String takeWheel(ProjectName project) {
+  /// Returns the hint to use the published wheel of a project whose build failed.
+  default String onlyBinaryHint(ProjectName project) {
     return SdistFinder.takeWheel(onlyBinary(project).toString());
   }
 
-  /// What happened to a build that failed.
-  default String failure(String what) {
-    return what;
+  /// Returns a build failure message, which for a cross-build also names the target platform.
+  default String describeFailure(String message) {
+    return message;
   }
 
-  /// Why a wheel is not for the target, though its build ended well.
+  /// Returns the reason, if any, why a successfully built wheel does not fit the target platform.
   ///
-  /// @param copied the machine code that its sdist already has
-  default Optional<String> fault(WheelName name, Path wheel, Collection<String> copied) {
+  /// @param sdistBinaries the native files in the wheel that came prebuilt in the sdist
+  default Optional<String> findPlatformMismatch(WheelName name, Path wheel, Collection<String> sdistBinaries) {
     return Optional.empty();
   }
 
-  /// Why no build can use a tool that was built like this.
-  default Optional<String> faultAsTool(WheelName name) {
+  /// Returns the reason, if any, why a wheel built with this strategy cannot be a build requirement
+  /// of another package.
+  default Optional<String> findBuildToolProblem(WheelName name) {
     return Optional.empty();
   }
 }

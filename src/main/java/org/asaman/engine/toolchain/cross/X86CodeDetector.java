@@ -15,14 +15,14 @@ import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PrintableText;
 
-/// Finds x86 code in a wheel for Arm.
+/// Detects x86 machine code in a wheel that was cross-built for Arm.
 final class X86CodeDetector {
-  private static final String ELF = "\177ELF";
-  private static final String ARCHIVE = "!<arch>\n";
-  private static final int ELF_HEADER = 20;
-  private static final int MEMBER_HEADER = 60;
+  private static final String ELF_MAGIC = "\177ELF";
+  private static final String AR_MAGIC = "!<arch>\n";
+  private static final int ELF_PREFIX_BYTES = 20;
+  private static final int AR_HEADER_BYTES = 60;
 
-  private enum Code {
+  private enum Architecture {
     NONE,
     X86,
     ARM
@@ -30,18 +30,19 @@ final class X86CodeDetector {
 
   private X86CodeDetector() {}
 
-  /// An sdist may bring programs for several processors. They are wrong only in a platform wheel
-  /// that has none for Arm.
+  /// Returns an error message for the first unexpected x86 file in the wheel. An sdist may ship
+  /// prebuilt binaries for several architectures, so those are an error only in a platform wheel
+  /// without any Arm code.
   ///
-  /// @param copied the machine code that its sdist already has
-  static Optional<String> in(Path wheel, Collection<String> copied, boolean forAnyPlatform) {
-    List<String> ofBuilder = new ArrayList<>();
+  /// @param sdistBinaries the native files in the wheel that came prebuilt in the sdist
+  static Optional<String> detect(Path wheel, Collection<String> sdistBinaries, boolean forAnyPlatform) {
+    List<String> x86Files = new ArrayList<>();
     boolean hasArm = false;
     try (ZipArchive archive = ZipArchive.open(wheel, ArchiveLimits.DEFAULT)) {
       for (ZipMember member : archive.members()) {
         try (InputStream content = archive.read(member)) {
-          switch (code(content)) {
-            case X86 -> ofBuilder.add(member.name());
+          switch (readArchitecture(content)) {
+            case X86 -> x86Files.add(member.name());
             case ARM -> hasArm = true;
             case NONE -> {}
           }
@@ -51,45 +52,46 @@ final class X86CodeDetector {
       throw AsamanException.unreadable(wheel, e);
     }
     if (hasArm || forAnyPlatform) {
-      ofBuilder.removeAll(copied);
+      x86Files.removeAll(sdistBinaries);
     }
-    return ofBuilder.stream().findFirst().map(name -> PrintableText.of(name) + " is x86 code");
+    return x86Files.stream().findFirst().map(name -> PrintableText.of(name) + " is x86 code");
   }
 
-  /// In a static library, the first object file counts.
-  private static Code code(InputStream file) throws IOException {
-    String start = read(file, ARCHIVE.length());
-    if (!start.equals(ARCHIVE)) {
-      return code(start + read(file, ELF_HEADER - start.length()));
+  /// Returns the architecture of an ELF file, or of the first x86 or Arm object in a static
+  /// library.
+  private static Architecture readArchitecture(InputStream in) throws IOException {
+    String magic = read(in, AR_MAGIC.length());
+    if (!magic.equals(AR_MAGIC)) {
+      return parseElfArchitecture(magic + read(in, ELF_PREFIX_BYTES - magic.length()));
     }
-    for (String header = read(file, MEMBER_HEADER);
+    for (String header = read(in, AR_HEADER_BYTES);
         header.matches("(?s).{48}\\d{1,9} *`\n");
-        header = read(file, MEMBER_HEADER)) {
+        header = read(in, AR_HEADER_BYTES)) {
       int size = Integer.parseInt(header.substring(48, 58).strip());
-      String first = read(file, Math.min(size, ELF_HEADER));
-      if (code(first) != Code.NONE) {
-        return code(first);
+      String memberPrefix = read(in, Math.min(size, ELF_PREFIX_BYTES));
+      if (parseElfArchitecture(memberPrefix) != Architecture.NONE) {
+        return parseElfArchitecture(memberPrefix);
       }
-      for (int left = size + size % 2 - first.length(); left > 0; left -= 1 << 16) {
-        var _ = read(file, Math.min(left, 1 << 16));
+      for (int remainingBytes = size + size % 2 - memberPrefix.length(); remainingBytes > 0; remainingBytes -= 1 << 16) {
+        var _ = read(in, Math.min(remainingBytes, 1 << 16));
       }
     }
-    return Code.NONE;
+    return Architecture.NONE;
   }
 
-  private static Code code(String header) {
-    if (!header.startsWith(ELF) || header.length() < ELF_HEADER) {
-      return Code.NONE;
+  private static Architecture parseElfArchitecture(String header) {
+    if (!header.startsWith(ELF_MAGIC) || header.length() < ELF_PREFIX_BYTES) {
+      return Architecture.NONE;
     }
-    // These bytes end with the number of the processor.
-    return switch (header.charAt(ELF_HEADER - 2) | (header.charAt(ELF_HEADER - 1) << 8)) {
-      case 3, 62 -> Code.X86;
-      case 183 -> Code.ARM;
-      default -> Code.NONE;
+    // The last two bytes are e_machine: EM_386 (3), EM_X86_64 (62) or EM_AARCH64 (183).
+    return switch (header.charAt(ELF_PREFIX_BYTES - 2) | (header.charAt(ELF_PREFIX_BYTES - 1) << 8)) {
+      case 3, 62 -> Architecture.X86;
+      case 183 -> Architecture.ARM;
+      default -> Architecture.NONE;
     };
   }
 
-  private static String read(InputStream file, int bytes) throws IOException {
-    return new String(file.readNBytes(bytes), ISO_8859_1);
+  private static String read(InputStream in, int maxBytes) throws IOException {
+    return new String(in.readNBytes(maxBytes), ISO_8859_1);
   }
 }

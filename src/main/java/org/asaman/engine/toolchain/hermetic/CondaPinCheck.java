@@ -22,141 +22,147 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 
-/// Refuses switches and packages of conda-forge that are pinned for a source, and that neither it
-/// nor the user's settings ask for. It also refuses pins that break the setting `libraries`.
+/// Validates the pins of one build. Rejects conda packages and environment variables that neither
+/// the source nor the user's settings require, and pins that violate the `libraries` setting.
 public final class CondaPinCheck {
   private final CacheStore store;
-  private final CondaToolchainProvider channel;
+  private final CondaToolchainProvider toolchainProvider;
   private final Map<String, String> markers;
 
-  /// After one failure, no other package of a build waits for the channel.
-  private boolean unreached;
+  /// Set after the first failure to reach the channel, so that later checks do not wait for it
+  /// again.
+  private boolean channelUnreachable;
 
-  public CondaPinCheck(CacheStore store, CondaToolchainProvider channel, Map<String, String> markers) {
+  public CondaPinCheck(CacheStore store, CondaToolchainProvider toolchainProvider, Map<String, String> markers) {
     this.store = store;
-    this.channel = channel;
+    this.toolchainProvider = toolchainProvider;
     this.markers = markers;
   }
 
-  /// One source at a time, as most have the same packages. `asaman bundle` has checked those of a
-  /// bundle.
+  /// Throws if the pins of `source` are not justified. Calls are serialized, because most sources
+  /// pin the same packages. Conda packages from a bundle are skipped, since `asaman bundle` has
+  /// already checked them.
   ///
-  /// @param pinned all packages that its build gets
-  public synchronized void require(
-      PinFile file, SourcePackage source, PinnedToolchain pinned, ProgressListener listener) {
-    NativeDependencyScanner needs = new NativeDependencyScanner(source, store);
+  /// @param toolchain all conda packages of the build, including the shared ones
+  public synchronized void validate(
+      PinFile pinFile, SourcePackage source, PinnedToolchain toolchain, ProgressListener listener) {
+    NativeDependencyScanner scanner = new NativeDependencyScanner(source, store);
     for (String name : source.pins().switches()) {
-      if (!needs.speedUps().contains(name)) {
-        throw file.refuse(source.subject() + ": its source has no switch " + name);
+      if (!scanner.findSpeedupFlags().contains(name)) {
+        throw pinFile.refuse(source.subject() + ": its source has no switch " + name);
       }
     }
-    if (file.kind() == PinFile.Kind.BUNDLE) {
+    if (pinFile.kind() == PinFile.Kind.BUNDLE) {
       return;
     }
-    CondaRequirementCollector wanted = new CondaRequirementCollector(source, needs, markers);
-    boolean isLock = file.kind() != PinFile.Kind.RECORD_OR_RECIPE;
-    if (isLock && pinned.spec().isHermetic()) {
-      List<String> unmet = channel.unmet(pinned, wanted.added());
-      if (!unmet.isEmpty()) {
-        throw file.refuse(
+    CondaRequirementCollector collector = new CondaRequirementCollector(source, scanner, markers);
+    boolean isLock = pinFile.kind() != PinFile.Kind.RECORD_OR_RECIPE;
+    if (isLock && toolchain.spec().isHermetic()) {
+      List<String> unsatisfiedRequirements = toolchainProvider.findUnsatisfied(toolchain, collector.configuredLibraries());
+      if (!unsatisfiedRequirements.isEmpty()) {
+        throw pinFile.refuse(
             source.subject()
                 + ": the setting 'libraries' requires "
-                + ProblemFormatter.some(unmet, 10)
+                + ProblemFormatter.some(unsatisfiedRequirements, 10)
                 + ", which no pin meets");
       }
     }
-    if (unreached) {
+    if (channelUnreachable) {
       return;
     }
-    List<CondaPackage> extra;
+    List<CondaPackage> unneededPackages;
     try {
-      extra =
-          unneeded(file, wanted, pinned, CachePolicy.USE).isEmpty()
+      unneededPackages =
+          findUnneeded(pinFile, collector, toolchain, CachePolicy.USE).isEmpty()
               ? List.of()
-              : unneeded(file, wanted, pinned, CachePolicy.REFRESH);
-      if (extra.isEmpty() && isLock) {
-        requireBounds(file, wanted, pinned);
+              : findUnneeded(pinFile, collector, toolchain, CachePolicy.REFRESH);
+      if (unneededPackages.isEmpty() && isLock) {
+        checkVersionConstraints(pinFile, collector, toolchain);
       }
     } catch (AsamanException e) {
-      if (file.strict() || !(e.problem() instanceof Problem.IndexFailed)) {
+      if (pinFile.strict() || !(e.problem() instanceof Problem.IndexFailed)) {
         throw e;
       }
-      unreached = true;
+      channelUnreachable = true;
       listener.on(new ProgressEvent.Provisional());
       listener.warn(
-          file.path()
+          pinFile.path()
               + ": conda-forge's index does not answer, so nothing confirms that the builds need all pinned packages; to check that, build once with that index");
       return;
     }
-    if (!extra.isEmpty()) {
-      throw file.refuse(
+    if (!unneededPackages.isEmpty()) {
+      throw pinFile.refuse(
           source.subject()
               + ": no requirement and no setting leads to conda-forge's "
-              + ProblemFormatter.some(extra.stream().map(CondaPackage::subject).toList(), 10));
+              + ProblemFormatter.some(unneededPackages.stream().map(CondaPackage::displayName).toList(), 10));
     }
   }
 
-  /// Checks the files of the build's root against the versions in the setting `libraries`. Only a
-  /// verification checks Python and the compilers too, as every build would have to wait here for
-  /// their download.
-  private void requireBounds(PinFile file, CondaRequirementCollector wanted, PinnedToolchain pinned) {
-    ToolchainSpec spec = pinned.spec();
-    List<CondaRequirement> bounds = new ArrayList<>(spec.isHermetic() ? wanted.added() : List.of());
-    if (file.strict()) {
-      // The reader checks the version of glibc, whose `iconv` another package may honestly replace.
+  /// Checks the files of the build's rootfs against the version constraints in the `libraries`
+  /// setting. Python and the compilers are checked only in strict mode (verification), because
+  /// every build would otherwise wait here for their download.
+  private void checkVersionConstraints(PinFile pinFile, CondaRequirementCollector collector, PinnedToolchain toolchain) {
+    ToolchainSpec spec = toolchain.spec();
+    List<CondaRequirement> constraints = new ArrayList<>(spec.isHermetic() ? collector.configuredLibraries() : List.of());
+    if (pinFile.strict()) {
+      // Skip the sysroot: the glibc version is checked when the pins are parsed, and another
+      // package may legitimately replace glibc's `iconv`.
       spec.versions().keySet().stream()
           .filter(component -> component != ToolchainSpec.Component.SYSROOT)
-          .filter(component -> component != ToolchainSpec.Component.RUST || wanted.needsRust())
+          .filter(component -> component != ToolchainSpec.Component.RUST || collector.needsRust())
           .map(spec::requirement)
           .map(CondaRequirement.Kind.TOOL::of)
-          .forEach(bounds::add);
+          .forEach(constraints::add);
     }
-    bounds.removeIf(request -> request.bound().isBlank());
-    List<String> violations = bounds.isEmpty() ? List.of() : channel.violations(pinned, bounds);
+    constraints.removeIf(requirement -> requirement.versionConstraint().isBlank());
+    List<String> violations = constraints.isEmpty() ? List.of() : toolchainProvider.findViolations(toolchain, constraints);
     if (!violations.isEmpty()) {
-      throw file.refuse(
-          wanted.source().subject() + ": conda-forge's " + ProblemFormatter.some(violations, 3));
+      throw pinFile.refuse(
+          collector.source().subject() + ": conda-forge's " + ProblemFormatter.some(violations, 3));
     }
   }
 
-  /// Reads the source, and asks for the project's libraries, only while packages are left to
-  /// explain.
-  private List<CondaPackage> unneeded(
-      PinFile file, CondaRequirementCollector wanted, PinnedToolchain pinned, CachePolicy cachePolicy) {
-    // A record does not say whether its sdist came from a project folder.
-    Set<CondaRequirement> all =
+  /// Returns the pinned packages that no requirement accounts for. The expensive steps, scanning
+  /// the source and querying conda-forge for the project's libraries, run only while such packages
+  /// remain.
+  private List<CondaPackage> findUnneeded(
+      PinFile pinFile, CondaRequirementCollector collector, PinnedToolchain toolchain, CachePolicy cachePolicy) {
+    // Always allow git for a build record, which does not say whether its sdist came from a project
+    // folder.
+    Set<CondaRequirement> requirements =
         new HashSet<>(
-            tools(
-                file.kind() == PinFile.Kind.RECORD_OR_RECIPE && pinned.spec().isHermetic()
+            toToolRequirements(
+                pinFile.kind() == PinFile.Kind.RECORD_OR_RECIPE && toolchain.spec().isHermetic()
                     ? List.of("git")
-                    : wanted.git()));
-    List<CondaPackage> left = channel.unneeded(pinned, all, cachePolicy);
-    if (left.isEmpty() || !pinned.spec().isHermetic()) {
-      return left;
+                    : collector.gitRequirements()));
+    List<CondaPackage> unneededPackages = toolchainProvider.findUnneeded(toolchain, requirements, cachePolicy);
+    if (unneededPackages.isEmpty() || !toolchain.spec().isHermetic()) {
+      return unneededPackages;
     }
-    all.addAll(tools(wanted.compilers(pinned.spec())));
-    List<CondaRequirement> libraries = new ArrayList<>(wanted.added());
-    all.addAll(libraries);
-    if (!channel.unneeded(pinned, all, CachePolicy.USE).isEmpty()) {
-      Function<Release, List<String>> ofChannel =
-          release -> channel.librariesOfAnyRelease(release.name(), cachePolicy);
-      libraries.addAll(wanted.allCandidates(ofChannel));
-      all.addAll(libraries);
-      if (pinned.spec().rules().allowsUnmappedLibraries()) {
-        all.addAll(wanted.unmapped(ofChannel));
+    requirements.addAll(toToolRequirements(collector.compilerRequirements(toolchain.spec())));
+    List<CondaRequirement> libraries = new ArrayList<>(collector.configuredLibraries());
+    requirements.addAll(libraries);
+    if (!toolchainProvider.findUnneeded(toolchain, requirements, CachePolicy.USE).isEmpty()) {
+      Function<Release, List<String>> condaForgeLibraries =
+          release -> toolchainProvider.findLibrariesOfAnyRelease(release.name(), cachePolicy);
+      libraries.addAll(collector.detectAllCandidates(condaForgeLibraries));
+      requirements.addAll(libraries);
+      if (toolchain.spec().rules().allowsUnmappedLibraries()) {
+        requirements.addAll(collector.detectUnmappedLibraries(condaForgeLibraries));
       }
     }
-    // Only the pkg-config files of explained packages count, or a package could ask for itself.
+    // Follow only the pkg-config files of packages already known to be needed. Otherwise a package
+    // could justify its own pin.
     do {
-      left = channel.unneeded(pinned, all, CachePolicy.USE);
-    } while (!left.isEmpty()
-        && all.addAll(
-            wanted.providers(
-                new LibraryCompatibilityCheck(channel.contents(pinned.without(left))).required(libraries))));
-    return left;
+      unneededPackages = toolchainProvider.findUnneeded(toolchain, requirements, CachePolicy.USE);
+    } while (!unneededPackages.isEmpty()
+        && requirements.addAll(
+            collector.findPkgConfigProviders(
+                new LibraryCompatibilityCheck(toolchainProvider.readContents(toolchain.without(unneededPackages))).findRequiredModules(libraries))));
+    return unneededPackages;
   }
 
-  static List<CondaRequirement> tools(List<String> requirements) {
+  static List<CondaRequirement> toToolRequirements(List<String> requirements) {
     return requirements.stream().map(CondaRequirement.Kind.TOOL::of).toList();
   }
 }

@@ -28,56 +28,58 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Version;
 
-/// Chooses what the hermetic build of one package gets. No other package has a say in it.
+/// Resolves the compilers and native libraries for one package's hermetic build, independently of
+/// all other packages.
 ///
-/// @param shared the packages that all builds get
-/// @param index of the source distributions, and of the wheels beside them
-/// @param cachePolicy whether earlier answers of conda-forge are ignored
+/// @param sharedToolchain the conda packages that all builds get
+/// @param index the package index with the sdists and their published wheels
+/// @param cachePolicy whether to reuse cached conda-forge query results
 public record CondaPinResolver(
     CacheStore store,
-    CondaToolchainProvider channel,
-    PinnedToolchain shared,
+    CondaToolchainProvider toolchainProvider,
+    PinnedToolchain sharedToolchain,
     IndexClient index,
     Map<String, String> markers,
     CachePolicy cachePolicy,
     ProgressListener listener) {
-  private static final int MOST_ROUNDS = 12;
+  private static final int MAX_SOLVE_ROUNDS = 12;
 
-  public PackagePins of(SourcePackage source) {
-    NativeDependencyScanner needs = new NativeDependencyScanner(source, store);
-    CondaRequirementCollector wanted = new CondaRequirementCollector(source, needs, markers);
-    List<String> tools = new ArrayList<>(wanted.git());
-    List<CondaRequirement> libraries = new ArrayList<>(wanted.added());
-    boolean compiles =
-        publishesMachineCode(source)
+  public PackagePins resolve(SourcePackage source) {
+    NativeDependencyScanner scanner = new NativeDependencyScanner(source, store);
+    CondaRequirementCollector collector = new CondaRequirementCollector(source, scanner, markers);
+    List<String> tools = new ArrayList<>(collector.gitRequirements());
+    List<CondaRequirement> libraries = new ArrayList<>(collector.configuredLibraries());
+    boolean needsCompiler =
+        hasPublishedPlatformWheel(source)
             .orElseGet(() ->
-                needs.hasNativeCode()
-                    || !needs.speedUps().isEmpty()
-                    || needs.external(markers).isPresent());
-    if (compiles || !libraries.isEmpty() || !source.config().includedPaths().isEmpty()) {
-      tools.addAll(wanted.compilers(shared.spec()));
-      libraries.addAll(wanted.found(channel::libraries));
+                scanner.hasNativeCode()
+                    || !scanner.findSpeedupFlags().isEmpty()
+                    || scanner.readExternalRequirements(markers).isPresent());
+    if (needsCompiler || !libraries.isEmpty() || !source.config().includedPaths().isEmpty()) {
+      tools.addAll(collector.compilerRequirements(sharedToolchain.spec()));
+      libraries.addAll(collector.detectLibraries(toolchainProvider::findLibraries));
     }
     if (tools.isEmpty()) {
       return PackagePins.NONE;
     }
-    mentionNewerDefaults(source);
-    List<CondaPackage> chosen = choose(wanted, tools, libraries).packages();
-    for (CondaPackage one : chosen) {
-      if (wanted.leftOut().contains(one.name())) {
+    reportNewerDefaults(source);
+    List<CondaPackage> packages = solveUntilConsistent(collector, tools, libraries).packages();
+    for (CondaPackage pkg : packages) {
+      if (collector.excludedLibraries().contains(pkg.name())) {
         warn(
             source,
             "\"!%s\" has no effect, as Python or another library needs that package; to keep it out of the wheel, set system-libraries = [\"%s\"] in %s"
-                .formatted(one.name(), one.name(), source.settingsTable()));
+                .formatted(pkg.name(), pkg.name(), source.settingsTable()));
       }
     }
     return new PackagePins(
-        chosen.stream().filter(one -> !shared.packages().contains(one)).toList(),
-        compiles ? needs.speedUps() : List.of());
+        packages.stream().filter(pkg -> !sharedToolchain.packages().contains(pkg)).toList(),
+        needsCompiler ? scanner.findSpeedupFlags() : List.of());
   }
 
-  /// Whether the release has a wheel for some platform; empty if it has no wheel at all.
-  private Optional<Boolean> publishesMachineCode(SourcePackage source) {
+  /// Returns true if the release has a platform-specific wheel on the index. The result is empty if
+  /// the index has no wheels for it, or is not the origin of this source.
+  private Optional<Boolean> hasPublishedPlatformWheel(SourcePackage source) {
     if (source.kind() != SourcePackage.Kind.ARCHIVE) {
       return Optional.empty();
     }
@@ -92,113 +94,114 @@ public record CondaPinResolver(
         : Optional.of(wheels.stream().anyMatch(name -> !name.endsWith("-any.whl")));
   }
 
-  /// Solves again until no two packages own one library, and pkg-config finds all that the
-  /// libraries require.
-  private PinnedToolchain choose(
-      CondaRequirementCollector wanted, List<String> tools, List<CondaRequirement> libraries) {
-    SourcePackage source = wanted.source();
-    Set<CondaRequirement> requests = new LinkedHashSet<>(CondaPinCheck.tools(tools));
-    requests.addAll(libraries);
-    for (int round = 0; round < MOST_ROUNDS; round++) {
-      CondaSolution solution = solve(source, requests);
+  /// Runs the solver repeatedly, adding requirements until no two packages contain the same shared
+  /// library and no more missing pkg-config modules can be provided.
+  private PinnedToolchain solveUntilConsistent(
+      CondaRequirementCollector collector, List<String> tools, List<CondaRequirement> libraries) {
+    SourcePackage source = collector.source();
+    Set<CondaRequirement> requirements = new LinkedHashSet<>(CondaPinCheck.toToolRequirements(tools));
+    requirements.addAll(libraries);
+    for (int round = 0; round < MAX_SOLVE_ROUNDS; round++) {
+      CondaSolution solution = solve(source, requirements);
       if (libraries.isEmpty()) {
-        return new PinnedToolchain(shared.spec(), solution.packages());
+        return new PinnedToolchain(sharedToolchain.spec(), solution.packages());
       }
-      PinnedToolchain pinned =
-          withoutReplaced(shared.with(new PackagePins(solution.packages(), List.of())), requests);
-      LibraryCompatibilityCheck found = new LibraryCompatibilityCheck(channel.contents(pinned));
-      Optional<LibraryCompatibilityCheck.Clash> clash = found.clash();
-      if (clash.isPresent()) {
-        CondaPackage older = clash.get().older();
-        if (!requests.add(
-            CondaRequirement.Kind.BOUND.of(older.name() + " >" + older.version().orElse("0")))) {
+      PinnedToolchain toolchain =
+          removeSuperseded(sharedToolchain.with(new PackagePins(solution.packages(), List.of())), requirements);
+      LibraryCompatibilityCheck libraryCheck = new LibraryCompatibilityCheck(toolchainProvider.readContents(toolchain));
+      Optional<LibraryCompatibilityCheck.Conflict> conflict = libraryCheck.findConflict();
+      if (conflict.isPresent()) {
+        CondaPackage olderPackage = conflict.get().older();
+        if (!requirements.add(
+            CondaRequirement.Kind.BOUND.of(olderPackage.name() + " >" + olderPackage.version().orElse("0")))) {
           throw AsamanException.badFile(
               source.subject(),
               "%s and %s of conda-forge both have %s"
-                  .formatted(older.subject(), clash.get().newer().subject(), clash.get().file()),
-              correction(source));
+                  .formatted(olderPackage.displayName(), conflict.get().newer().displayName(), conflict.get().file()),
+              librariesSettingHint(source));
         }
-      } else if (!requests.addAll(wanted.providers(found.missing(libraries)))) {
-        report(source, solution, found, libraries);
-        return pinned;
+      } else if (!requirements.addAll(collector.findPkgConfigProviders(libraryCheck.findMissingModules(libraries)))) {
+        reportSolution(source, solution, libraryCheck, libraries);
+        return toolchain;
       }
     }
     throw AsamanException.badFile(
-        source.subject(), "its libraries keep asking for others", correction(source));
+        source.subject(), "its libraries keep asking for others", librariesSettingHint(source));
   }
 
-  /// Leaves out an old package that only another package asks for, if its library has moved to a
-  /// newer one: `sqlite` beside `libsqlite`.
-  private PinnedToolchain withoutReplaced(PinnedToolchain pinned, Set<CondaRequirement> requests) {
-    List<String> names = requests.stream().flatMap(CondaRequirement::namesWithHeaders).toList();
-    return new LibraryCompatibilityCheck(channel.contents(pinned))
-        .clash()
-        .filter(clash ->
-            clash.newer().name().equals("lib" + clash.older().name())
-                && !names.contains(clash.older().name()))
-        .map(clash -> pinned.without(List.of(clash.older())))
-        .map(rest ->
-            withoutReplaced(rest.without(channel.unneeded(rest, requests, cachePolicy)), requests))
-        .orElse(pinned);
+  /// Removes a transitive dependency whose shared library has moved to a newer package, such as an
+  /// old `sqlite` that conflicts with `libsqlite`.
+  private PinnedToolchain removeSuperseded(PinnedToolchain toolchain, Set<CondaRequirement> requirements) {
+    List<String> requestedNames = requirements.stream().flatMap(CondaRequirement::namesWithHeaders).toList();
+    return new LibraryCompatibilityCheck(toolchainProvider.readContents(toolchain))
+        .findConflict()
+        .filter(conflict ->
+            conflict.newer().name().equals("lib" + conflict.older().name())
+                && !requestedNames.contains(conflict.older().name()))
+        .map(conflict -> toolchain.without(List.of(conflict.older())))
+        .map(prunedToolchain ->
+            removeSuperseded(prunedToolchain.without(toolchainProvider.findUnneeded(prunedToolchain, requirements, cachePolicy)), requirements))
+        .orElse(toolchain);
   }
 
-  private CondaSolution solve(SourcePackage source, Set<CondaRequirement> requests) {
+  private CondaSolution solve(SourcePackage source, Set<CondaRequirement> requirements) {
     try {
-      return channel.resolve(shared, requests, cachePolicy);
+      return toolchainProvider.resolve(sharedToolchain, requirements, cachePolicy);
     } catch (AsamanException e) {
-      if (!(e.problem() instanceof Problem.NotFound missing)) {
+      if (!(e.problem() instanceof Problem.NotFound notFound)) {
         throw e;
       }
       throw new AsamanException(
-          missingOwnVersion(source, requests)
+          diagnoseMissingLibraryVersion(source, requirements)
               .orElseGet(() ->
                   new Problem.NotFound(
                       source.subject()
                           + ": "
-                          + shared.spec().method().failure("its compilers and libraries"),
-                      missing.where(),
-                      correction(source))),
+                          + sharedToolchain.spec().buildStrategy().describeFailure("its compilers and libraries"),
+                      notFound.where(),
+                      librariesSettingHint(source))),
           e);
     }
   }
 
-  /// A package such as pyarrow needs a library of its own version, which may reach the channel
-  /// later.
-  private Optional<Problem> missingOwnVersion(SourcePackage source, Set<CondaRequirement> requests) {
+  /// Returns a specific error if the package needs a library at exactly its own version and
+  /// conda-forge lacks that version. For example, libarrow may be published later than pyarrow.
+  private Optional<Problem> diagnoseMissingLibraryVersion(SourcePackage source, Set<CondaRequirement> requirements) {
     Version version = source.release().version().withoutLocal();
-    PlatformBuildStrategy method = shared.spec().method();
-    for (CondaRequirement request : requests) {
-      String library = PackageConfig.libraryName(request.requirement());
-      if (!request.requirement().equals(library + "==" + version)) {
+    PlatformBuildStrategy strategy = sharedToolchain.spec().buildStrategy();
+    for (CondaRequirement requirement : requirements) {
+      String library = PackageConfig.libraryName(requirement.requirement());
+      if (!requirement.requirement().equals(library + "==" + version)) {
         continue;
       }
-      List<Version> offered = channel.versions(library, shared.spec().platform());
-      if (!offered.contains(version)) {
-        String takeWheel = method.takeWheel(source.name());
+      List<Version> availableVersions = toolchainProvider.listVersions(library, sharedToolchain.spec().platform());
+      if (!availableVersions.contains(version)) {
+        String onlyBinaryHint = strategy.onlyBinaryHint(source.name());
         return Optional.of(
             new Problem.BuildFailed(
                 source.subject(),
-                method.failure(
+                strategy.describeFailure(
                     "needs "
                         + library
                         + " "
                         + version
                         + ", which conda-forge lacks"
-                        + channel.cutoffPhrase()),
+                        + toolchainProvider.describeCutoff()),
                 List.of(),
                 "",
-                offered.isEmpty()
-                    ? takeWheel
+                availableVersions.isEmpty()
+                    ? onlyBinaryHint
                     : "its newest is %s, so lock that version of %s, or %s"
-                        .formatted(offered.getLast(), source.name(), takeWheel)));
+                        .formatted(availableVersions.getLast(), source.name(), onlyBinaryHint)));
       }
     }
     return Optional.empty();
   }
 
-  /// Names what the newest build rules would change for a package that joins an older lock.
-  private void mentionNewerDefaults(SourcePackage source) {
-    ToolchainSpec spec = shared.spec();
+  /// Reports the default settings that this package misses because the build lock uses older build
+  /// rules.
+  private void reportNewerDefaults(SourcePackage source) {
+    ToolchainSpec spec = sharedToolchain.spec();
     if (spec.rules() != HermeticBuildRules.FIRST && !source.isOwnProject()) {
       spec.with(HermeticBuildRules.NEWEST).defaults().reasons(source.release()).stream()
           .filter(reason -> !spec.defaults().reasons(source.release()).contains(reason))
@@ -209,41 +212,41 @@ public record CondaPinResolver(
     }
   }
 
-  private static String correction(SourcePackage source) {
+  private static String librariesSettingHint(SourcePackage source) {
     return "correct the setting 'libraries' in "
         + source.settingsTable()
         + ", where \"!NAME\" leaves one out";
   }
 
-  private void report(
+  private void reportSolution(
       SourcePackage source,
       CondaSolution solution,
-      LibraryCompatibilityCheck found,
+      LibraryCompatibilityCheck libraryCheck,
       List<CondaRequirement> libraries) {
-    String setting = "; if the build fails, set 'libraries' in " + source.settingsTable();
+    String hint = "; if the build fails, set 'libraries' in " + source.settingsTable();
     solution
-        .relaxed()
-        .forEach(bound ->
-            remark(
+        .relaxedRequirements()
+        .forEach(constraint ->
+            warnLowPriority(
                 source,
                 "nothing fits the bound '"
-                    + bound
+                    + constraint
                     + "', so asaman takes another version"
-                    + setting));
+                    + hint));
     solution
-        .dropped()
+        .droppedNames()
         .forEach(name ->
-            remark(
+            warnLowPriority(
                 source,
-                "conda-forge has no " + name + " that fits, so asaman leaves it out" + setting));
+                "conda-forge has no " + name + " that fits, so asaman leaves it out" + hint));
     libraries.stream()
-        .filter(one -> one.kind() == CondaRequirement.Kind.GUESSED)
-        .flatMap(one ->
-            one.names()
+        .filter(library -> library.kind() == CondaRequirement.Kind.GUESSED)
+        .flatMap(library ->
+            library.names()
                 .filter(name ->
-                    found.packages().keySet().stream()
+                    libraryCheck.packages().keySet().stream()
                         .anyMatch(
-                            pin -> pin.name().equals(name) && !shared.packages().contains(pin)))
+                            pin -> pin.name().equals(name) && !sharedToolchain.packages().contains(pin)))
                 .limit(1))
         .forEach(name ->
             listener.on(
@@ -252,37 +255,38 @@ public record CondaPinResolver(
                         + ": takes conda-forge's "
                         + name
                         + ", as its build names such a library")));
-    List<String> missing = found.missing(libraries);
-    if (!missing.isEmpty()) {
+    List<String> missingModules = libraryCheck.findMissingModules(libraries);
+    if (!missingModules.isEmpty()) {
       listener.on(
           new ProgressEvent.Remark(
               source.subject()
                   + ": pkg-config will not find "
-                  + ProblemFormatter.some(missing, 5)
+                  + ProblemFormatter.some(missingModules, 5)
                   + ", which its libraries require"
-                  + setting));
+                  + hint));
     }
-    for (CondaSolution.HeldBack held : solution.heldBack()) {
-      String cause = held.cause(libraries);
-      found.packages().keySet().stream()
-          .filter(one ->
-              one.name().equals(held.name())
-                  && found.hasSharedLibrary(one)
-                  && !shared.packages().contains(one))
-          .forEach(one ->
+    for (CondaSolution.HeldBackPackage heldBack : solution.heldBack()) {
+      String cause = heldBack.describeCause(libraries);
+      libraryCheck.packages().keySet().stream()
+          .filter(pkg ->
+              pkg.name().equals(heldBack.name())
+                  && libraryCheck.hasSharedLibrary(pkg)
+                  && !sharedToolchain.packages().contains(pkg))
+          .forEach(pkg ->
               listener.on(
                   new ProgressEvent.Remark(
                       "%s: its library %s is held behind %s, as %s"
-                          .formatted(source.subject(), one.subject(), held.newest(), cause))));
+                          .formatted(source.subject(), pkg.displayName(), heldBack.newestVersion(), cause))));
     }
   }
 
-  private void warn(SourcePackage source, String text) {
-    listener.warn(source.subject() + ": " + text);
+  private void warn(SourcePackage source, String message) {
+    listener.warn(source.subject() + ": " + message);
   }
 
-  /// For what matters only if the build fails.
-  private void remark(SourcePackage source, String text) {
-    listener.on(new ProgressEvent.Remark(new ProgressEvent.Warning(source.subject() + ": " + text)));
+  /// Reports a warning that matters only if the build fails. `asaman sync` prints it only with
+  /// `--verbose`.
+  private void warnLowPriority(SourcePackage source, String message) {
+    listener.on(new ProgressEvent.Remark(new ProgressEvent.Warning(source.subject() + ": " + message)));
   }
 }

@@ -19,93 +19,94 @@ import org.asaman.engine.toolchain.conda.CondaSolution;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.ProjectName;
 
-/// Moves some packages of one hermetic build to their newest versions, and as few other pins as it
-/// can. It says why a library stays behind.
+/// Upgrades selected conda packages of one hermetic build, changing as few other pins as possible,
+/// and reports why a library is held back.
 ///
-/// @param entry the build's present pins
-/// @param source its source, which may limit the versions of its libraries
+/// @param lockedPackage the build lock entry with the current pins
+/// @param source the package's source, which may constrain library versions
 public record CondaPinUpgrader(
     CacheStore store,
-    CondaToolchainProvider channel,
+    CondaToolchainProvider toolchainProvider,
     Map<String, String> markers,
-    CondaUpgradeScope upgrade,
-    LockedPackage entry,
+    CondaUpgradeScope scope,
+    LockedPackage lockedPackage,
     SourcePackage source,
     ProgressListener listener) {
   /// Returns the pins after `--upgrade NAME`.
-  public PackagePins move() {
-    List<CondaRequirement> requests = requests();
-    Optional<Set<String>> linked =
-        upgrade.bundledBy(entry).or(() -> Optional.of(channel.linkedBy(root(), requests)));
+  public PackagePins upgrade() {
+    List<CondaRequirement> requirements = collectRequirements();
+    Optional<Set<String>> linkedLibraries =
+        scope.librariesBundledBy(lockedPackage).or(() -> Optional.of(toolchainProvider.findLinkablePackages(currentToolchain(), requirements)));
     List<List<CondaPackage>> libraries =
-        upgrade.names().stream().map(name -> upgrade.toMove(name, entry, linked)).toList();
-    CondaSolution solution = channel.upgrade(root(), requests, flatten(libraries));
-    PinnedToolchain moved = root().with(new PackagePins(solution.packages(), List.of()));
-    report(solution.heldBack(), moved, libraries, requests);
+        scope.names().stream().map(name -> scope.packagesToUpgrade(name, lockedPackage, linkedLibraries)).toList();
+    CondaSolution solution = toolchainProvider.upgrade(currentToolchain(), requirements, flatten(libraries));
+    PinnedToolchain upgradedToolchain = currentToolchain().with(new PackagePins(solution.packages(), List.of()));
+    report(solution.heldBack(), upgradedToolchain, libraries, requirements);
     return new PackagePins(
-        moved.packages().stream()
-            .filter(pin -> !upgrade.shared().packages().contains(pin))
+        upgradedToolchain.packages().stream()
+            .filter(pin -> !scope.sharedToolchain().packages().contains(pin))
             .toList(),
-        entry.pins().switches(),
-        entry.pins().wraps());
+        lockedPackage.pins().switches(),
+        lockedPackage.pins().wraps());
   }
 
-  /// For pins that an upgrade has just chosen: reports each bundled library that is not the newest.
+  /// Reports each bundled library that is not at its newest version. Meant for pins that an upgrade
+  /// has just resolved.
   public void reportHeldBack() {
     List<List<CondaPackage>> libraries =
-        upgrade.bundledBy(entry).orElse(Set.of()).stream()
+        scope.librariesBundledBy(lockedPackage).orElse(Set.of()).stream()
             .sorted()
             .flatMap(name -> ExceptionTranslator.parse(() -> ProjectName.of(name)).stream())
-            .map(name -> upgrade.packagesOf(name, entry))
+            .map(name -> scope.packagesOf(name, lockedPackage))
             .distinct()
             .toList();
     if (!libraries.isEmpty()) {
-      List<CondaRequirement> requests = requests();
-      report(channel.heldBack(root(), requests, flatten(libraries)), root(), libraries, requests);
+      List<CondaRequirement> requirements = collectRequirements();
+      report(toolchainProvider.findHeldBack(currentToolchain(), requirements, flatten(libraries)), currentToolchain(), libraries, requirements);
     }
   }
 
-  private PinnedToolchain root() {
-    return upgrade.shared().with(entry.pins());
+  private PinnedToolchain currentToolchain() {
+    return scope.sharedToolchain().with(lockedPackage.pins());
   }
 
   private static List<CondaPackage> flatten(List<List<CondaPackage>> libraries) {
     return libraries.stream().flatMap(List::stream).distinct().toList();
   }
 
-  private List<CondaRequirement> requests() {
-    CondaRequirementCollector wanted =
+  private List<CondaRequirement> collectRequirements() {
+    CondaRequirementCollector collector =
         new CondaRequirementCollector(source, new NativeDependencyScanner(source, store), markers);
-    return Stream.concat(wanted.added().stream(), wanted.found(channel::libraries).stream())
+    return Stream.concat(collector.configuredLibraries().stream(), collector.detectLibraries(toolchainProvider::findLibraries).stream())
         .toList();
   }
 
-  /// Prints one line for each library. It prefers a cause outside the library, as the packages of
-  /// one library always require each other.
+  /// Reports one cause for each held-back library. Prefers a constraint from outside the library,
+  /// because its own subpackages always constrain each other.
   private void report(
-      List<CondaSolution.HeldBack> heldBack,
-      PinnedToolchain pinned,
+      List<CondaSolution.HeldBackPackage> heldBack,
+      PinnedToolchain toolchain,
       List<List<CondaPackage>> libraries,
-      List<CondaRequirement> requests) {
+      List<CondaRequirement> requirements) {
     for (List<CondaPackage> library : libraries) {
       List<String> names = library.stream().map(CondaPackage::name).toList();
       heldBack.stream()
-          .filter(held -> names.contains(held.name()))
-          .min(Comparator.comparing((CondaSolution.HeldBack held) -> names.contains(held.holder())))
-          .ifPresent(held ->
+          .filter(pkg -> names.contains(pkg.name()))
+          .min(Comparator.comparing((CondaSolution.HeldBackPackage pkg) -> names.contains(pkg.requiredBy())))
+          .ifPresent(pkg ->
               listener.note(
                   "%s: %s cannot move to %s, as %s; it is pinned at %s"
                       .formatted(
                           source.subject(),
-                          held.name(),
-                          held.newest(),
-                          held.cause(requests),
-                          version(held.name(), pinned))));
+                          pkg.name(),
+                          pkg.newestVersion(),
+                          pkg.describeCause(requirements),
+                          pinnedVersion(pkg.name(), toolchain))));
     }
   }
 
-  private static String version(String name, PinnedToolchain pinned) {
-    return pinned.on(pinned.spec().platform()).stream()
+  private static String pinnedVersion(String name, PinnedToolchain toolchain) {
+    return toolchain.packagesFor(toolchain.spec().platform()).stream()
         .filter(pin -> pin.name().equals(name))
         .flatMap(pin -> pin.version().stream())
         .findFirst()

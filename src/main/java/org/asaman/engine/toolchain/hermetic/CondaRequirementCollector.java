@@ -21,154 +21,157 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
-/// What a source and its settings ask of conda-forge.
-record CondaRequirementCollector(SourcePackage source, NativeDependencyScanner needs, Map<String, String> markers) {
-  /// What build scripts expect wherever there is a compiler.
-  private static final List<String> WITH_COMPILER =
+/// Collects the conda requirements of a build from the package's source and settings.
+record CondaRequirementCollector(SourcePackage source, NativeDependencyScanner scanner, Map<String, String> markers) {
+  /// The packages that build scripts assume on any system with a compiler.
+  private static final List<String> STANDARD_BUILD_TOOLS =
       List.of("diffutils", "gawk", "gzip", "make", "patch", "pkg-config", "which", "zlib");
 
-  List<String> git() {
+  List<String> gitRequirements() {
     return source.isFolder() || source.isCommit() ? List.of("git") : List.of();
   }
 
-  /// Those that the setting `libraries` names.
-  List<CondaRequirement> added() {
-    return setting()
-        .filter(text -> !text.startsWith("!"))
+  /// Returns the requirements that the `libraries` setting adds.
+  List<CondaRequirement> configuredLibraries() {
+    return librariesSetting()
+        .filter(entry -> !entry.startsWith("!"))
         .map(CondaRequirement.Kind.NAMED::of)
         .toList();
   }
 
-  /// The names that it leaves out.
-  List<String> leftOut() {
-    return setting().filter(text -> text.startsWith("!")).map(PackageConfig::libraryName).toList();
+  /// Returns the names that the `libraries` setting excludes with `!NAME`.
+  List<String> excludedLibraries() {
+    return librariesSetting().filter(entry -> entry.startsWith("!")).map(PackageConfig::libraryName).toList();
   }
 
-  private Stream<String> setting() {
+  private Stream<String> librariesSetting() {
     return source.config().libraries().stream().flatMap(List::stream);
   }
 
-  List<String> compilers(ToolchainSpec spec) {
-    List<String> all = new ArrayList<>(WITH_COMPILER);
-    all.add(spec.requirement(Component.GCC));
-    all.add(spec.requirement(Component.BINUTILS));
+  List<String> compilerRequirements(ToolchainSpec spec) {
+    List<String> requirements = new ArrayList<>(STANDARD_BUILD_TOOLS);
+    requirements.add(spec.requirement(Component.GCC));
+    requirements.add(spec.requirement(Component.BINUTILS));
     if (needsRust()) {
-      all.add(spec.requirement(Component.RUST));
+      requirements.add(spec.requirement(Component.RUST));
     }
-    if (needs.hasFortran()) {
-      all.add(Platform.BUILD_HOST.condaPackage("gfortran_impl"));
+    if (scanner.hasFortran()) {
+      requirements.add(Platform.BUILD_HOST.condaPackage("gfortran_impl"));
     }
-    return all;
+    return requirements;
   }
 
   boolean needsRust() {
-    return needs.hasRust()
-        || needs.external(markers).orElse(List.of()).stream()
+    return scanner.hasRust()
+        || scanner.readExternalRequirements(markers).orElse(List.of()).stream()
             .map(PackageConfig::libraryName)
             .anyMatch("rust"::equals);
   }
 
-  /// The libraries that the source declares, or else those of conda-forge's own build of it. The
-  /// source's files add to them.
-  List<CondaRequirement> found(Function<Release, List<String>> channel) {
-    return found(channel, /* all= */ false);
+  /// Returns the libraries that the source declares in `[external]`, or else those that
+  /// conda-forge's build of the project uses, plus any found by scanning the source files.
+  List<CondaRequirement> detectLibraries(Function<Release, List<String>> condaForgeLibraries) {
+    return detectLibraries(condaForgeLibraries, /* includeAllScanned= */ false);
   }
 
-  /// Like [#found(Function)], but the source's files also count where the channel names libraries.
-  /// The check of a lock needs this, because the channel changes over time.
-  List<CondaRequirement> allCandidates(Function<Release, List<String>> channel) {
-    return found(channel, /* all= */ true);
+  /// Like [#detectLibraries(Function)], but keeps all scan results even if conda-forge lists
+  /// libraries for the project. Validating a build lock needs this superset, because conda-forge's
+  /// data changes over time.
+  List<CondaRequirement> detectAllCandidates(Function<Release, List<String>> condaForgeLibraries) {
+    return detectLibraries(condaForgeLibraries, /* includeAllScanned= */ true);
   }
 
-  private List<CondaRequirement> found(Function<Release, List<String>> channel, boolean all) {
+  private List<CondaRequirement> detectLibraries(Function<Release, List<String>> condaForgeLibraries, boolean includeAllScanned) {
     Optional<Release> release = release();
-    Optional<List<String>> declared = needs.external(markers);
-    List<CondaRequirement> known =
-        declared
-            .or(() -> release.map(CondaRequirementCollector::inChannel).map(channel))
+    Optional<List<String>> externalRequirements = scanner.readExternalRequirements(markers);
+    List<CondaRequirement> declaredLibraries =
+        externalRequirements
+            .or(() -> release.map(CondaRequirementCollector::toCondaForgeRelease).map(condaForgeLibraries))
             .orElse(List.of())
             .stream()
             .map(CondaRequirement.Kind.FOUND::of)
-            .flatMap(CondaRequirementCollector::mapped)
+            .flatMap(CondaRequirementCollector::applyLibraryMapping)
             .toList();
-    Set<String> families = LibraryCompatibilityCheck.families(known);
-    Stream<CondaRequirement> scanned =
+    Set<String> declaredBaseNames = LibraryCompatibilityCheck.baseNames(declaredLibraries);
+    Stream<CondaRequirement> scannedLibraries =
         Stream.concat(
-                needs.scan().byHeaders().stream(),
-                needs.scan().byScripts().stream()
-                    .filter(_ -> declared.isEmpty() && (all || known.isEmpty())))
-            .flatMap(CondaRequirementCollector::mapped)
-            .filter(one ->
-                all || one.names().map(LibraryCompatibilityCheck::family).noneMatch(families::contains));
-    Stream<CondaRequirement> listed =
+                scanner.scan().byHeaders().stream(),
+                scanner.scan().byScripts().stream()
+                    .filter(_ -> externalRequirements.isEmpty() && (includeAllScanned || declaredLibraries.isEmpty())))
+            .flatMap(CondaRequirementCollector::applyLibraryMapping)
+            .filter(requirement ->
+                includeAllScanned || requirement.names().map(LibraryCompatibilityCheck::baseName).noneMatch(declaredBaseNames::contains));
+    Stream<CondaRequirement> impliedLibraries =
         Stream.of(
-                // Locks with the first rules have no defaults, but may have these libraries.
+                // Revision 1 of the build rules has no default settings, but its locks may pin the
+                // default libraries of revision 2.
                 release.flatMap(
-                    one -> HermeticBuildRules.SECOND.defaults(Platform.BUILD_HOST).of(one).libraries()),
-                KnownNativeDependencies.CRATE.of(needs::locksCrate),
-                KnownNativeDependencies.WORD.of(needs::calls))
+                    sourceRelease -> HermeticBuildRules.SECOND.defaults(Platform.BUILD_HOST).of(sourceRelease).libraries()),
+                KnownNativeDependencies.CRATE.findPackages(scanner::hasLockedCrate),
+                KnownNativeDependencies.WORD.findPackages(scanner::needsExternalProgram))
             .flatMap(Optional::stream)
             .flatMap(List::stream)
             .map(CondaRequirement.Kind.FOUND::of);
-    return undecided(Stream.of(known.stream(), listed, scanned).flatMap(Function.identity()));
+    return removeOverridden(Stream.of(declaredLibraries.stream(), impliedLibraries, scannedLibraries).flatMap(Function.identity()));
   }
 
-  /// The packages that have these pkg-config files.
-  List<CondaRequirement> providers(Collection<String> pkgConfigNames) {
-    return undecided(
+  /// Returns requirements for the packages that provide these pkg-config modules.
+  List<CondaRequirement> findPkgConfigProviders(Collection<String> pkgConfigNames) {
+    return removeOverridden(
         pkgConfigNames.stream()
-            .flatMap(name -> BuildScriptScanner.provider(DistroPackageNames.Kind.DEPENDENCY, name).stream())
-            .flatMap(CondaRequirementCollector::mapped));
+            .flatMap(name -> BuildScriptScanner.findOrGuessPackage(DistroPackageNames.Kind.DEPENDENCY, name).stream())
+            .flatMap(CondaRequirementCollector::applyLibraryMapping));
   }
 
-  /// The libraries under the names that the source or the channel gives them. Locks with the first
-  /// rules may have these.
-  List<CondaRequirement> unmapped(Function<Release, List<String>> channel) {
-    return undecided(
-        needs.external(markers).or(() -> release().map(channel)).orElse(List.of()).stream()
+  /// Returns the libraries as the source or conda-forge names them, without the mapping in
+  /// `needs.tsv`. Locks that use revision 1 of the build rules may pin these names.
+  List<CondaRequirement> detectUnmappedLibraries(Function<Release, List<String>> condaForgeLibraries) {
+    return removeOverridden(
+        scanner.readExternalRequirements(markers).or(() -> release().map(condaForgeLibraries)).orElse(List.of()).stream()
             .map(CondaRequirement.Kind.FOUND::of));
   }
 
   private Optional<Release> release() {
     return source.isFolder()
-        ? needs.declaredName().map(name -> new Release(name, Version.parse("9999")))
+        ? scanner.declaredName().map(name -> new Release(name, Version.parse("9999")))
         : Optional.of(source.release());
   }
 
-  private static Release inChannel(Release release) {
+  private static Release toCondaForgeRelease(Release release) {
     return KnownNativeDependencies.PROJECT
-        .of(release.name().value()::equals)
+        .findPackages(release.name().value()::equals)
         .map(names -> new Release(ProjectName.of(names.getFirst()), release.version()))
         .orElse(release);
   }
 
-  private static Stream<CondaRequirement> mapped(CondaRequirement request) {
-    String name = PackageConfig.libraryName(request.requirement());
-    String bounds =
-        request.kind() == CondaRequirement.Kind.FOUND
-            ? request.requirement().substring(name.length())
+  private static Stream<CondaRequirement> applyLibraryMapping(CondaRequirement requirement) {
+    String name = PackageConfig.libraryName(requirement.requirement());
+    String constraint =
+        requirement.kind() == CondaRequirement.Kind.FOUND
+            ? requirement.requirement().substring(name.length())
             : "";
     return KnownNativeDependencies.LIBRARY
-        .of(row -> request.names().anyMatch(row::equals))
-        .map(others ->
-            others.stream()
-                .map(other -> CondaRequirement.Kind.FOUND.of(other.replace(" BOUNDS", bounds))))
-        .orElseGet(() -> Stream.of(request));
+        .findPackages(rowName -> requirement.names().anyMatch(rowName::equals))
+        .map(replacements ->
+            replacements.stream()
+                .map(replacement -> CondaRequirement.Kind.FOUND.of(replacement.replace(" BOUNDS", constraint))))
+        .orElseGet(() -> Stream.of(requirement));
   }
 
-  /// Without those that the setting replaces or leaves out. A library goes with the packages of its
-  /// headers and of its ABI, such as `libxml2-16`.
-  private List<CondaRequirement> undecided(Stream<CondaRequirement> requests) {
-    Set<String> decided = setting().map(PackageConfig::libraryName).collect(Collectors.toSet());
+  /// Removes the requirements that the `libraries` setting replaces or excludes; an empty list
+  /// removes all. An entry for `libxml2` also covers its header and ABI packages, `libxml2-devel`
+  /// and `libxml2-16`.
+  private List<CondaRequirement> removeOverridden(Stream<CondaRequirement> requirements) {
+    Set<String> configuredNames = librariesSetting().map(PackageConfig::libraryName).collect(Collectors.toSet());
     return source.config().libraries().filter(List::isEmpty).isPresent()
         ? List.of()
-        : requests
-            .filter(one -> one.names().allMatch(name -> name.matches("[a-z0-9][a-z0-9_.-]*")))
-            .filter(one ->
-                one.names()
+        : requirements
+            .filter(requirement -> requirement.names().allMatch(name -> name.matches("[a-z0-9][a-z0-9_.-]*")))
+            .filter(requirement ->
+                requirement.names()
                     .noneMatch(name ->
-                        decided.contains(name)
-                            || decided.contains(name.replaceFirst("-(devel|\\d+)$", ""))))
+                        configuredNames.contains(name)
+                            || configuredNames.contains(name.replaceFirst("-(devel|\\d+)$", ""))))
             .distinct()
             .toList();
   }

@@ -11,50 +11,51 @@ import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.sbom.UpstreamProject;
 
-/// Decides which builds `--upgrade NAME` changes if NAME is a package of conda-forge. A library
-/// moves only where the wheel bundles it. A tool moves wherever a build pins it.
+/// Decides which builds `--upgrade NAME` affects when NAME is a conda-forge package. A library is
+/// upgraded only in builds whose wheel bundles it, and a tool in every build that pins it.
 ///
-/// @param shared the packages that all builds get. They stay, and a build pins a newer one over
-///   them
+/// @param sharedToolchain the packages that all builds get. They are not upgraded; a build
+///   overrides one with its own newer pin
 public record CondaUpgradeScope(
-    Set<ProjectName> names, BundledLibraries wheels, PinnedToolchain shared) {
-  /// Whether it may change the pins of this package. Without its wheel, only its source can tell.
-  public boolean mayChange(LockedPackage entry) {
-    return names.stream().anyMatch(name -> !toMove(name, entry, Optional.empty()).isEmpty());
+    Set<ProjectName> names, BundledLibraries bundledLibraries, PinnedToolchain sharedToolchain) {
+  /// Returns true if the upgrade may change this package's pins. If the package has no wheel yet,
+  /// any pinned library is assumed to be bundled, since only its source could rule that out.
+  public boolean mayChange(LockedPackage lockedPackage) {
+    return names.stream().anyMatch(name -> !packagesToUpgrade(name, lockedPackage, Optional.empty()).isEmpty());
   }
 
-  /// Returns the libraries in the package's present wheel; empty if it has none yet. The wheel of a
-  /// build tool is not shipped, so its libraries do not count.
-  Optional<Set<String>> bundledBy(LockedPackage entry) {
-    return entry.requested()
-        ? wheels.of(entry.release().name(), LockedInterpreter.hermetic(shared.spec().target()))
+  /// Returns the libraries bundled in the package's current wheel, or no value if there is no wheel
+  /// yet. A build tool's wheel is not shipped, so it is treated as bundling nothing.
+  Optional<Set<String>> librariesBundledBy(LockedPackage lockedPackage) {
+    return lockedPackage.requested()
+        ? bundledLibraries.of(lockedPackage.release().name(), LockedInterpreter.hermetic(sharedToolchain.spec().target()))
         : Optional.of(Set.of());
   }
 
-  /// Returns the packages in this build that one name moves. A library moves together with its
-  /// headers.
+  /// Returns the conda packages of this build that `--upgrade name` applies to. A library is
+  /// upgraded together with its header package.
   ///
-  /// @param linked the libraries that the source asks for, which stand in for those of a missing
-  ///   wheel
-  List<CondaPackage> toMove(ProjectName name, LockedPackage entry, Optional<Set<String>> linked) {
-    if (entry.pins().packages().isEmpty()) {
+  /// @param linkedLibraries the libraries that the source requires, assumed to be bundled if there
+  ///   is no wheel to inspect
+  List<CondaPackage> packagesToUpgrade(ProjectName name, LockedPackage lockedPackage, Optional<Set<String>> linkedLibraries) {
+    if (lockedPackage.pins().packages().isEmpty()) {
       return List.of();
     }
-    if (!wheels.isLibrary(name)) {
-      return entry.pins().packages().stream().filter(pin -> pin.isAmong(Set.of(name))).toList();
+    if (!bundledLibraries.isLibrary(name)) {
+      return lockedPackage.pins().packages().stream().filter(pin -> pin.hasNameIn(Set.of(name))).toList();
     }
-    List<CondaPackage> library = packagesOf(name, entry);
+    List<CondaPackage> libraryPackages = packagesOf(name, lockedPackage);
     boolean isBundled =
-        bundledBy(entry)
-            .or(() -> linked)
-            .map(bundled -> library.stream().map(CondaPackage::name).anyMatch(bundled::contains))
+        librariesBundledBy(lockedPackage)
+            .or(() -> linkedLibraries)
+            .map(bundledNames -> libraryPackages.stream().map(CondaPackage::name).anyMatch(bundledNames::contains))
             .orElse(true);
-    return isBundled ? library : List.of();
+    return isBundled ? libraryPackages : List.of();
   }
 
-  /// Returns the packages of one library in this build, for the platform of its wheel.
-  List<CondaPackage> packagesOf(ProjectName library, LockedPackage entry) {
-    return shared.with(entry.pins()).on(shared.spec().platform()).stream()
+  /// Returns the build's conda packages that belong to `library`, for the target platform.
+  List<CondaPackage> packagesOf(ProjectName library, LockedPackage lockedPackage) {
+    return sharedToolchain.with(lockedPackage.pins()).packagesFor(sharedToolchain.spec().platform()).stream()
         .filter(pin -> UpstreamProject.isMeant(library, pin.name()))
         .toList();
   }

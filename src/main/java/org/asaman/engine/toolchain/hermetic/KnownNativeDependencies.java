@@ -7,7 +7,8 @@ import java.util.stream.Stream;
 import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.formats.resource.Resource;
 
-/// The table `needs.tsv`, which says what its kinds mean.
+/// Looks up native dependencies that conda-forge's index does not record. Each constant is a kind
+/// of row in the resource `needs.tsv`, whose header explains the kinds.
 enum KnownNativeDependencies {
   LIBRARY,
   PROJECT,
@@ -20,11 +21,12 @@ enum KnownNativeDependencies {
           .map(line -> List.of(line.split("\t", -1)))
           .toList();
 
-  /// The packages of all rows of this kind whose names fit; empty if there is no such row.
-  Optional<List<String>> of(Predicate<String> fits) {
+  /// Returns the conda packages from all rows of this kind whose name matches, or no value if no
+  /// row matches.
+  Optional<List<String>> findPackages(Predicate<String> nameFilter) {
     return ROWS.stream()
-        .filter(row -> row.get(0).equalsIgnoreCase(name()) && fits.test(row.get(1)))
+        .filter(row -> row.get(0).equalsIgnoreCase(name()) && nameFilter.test(row.get(1)))
         .map(row -> row.get(2).equals("-") ? List.<String>of() : List.of(row.get(2).split(",", -1)))
-        .reduce((one, other) -> Stream.concat(one.stream(), other.stream()).toList());
+        .reduce((first, second) -> Stream.concat(first.stream(), second.stream()).toList());
   }
 }

@@ -20,73 +20,74 @@ import org.asaman.engine.toolchain.conda.CondaRequirement;
 import org.asaman.engine.toolchain.conda.CondaPackageContents;
 import org.asaman.formats.requirements.Version;
 
-/// Whether the libraries of one build fit together, as their files show.
+/// Checks the conda packages of one build for conflicting shared libraries and missing pkg-config
+/// modules.
 record LibraryCompatibilityCheck(SequencedMap<CondaPackage, CondaPackageContents> packages) {
-  /// Two packages with different files of one name.
-  record Clash(CondaPackage older, CondaPackage newer, String file) {}
+  /// Two packages that contain different shared libraries with the same file name.
+  record Conflict(CondaPackage older, CondaPackage newer, String file) {}
 
-  /// All that the pkg-config files of these libraries require, directly or not.
-  SortedSet<String> required(Collection<CondaRequirement> libraries) {
-    Set<String> families = families(libraries);
-    Map<String, List<String>> requires = new HashMap<>();
-    Deque<String> open = new ArrayDeque<>();
-    packages.forEach((one, contents) -> {
-      requires.putAll(contents.pkgConfig());
-      if (families.contains(family(one.name()))) {
-        contents.pkgConfig().values().forEach(open::addAll);
+  /// Returns the pkg-config modules that `libraries` require, directly or transitively.
+  SortedSet<String> findRequiredModules(Collection<CondaRequirement> libraries) {
+    Set<String> baseNames = baseNames(libraries);
+    Map<String, List<String>> moduleDependencies = new HashMap<>();
+    Deque<String> queue = new ArrayDeque<>();
+    packages.forEach((pkg, contents) -> {
+      moduleDependencies.putAll(contents.pkgConfig());
+      if (baseNames.contains(baseName(pkg.name()))) {
+        contents.pkgConfig().values().forEach(queue::addAll);
       }
     });
-    SortedSet<String> found = new TreeSet<>();
-    while (!open.isEmpty()) {
-      String name = open.remove();
-      if (found.add(name)) {
-        open.addAll(requires.getOrDefault(name, List.of()));
+    SortedSet<String> modules = new TreeSet<>();
+    while (!queue.isEmpty()) {
+      String name = queue.remove();
+      if (modules.add(name)) {
+        queue.addAll(moduleDependencies.getOrDefault(name, List.of()));
       }
     }
-    return found;
+    return modules;
   }
 
-  /// Those of them that no package has.
-  List<String> missing(Collection<CondaRequirement> libraries) {
-    return required(libraries).stream()
+  /// Returns the pkg-config modules that `libraries` require but no package provides.
+  List<String> findMissingModules(Collection<CondaRequirement> libraries) {
+    return findRequiredModules(libraries).stream()
         .filter(
-            name -> packages.values().stream().noneMatch(one -> one.pkgConfig().containsKey(name)))
+            name -> packages.values().stream().noneMatch(contents -> contents.pkgConfig().containsKey(name)))
         .toList();
   }
 
-  /// conda-forge splits a project into packages such as `libxml2`, `libxml2-16` and
-  /// `libxml2-devel`.
-  static String family(String name) {
+  /// Returns the name shared by the packages that conda-forge splits a project into: `xml2` for
+  /// `libxml2`, `libxml2-16` and `libxml2-devel`.
+  static String baseName(String name) {
     return name.replaceAll("^lib|-(devel|core|base|global|\\d+)$", "");
   }
 
-  static Set<String> families(Collection<CondaRequirement> requests) {
-    return requests.stream()
+  static Set<String> baseNames(Collection<CondaRequirement> requirements) {
+    return requirements.stream()
         .flatMap(CondaRequirement::names)
-        .map(LibraryCompatibilityCheck::family)
+        .map(LibraryCompatibilityCheck::baseName)
         .collect(Collectors.toSet());
   }
 
-  Optional<Clash> clash() {
+  Optional<Conflict> findConflict() {
     Map<String, Map.Entry<CondaPackage, String>> owners = new HashMap<>();
-    for (var one : packages.entrySet()) {
-      for (var file : one.getValue().libraries().entrySet()) {
-        var other = owners.put(file.getKey(), Map.entry(one.getKey(), file.getValue()));
-        if (other != null && !other.getValue().equals(file.getValue())) {
-          List<CondaPackage> both =
-              Stream.of(one.getKey(), other.getKey())
+    for (var entry : packages.entrySet()) {
+      for (var file : entry.getValue().libraries().entrySet()) {
+        var previousOwner = owners.put(file.getKey(), Map.entry(entry.getKey(), file.getValue()));
+        if (previousOwner != null && !previousOwner.getValue().equals(file.getValue())) {
+          List<CondaPackage> ownersByVersion =
+              Stream.of(entry.getKey(), previousOwner.getKey())
                   .sorted(
-                      Comparator.comparing(each ->
-                          each.version().flatMap(Version::tryParse).orElse(Version.parse("0"))))
+                      Comparator.comparing(pkg ->
+                          pkg.version().flatMap(Version::tryParse).orElse(Version.parse("0"))))
                   .toList();
-          return Optional.of(new Clash(both.getFirst(), both.getLast(), file.getKey()));
+          return Optional.of(new Conflict(ownersByVersion.getFirst(), ownersByVersion.getLast(), file.getKey()));
         }
       }
     }
     return Optional.empty();
   }
 
-  boolean hasSharedLibrary(CondaPackage one) {
-    return !Objects.requireNonNull(packages.get(one)).libraries().isEmpty();
+  boolean hasSharedLibrary(CondaPackage pkg) {
+    return !Objects.requireNonNull(packages.get(pkg)).libraries().isEmpty();
   }
 }

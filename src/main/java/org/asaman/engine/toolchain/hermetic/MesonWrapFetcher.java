@@ -27,30 +27,31 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Hash;
 
-/// Fetches the archives that the `.wrap` files of a source name, as Meson has no network in a
-/// build.
-public record MesonWrapFetcher(SourceFetcher sources, SourcePackage source, Hosts hosts) {
-  /// The hosts that a wrap may download from.
-  public enum Hosts {
+/// Downloads the archives that a source's Meson `.wrap` files refer to, because Meson has no
+/// network access during the build.
+public record MesonWrapFetcher(SourceFetcher sourceFetcher, SourcePackage source, AllowedHosts allowedHosts) {
+  /// The hosts from which the archives of `.wrap` files may be downloaded.
+  public enum AllowedHosts {
     ANY,
     /// Only Meson's WrapDB and public code hosts, for an untrusted release.
     PUBLIC
   }
 
-  private static final int MOST = 50;
-  private static final String WRAP_DB = "https://wrapdb.mesonbuild.com/";
-  private static final String FOLDER = "subprojects/";
-  public static final String CACHE = FOLDER + "packagecache/";
+  private static final int MAX_WRAP_FILES = 50;
+  private static final String WRAP_DB_URL = "https://wrapdb.mesonbuild.com/";
+  private static final String SUBPROJECTS_FOLDER = "subprojects/";
+  public static final String PACKAGE_CACHE_FOLDER = SUBPROJECTS_FOLDER + "packagecache/";
 
-  /// One archive, with its addresses in the order that Meson tries them.
+  /// An archive to download, with its URLs in the order in which Meson tries them.
   private record Download(String name, String sha256, List<String> urls) {}
 
-  /// Pins all that it can get. A wrap is often only a fallback, so a missing one is no error.
-  public SourcePackage choose(ProgressListener listener) {
-    List<WrapFile> found = new ArrayList<>();
-    for (Download download : declared(/* includeVendored= */ false)) {
+  /// Returns the source with a pin for each archive that could be downloaded. A wrap is often just
+  /// a fallback, so a failed download is only a warning. A hash mismatch is an error.
+  public SourcePackage fetchAndPin(ProgressListener listener) {
+    List<WrapFile> wraps = new ArrayList<>();
+    for (Download download : findDownloads(/* includeVendored= */ false)) {
       try {
-        found.add(fetch(download));
+        wraps.add(fetch(download));
       } catch (AsamanException e) {
         if (e.problem() instanceof Problem.HashMismatch) {
           throw e;
@@ -66,26 +67,29 @@ public record MesonWrapFetcher(SourceFetcher sources, SourcePackage source, Host
                 + " where that address answers");
       }
     }
-    return with(found);
+    return withWraps(wraps);
   }
 
-  /// Fetches those of a lock or a record. The source must name each with that hash.
-  public SourcePackage fetch(PinFile file, List<WrapFile> pinned) {
-    List<Download> declared = pinned.isEmpty() ? List.of() : declared(/* includeVendored= */ true);
-    for (WrapFile wrap : pinned) {
-      if (declared.stream()
-          .filter(one -> one.name().equals(wrap.name()))
+  /// Downloads the archives pinned in a build lock or build record. Rejects a pin unless a `.wrap`
+  /// file in the source declares the same name and hash.
+  public SourcePackage fetchPinned(PinFile pinFile, List<WrapFile> pinnedWraps) {
+    List<Download> downloads = pinnedWraps.isEmpty() ? List.of() : findDownloads(/* includeVendored= */ true);
+    for (WrapFile wrap : pinnedWraps) {
+      if (downloads.stream()
+          .filter(download -> download.name().equals(wrap.name()))
           .map(this::fetch)
           .noneMatch(wrap::equals)) {
-        throw file.refuse(source.subject() + " has no .wrap file that names " + wrap);
+        throw pinFile.refuse(source.subject() + " has no .wrap file that names " + wrap);
       }
     }
-    return with(pinned);
+    return withWraps(pinnedWraps);
   }
 
-  private SourcePackage with(List<WrapFile> wraps) {
+  private SourcePackage withWraps(List<WrapFile> wraps) {
     if (!wraps.isEmpty()) {
-      sources.input(source).storeFiles(); // the action adds the archives to them
+      // Store the source files as blobs, because the build action merges the archives into that
+      // tree.
+      sourceFetcher.input(source).storeFiles();
     }
     return source.with(new PackagePins(source.pins().packages(), source.pins().switches(), wraps));
   }
@@ -94,7 +98,7 @@ public record MesonWrapFetcher(SourceFetcher sources, SourcePackage source, Host
     AsamanException failure =
         AsamanException.badFile(
             download.name(),
-            hosts == Hosts.ANY
+            allowedHosts == AllowedHosts.ANY
                 ? "has no http or https address"
                 : "has no address on WrapDB or a public code host",
             "");
@@ -102,7 +106,7 @@ public record MesonWrapFetcher(SourceFetcher sources, SourcePackage source, Host
       try {
         return new WrapFile(
             download.name(),
-            sources.get(
+            sourceFetcher.get(
                 new PackageConfig.ExtraSource(
                     download.name(),
                     new URI(url).parseServerAuthority(),
@@ -111,16 +115,18 @@ public record MesonWrapFetcher(SourceFetcher sources, SourcePackage source, Host
       } catch (AsamanException e) {
         failure = failure.problem() instanceof Problem.HashMismatch ? failure : e;
       } catch (URISyntaxException _) {
-        // The next address may be sound.
+        // Skip the malformed URL and try the next one.
       }
     }
     throw failure;
   }
 
-  /// @param includeVendored whether those count too that the source has. The sdist of a project may
-  ///   have what its folder lacks
-  private List<Download> declared(boolean includeVendored) {
-    if (new MerkleTreeStore(sources.store()).file(source.tree(), source.inProject("meson.build")).isEmpty()
+  /// Returns the archives that the source's `.wrap` files declare.
+  ///
+  /// @param includeVendored true to include subprojects that the source already contains. A
+  ///   project's sdist may vendor subprojects that its folder lacks
+  private List<Download> findDownloads(boolean includeVendored) {
+    if (new MerkleTreeStore(sourceFetcher.store()).file(source.tree(), source.inProject("meson.build")).isEmpty()
         || source
             .configSettings()
             .getOrDefault("setup-args", List.of())
@@ -128,61 +134,61 @@ public record MesonWrapFetcher(SourceFetcher sources, SourcePackage source, Host
       return List.of();
     }
     Set<String> paths = new HashSet<>();
-    Map<String, String> wraps = new TreeMap<>();
+    Map<String, String> wrapTexts = new TreeMap<>();
     source.read(
         new SourceTextReader(
             path ->
-                path.startsWith(FOLDER)
+                path.startsWith(SUBPROJECTS_FOLDER)
                     && paths.add(path)
-                    && path.matches(FOLDER + "[^/]+\\.wrap")
-                    && wraps.size() <= MOST,
-            wraps::put),
-        sources.store());
-    if (wraps.size() > MOST) {
+                    && path.matches(SUBPROJECTS_FOLDER + "[^/]+\\.wrap")
+                    && wrapTexts.size() <= MAX_WRAP_FILES,
+            wrapTexts::put),
+        sourceFetcher.store());
+    if (wrapTexts.size() > MAX_WRAP_FILES) {
       throw AsamanException.badArchive(
           source.sdist().fileName(),
           "",
-          "has more than " + MOST + " .wrap files; remove some with the setting 'patches'");
+          "has more than " + MAX_WRAP_FILES + " .wrap files; remove some with the setting 'patches'");
     }
     List<Download> downloads = new ArrayList<>();
-    wraps.forEach((path, text) -> {
+    wrapTexts.forEach((path, text) -> {
       String folder =
-          value(text, "directory").map(FOLDER::concat).orElse(path.replaceFirst("\\.wrap$", ""))
+          readValue(text, "directory").map(SUBPROJECTS_FOLDER::concat).orElse(path.replaceFirst("\\.wrap$", ""))
               + "/";
-      if (includeVendored || paths.stream().noneMatch(other -> other.startsWith(folder))) {
+      if (includeVendored || paths.stream().noneMatch(sourcePath -> sourcePath.startsWith(folder))) {
         Stream.of("source", "patch")
-            .flatMap(part -> download(text, part).stream())
-            .filter(one -> paths.add(CACHE + one.name()))
+            .flatMap(keyPrefix -> parseDownload(text, keyPrefix).stream())
+            .filter(download -> paths.add(PACKAGE_CACHE_FOLDER + download.name()))
             .forEach(downloads::add);
       }
     });
     return downloads;
   }
 
-  private Optional<Download> download(String wrap, String part) {
+  private Optional<Download> parseDownload(String wrapText, String keyPrefix) {
     List<String> urls =
         Stream.of("_url", "_fallback_url")
-            .flatMap(key -> value(wrap, part + key).stream())
+            .flatMap(key -> readValue(wrapText, keyPrefix + key).stream())
             .filter(url ->
-                hosts == Hosts.ANY
+                allowedHosts == AllowedHosts.ANY
                     ? url.matches("https?://[^/].*")
-                    : url.startsWith(WRAP_DB)
+                    : url.startsWith(WRAP_DB_URL)
                         || (url.startsWith("https://")
                             && new GitHostAllowlist(List.of()).repository(url).isPresent()))
             .toList();
-    return value(wrap, part + "_filename")
-        .filter(name -> name.matches(WrapFile.NAME) && value(wrap, part + "_url").isPresent())
+    return readValue(wrapText, keyPrefix + "_filename")
+        .filter(name -> name.matches(WrapFile.NAME_REGEX) && readValue(wrapText, keyPrefix + "_url").isPresent())
         .flatMap(name ->
-            value(wrap, part + "_hash")
+            readValue(wrapText, keyPrefix + "_hash")
                 .filter(hash -> hash.matches("\\p{XDigit}{64}"))
                 .map(hash -> new Download(name, hash.toLowerCase(Locale.ROOT), urls)));
   }
 
-  private static Optional<String> value(String wrap, String key) {
+  private static Optional<String> readValue(String wrapText, String key) {
     return Pattern.compile("(?m)^" + key + "[ \\t]*+[=:][ \\t]*+(\\S+)")
-        .matcher(wrap)
+        .matcher(wrapText)
         .results()
-        .map(found -> found.group(1))
+        .map(match -> match.group(1))
         .findFirst();
   }
 }

@@ -21,92 +21,95 @@ import org.asaman.engine.toolchain.conda.CondaRequirement;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Requirement;
 
-/// The languages of a source, and the libraries that its files ask the system for.
+/// The compiled languages and system libraries found by scanning a source tree. The component names
+/// are stored as JSON keys in the cache.
 ///
-/// @param byHeaders the packages with the headers that its code always includes, and that it lacks
-/// @param byScripts the packages that its build scripts name, perhaps only for an option
+/// @param nativeCode true if the source has C, C++, Cython or Rust files
+/// @param byHeaders the packages that provide headers which the source includes unconditionally and
+///   does not contain
+/// @param byScripts the packages mentioned in build scripts, possibly only for an optional feature
 record NativeDependencyScan(
     boolean nativeCode,
     boolean fortran,
     List<CondaRequirement> byHeaders,
     List<CondaRequirement> byScripts) {
-  private static final int MOST = 30;
-  private static final Pattern NATIVE = Pattern.compile(".*\\.(c|cc|cpp|cxx|pyx|rs)");
-  private static final Pattern FORTRAN = Pattern.compile("(?i).*\\.(f|f77|f90|f95|f03)");
-  private static final Pattern CODE = Pattern.compile(".*\\.(c|cc|cpp|cxx|h|hpp|i|pyx|pxd|pxi)");
+  private static final int MAX_SCRIPT_REQUIREMENTS = 30;
+  private static final Pattern NATIVE_SOURCE_PATTERN = Pattern.compile(".*\\.(c|cc|cpp|cxx|pyx|rs)");
+  private static final Pattern FORTRAN_SOURCE_PATTERN = Pattern.compile("(?i).*\\.(f|f77|f90|f95|f03)");
+  private static final Pattern SCANNED_SOURCE_PATTERN = Pattern.compile(".*\\.(c|cc|cpp|cxx|h|hpp|i|pyx|pxd|pxi)");
 
-  /// Folders whose code is no part of a wheel.
-  private static final Pattern NOT_BUILT =
+  /// Matches folders such as `tests` and `docs`, whose code is not built into a wheel.
+  private static final Pattern IGNORED_FOLDER_PATTERN =
       Pattern.compile(
           "(?:^|/)(?:\\.[^/]*|tests?|testing|test cases|docs?|examples?|bench(?:marks?)?)/");
 
-  /// Folders with copies of other projects or with optional parts. A build uses only some of their
+  /// Matches folders of vendored projects or optional components, of which a build uses only some
   /// files.
-  private static final Pattern PARTLY_BUILT =
+  private static final Pattern OPTIONAL_FOLDER_PATTERN =
       Pattern.compile(
           "(?i)(?:^|/)_?(?:(?:third|3rd)[_-]?party|vendor[\\w-]*|bundled|subprojects|submodules|deps|extern(?:als?)?|contrib|plugins|tools|demos?|fuzz\\w*)/(\\w*)");
 
-  private static final Pattern DIRECTIVE =
+  private static final Pattern DIRECTIVE_PATTERN =
       Pattern.compile(
           "(?m)(?:^|['\"])[ \\t]*+(?:#[ \\t]*+(ifndef|if|el|endif)|(?:#[ \\t]*+include|cdef extern from)[ \\t]*+[<\"']{1,2}([\\w./+-]{1,100}))");
 
   static NativeDependencyScan of(SourcePackage source, CacheStore store) {
-    // The number goes up when the scan or its table changes.
+    // Increment the version in this key whenever the scan or its lookup table changes.
     Digest key = Digest.ofUtf8("source scan 4\n" + source.tree() + source.config().directory());
-    return JsonCache.get(store, key, NativeDependencyScan.class, () -> read(source, store));
+    return JsonCache.get(store, key, NativeDependencyScan.class, () -> scan(source, store));
   }
 
-  private static NativeDependencyScan read(SourcePackage source, CacheStore store) {
+  private static NativeDependencyScan scan(SourcePackage source, CacheStore store) {
     List<String> paths = new ArrayList<>();
     NavigableSet<String> headers = new TreeSet<>();
-    NavigableSet<CondaRequirement> named = new TreeSet<>(Comparator.comparing(CondaRequirement::toString));
+    NavigableSet<CondaRequirement> scriptRequirements = new TreeSet<>(Comparator.comparing(CondaRequirement::toString));
     source.read(
         new SourceTextReader(
             path ->
-                !NOT_BUILT.matcher(path).find()
+                !IGNORED_FOLDER_PATTERN.matcher(path).find()
                     && paths.add(path)
-                    && !PARTLY_BUILT.matcher(path).find()
-                    && (CODE.matcher(path).matches() || BuildScriptScanner.isAt(path)),
+                    && !OPTIONAL_FOLDER_PATTERN.matcher(path).find()
+                    && (SCANNED_SOURCE_PATTERN.matcher(path).matches() || BuildScriptScanner.isBuildScript(path)),
             (path, text) -> {
-              included(text).stream()
+              findUnconditionalIncludes(text).stream()
                   .filter(header ->
                       DistroPackageNames.findCondaPackage(DistroPackageNames.Kind.HEADER, header).isPresent())
-                  .forEach(header -> addFirstOnes(headers, header, 100 * MOST));
-              if (BuildScriptScanner.isAt(path)) {
+                  .forEach(header -> addBounded(headers, header, 100 * MAX_SCRIPT_REQUIREMENTS));
+              if (BuildScriptScanner.isBuildScript(path)) {
                 new BuildScriptScanner(text)
-                    .requests()
-                    .forEach(request -> addFirstOnes(named, request, MOST));
+                    .findRequirements()
+                    .forEach(requirement -> addBounded(scriptRequirements, requirement, MAX_SCRIPT_REQUIREMENTS));
               }
             }),
         store);
-    Set<String> own = paths.stream().map(NativeDependencyScan::fileName).collect(Collectors.toSet());
-    // A source brings a library if it has its main header, or a copy of the project.
-    packages(own.stream()).forEach(named::remove);
-    Set<String> copies =
+    Set<String> sourceFileNames = paths.stream().map(NativeDependencyScan::fileName).collect(Collectors.toSet());
+    // Skip vendored libraries, recognized by their main header or by a folder with their name.
+    findHeaderProviders(sourceFileNames.stream()).forEach(scriptRequirements::remove);
+    Set<String> vendoredProjects =
         paths.stream()
-            .flatMap(path -> PARTLY_BUILT.matcher(path).results())
-            .map(found -> LibraryCompatibilityCheck.family(found.group(1).toLowerCase(Locale.ROOT)))
+            .flatMap(path -> OPTIONAL_FOLDER_PATTERN.matcher(path).results())
+            .map(match -> LibraryCompatibilityCheck.baseName(match.group(1).toLowerCase(Locale.ROOT)))
             .collect(Collectors.toSet());
-    named.removeIf(one -> one.names().map(LibraryCompatibilityCheck::family).anyMatch(copies::contains));
-    // Its build requirements bring libraries such as numpy and pybind11.
+    scriptRequirements.removeIf(requirement -> requirement.names().map(LibraryCompatibilityCheck::baseName).anyMatch(vendoredProjects::contains));
+    // Skip libraries that Python build requirements provide, such as numpy and pybind11.
     source.buildSystem().requires().stream()
         .map(text -> Requirement.parse(text).name().value())
         .forEach(tool ->
-            named.removeIf(one -> one.names().map(LibraryCompatibilityCheck::family).anyMatch(tool::equals)));
+            scriptRequirements.removeIf(requirement -> requirement.names().map(LibraryCompatibilityCheck::baseName).anyMatch(tool::equals)));
     return new NativeDependencyScan(
-        paths.stream().anyMatch(NATIVE.asMatchPredicate()),
-        paths.stream().anyMatch(FORTRAN.asMatchPredicate()),
-        packages(
+        paths.stream().anyMatch(NATIVE_SOURCE_PATTERN.asMatchPredicate()),
+        paths.stream().anyMatch(FORTRAN_SOURCE_PATTERN.asMatchPredicate()),
+        findHeaderProviders(
             headers.stream()
                 .filter(header ->
-                    !own.contains(fileName(header))
+                    !sourceFileNames.contains(fileName(header))
                         || paths.stream().noneMatch(path -> ("/" + path).contains("/" + header)))),
-        List.copyOf(named));
+        List.copyOf(scriptRequirements));
   }
 
-  private static <T> void addFirstOnes(NavigableSet<T> all, T one, int most) {
-    if (all.add(one) && all.size() > most) {
-      all.removeLast();
+  private static <T> void addBounded(NavigableSet<T> set, T element, int maxSize) {
+    if (set.add(element) && set.size() > maxSize) {
+      set.removeLast();
     }
   }
 
@@ -114,7 +117,7 @@ record NativeDependencyScan(
     return path.substring(path.lastIndexOf('/') + 1).replaceFirst("\\.in$", "");
   }
 
-  private static List<CondaRequirement> packages(Stream<String> headers) {
+  private static List<CondaRequirement> findHeaderProviders(Stream<String> headers) {
     return headers
         .flatMap(header -> DistroPackageNames.findCondaPackage(DistroPackageNames.Kind.HEADER, header).stream())
         .distinct()
@@ -122,22 +125,23 @@ record NativeDependencyScan(
         .toList();
   }
 
-  /// The headers outside every `#if`. An `#ifndef` is mostly true, so it does not count.
-  private static List<String> included(String text) {
+  /// Returns the headers that are included outside any `#if`. An `#ifndef` block is treated as
+  /// unconditional, because its condition is usually true.
+  private static List<String> findUnconditionalIncludes(String text) {
     List<String> headers = new ArrayList<>();
-    BitSet conditional = new BitSet();
+    BitSet conditionalDepths = new BitSet();
     int depth = 0;
-    for (Matcher found = DIRECTIVE.matcher(text); found.find(); ) {
-      switch (found.group(1)) {
-        case "if", "ifndef" -> conditional.set(++depth, found.group(1).equals("if"));
-        case "el" -> conditional.set(depth, depth > 0);
+    for (Matcher matcher = DIRECTIVE_PATTERN.matcher(text); matcher.find(); ) {
+      switch (matcher.group(1)) {
+        case "if", "ifndef" -> conditionalDepths.set(++depth, matcher.group(1).equals("if"));
+        case "el" -> conditionalDepths.set(depth, depth > 0);
         case "endif" -> {
-          conditional.clear(depth);
+          conditionalDepths.clear(depth);
           depth = Math.max(0, depth - 1);
         }
         case null, default -> {
-          if (conditional.isEmpty()) {
-            headers.add(found.group(2));
+          if (conditionalDepths.isEmpty()) {
+            headers.add(matcher.group(2));
           }
         }
       }

@@ -24,20 +24,22 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// What the files of a source say about its build. None of its code runs for this.
+/// Detects the compilers, libraries and flags that a source needs by reading its files, without
+/// running any of its code.
 public final class NativeDependencyScanner {
-  private static final long LONGEST_SCRIPT = 4L << 20;
-  private static final int MOST_SWITCHES = 5;
+  private static final long MAX_FILE_BYTES = 4L << 20;
+  private static final int MAX_EXTENSION_FLAGS = 5;
 
-  private static final Pattern WORD = Pattern.compile("[\"']([A-Z][A-Z0-9_]{2,60})[\"']");
+  private static final Pattern QUOTED_VARIABLE_PATTERN = Pattern.compile("[\"']([A-Z][A-Z0-9_]{2,60})[\"']");
 
-  /// The switches that do nothing but turn speed-ups on.
-  private static final Pattern PLAIN_SWITCH =
+  /// Matches the environment variables whose only effect is to enable compiled speed-ups.
+  private static final Pattern SPEEDUP_FLAG_PATTERN =
       Pattern.compile(
           ".*(USE|WITH|ENABLE|BUILD)_(MYPYC|CYTHON|SPEEDUPS?|(C_?)?EXTENSIONS?)|HATCH_BUILD_HOOKS_ENABLE");
 
-  /// A dependency of PEP 725, such as `dep:generic/libffi@>=3` or `virtual:compiler/c`.
-  private static final Pattern EXTERNAL =
+  /// Matches a PEP 725 external dependency, such as `dep:generic/libffi@>=3` or
+  /// `virtual:compiler/c`.
+  private static final Pattern EXTERNAL_DEPENDENCY_PATTERN =
       Pattern.compile(
           "(?:(?:dep|pkg):(?:generic|github/[\\w.-]+)|(?:dep:virtual/|virtual:)(?:compiler|interface))/(\\w[\\w.+-]*)(?:@([^;]*+))?\\s*+(?:;(.*))?");
 
@@ -51,32 +53,34 @@ public final class NativeDependencyScanner {
     this.scan = new Lazy<>(() -> NativeDependencyScan.of(source, store));
   }
 
-  /// The variables by which its build script is asked for extension modules.
-  public List<String> switches() {
+  /// Returns the environment variables with which the build script enables extension modules, such
+  /// as `WITH_CYTHON`.
+  public List<String> findExtensionFlags() {
     return Stream.concat(
-            WORD.matcher(script())
+            QUOTED_VARIABLE_PATTERN.matcher(readSetupPy())
                 .results()
-                .map(found -> found.group(1))
-                .filter(name -> name.matches(PackagePins.SWITCH)),
+                .map(match -> match.group(1))
+                .filter(name -> name.matches(PackagePins.SWITCH_REGEX)),
             Stream.of("HATCH_BUILD_HOOKS_ENABLE")
-                .filter(_ -> own("pyproject.toml").contains("hatch-mypyc")))
+                .filter(_ -> readProjectFile("pyproject.toml").contains("hatch-mypyc")))
         .distinct()
-        .limit(MOST_SWITCHES)
+        .limit(MAX_EXTENSION_FLAGS)
         .toList();
   }
 
-  /// The lock of the project's own build tools, if the source has one that can be read. A wrong
-  /// hermetic lock is refused: without its pins, machine code would pass more easily.
-  public Optional<MultiTargetLock> lock() {
-    if (file(source.inProject(BuildLockFile.OF_PROJECT))
-        .filter(file -> file.size() > LONGEST_SCRIPT)
+  /// Returns the build lock included in the source, if there is a valid one. An invalid hermetic
+  /// lock is an error instead of being ignored, because native code would pass verification more
+  /// easily without its pins.
+  public Optional<MultiTargetLock> readProjectLock() {
+    if (findFile(source.inProject(BuildLockFile.OF_PROJECT))
+        .filter(file -> file.size() > MAX_FILE_BYTES)
         .isPresent()) {
       throw AsamanException.badArchive(
           source.sdist().fileName(),
           BuildLockFile.OF_PROJECT,
-          "is larger than " + (LONGEST_SCRIPT >> 20) + " MiB");
+          "is larger than " + (MAX_FILE_BYTES >> 20) + " MiB");
     }
-    String text = own(BuildLockFile.OF_PROJECT);
+    String text = readProjectFile(BuildLockFile.OF_PROJECT);
     try {
       return text.isEmpty() ? Optional.empty() : Optional.of(BuildLockReader.readProject(text));
     } catch (AsamanException e) {
@@ -87,16 +91,16 @@ public final class NativeDependencyScanner {
     }
   }
 
-  List<String> speedUps() {
-    return switches().stream().filter(PLAIN_SWITCH.asMatchPredicate()).toList();
+  List<String> findSpeedupFlags() {
+    return findExtensionFlags().stream().filter(SPEEDUP_FLAG_PATTERN.asMatchPredicate()).toList();
   }
 
   boolean hasNativeCode() {
     return hasFortran()
         || scan().nativeCode()
-        || requires("cffi")
-        || requires("cython")
-        || script().contains("mypycify");
+        || hasBuildRequirement("cffi")
+        || hasBuildRequirement("cython")
+        || readSetupPy().contains("mypycify");
   }
 
   boolean hasFortran() {
@@ -109,76 +113,79 @@ public final class NativeDependencyScanner {
 
   boolean hasRust() {
     return !source.cargo().isEmpty()
-        && (requires("maturin") || requires("rust") || script().contains("setuptools_rust"));
+        && (hasBuildRequirement("maturin") || hasBuildRequirement("rust") || readSetupPy().contains("setuptools_rust"));
   }
 
-  boolean locksCrate(String name) {
+  boolean hasLockedCrate(String name) {
     return hasRust()
         && source.cargo().locks().stream()
-            .anyMatch(path -> text(path).contains("name = \"" + name + "\""));
+            .anyMatch(path -> readText(path).contains("name = \"" + name + "\""));
   }
 
-  /// Whether `setup.py` names a program that no build requirement brings.
-  boolean calls(String program) {
-    return script().contains(program) && !requires(program);
+  /// Returns true if `setup.py` mentions `program` and no build requirement provides it.
+  boolean needsExternalProgram(String program) {
+    return readSetupPy().contains(program) && !hasBuildRequirement(program);
   }
 
-  /// The requirements in `[external]` of `pyproject.toml` that apply; empty without that table.
-  Optional<List<String>> external(Map<String, String> markers) {
-    return pyproject()
+  /// Returns the `[external]` requirements of `pyproject.toml` whose markers apply, in conda
+  /// syntax, or no value if the table is absent.
+  Optional<List<String>> readExternalRequirements(Map<String, String> markers) {
+    return readPyproject()
         .tableIfAny("external")
         .map(table ->
             Stream.of("build-requires", "host-requires", "build-host-requires")
-                .flatMap(key -> table.parsedAll(key, text -> external(text, markers)).stream())
+                .flatMap(key -> table.parsedAll(key, text -> parseExternalRequirement(text, markers)).stream())
                 .flatMap(Optional::stream)
                 .toList());
   }
 
-  private static Optional<String> external(String text, Map<String, String> markers) {
-    return Optional.of(EXTERNAL.matcher(text.strip()))
+  private static Optional<String> parseExternalRequirement(String text, Map<String, String> markers) {
+    return Optional.of(EXTERNAL_DEPENDENCY_PATTERN.matcher(text.strip()))
         .filter(Matcher::matches)
-        .filter(parts ->
-            parts.group(3) == null
-                || Requirement.parse("any;" + parts.group(3)).appliesTo(markers, Set.of()))
-        .map(parts ->
-            parts.group(1).toLowerCase(Locale.ROOT) + bounds(Objects.toString(parts.group(2), "")));
+        .filter(matcher ->
+            matcher.group(3) == null
+                || Requirement.parse("any;" + matcher.group(3)).appliesTo(markers, Set.of()))
+        .map(matcher ->
+            matcher.group(1).toLowerCase(Locale.ROOT) + toCondaConstraint(Objects.toString(matcher.group(2), "")));
   }
 
-  /// A bare version is a prefix. Other text than versions could name an address in conda's syntax.
-  private static String bounds(String versions) {
+  /// Converts a PEP 725 version range to conda syntax, treating a bare version as a prefix. Any
+  /// other text is dropped, because conda could interpret it as a URL.
+  private static String toCondaConstraint(String versions) {
     String text = versions.replaceAll("\\s", "").replaceFirst("^v?(?=\\d)", "=");
     return text.length() <= 100 && (text + ",").matches("(([<>]=?|[=!~]?=)\\d[\\w.*]*+,)+")
         ? " " + text
         : "";
   }
 
-  /// Of a project folder, whose backend has yet to name it.
+  /// Returns `project.name` from `pyproject.toml`, for a project folder whose build backend has not
+  /// reported a name yet.
   Optional<ProjectName> declaredName() {
-    return pyproject().tableOrEmpty("project").parsedIfAny("name", ProjectName::of);
+    return readPyproject().tableOrEmpty("project").parsedIfAny("name", ProjectName::of);
   }
 
-  public TomlTableReader pyproject() {
-    return TomlTableReader.parse(source.subject() + ": pyproject.toml", own("pyproject.toml"), "");
+  public TomlTableReader readPyproject() {
+    return TomlTableReader.parse(source.subject() + ": pyproject.toml", readProjectFile("pyproject.toml"), "");
   }
 
-  private boolean requires(String word) {
+  private boolean hasBuildRequirement(String namePart) {
     return source.requires().stream()
-        .anyMatch(text -> Requirement.parse(text).name().value().contains(word));
+        .anyMatch(text -> Requirement.parse(text).name().value().contains(namePart));
   }
 
-  private String script() {
-    return own("setup.py");
+  private String readSetupPy() {
+    return readProjectFile("setup.py");
   }
 
-  private String own(String name) {
-    return text(source.inProject(name));
+  private String readProjectFile(String name) {
+    return readText(source.inProject(name));
   }
 
-  private Optional<Digest> file(String path) {
+  private Optional<Digest> findFile(String path) {
     return new MerkleTreeStore(store).file(source.tree(), path);
   }
 
-  private String text(String path) {
-    return file(path).filter(file -> file.size() <= LONGEST_SCRIPT).map(store::readText).orElse("");
+  private String readText(String path) {
+    return findFile(path).filter(file -> file.size() <= MAX_FILE_BYTES).map(store::readText).orElse("");
   }
 }

@@ -111,7 +111,7 @@ record FinalComparison(
         judged.members().stream().filter(Finding::isMachineCode).findFirst();
     Optional<MultiTargetLock> lock =
         unproven
-            .flatMap(_ -> new NativeDependencyScanner(task.source(), task.judge().store()).lock())
+            .flatMap(_ -> new NativeDependencyScanner(task.source(), task.judge().store()).readProjectLock())
             .filter(all -> all.first().hermetic().isPresent());
     if (lock.isEmpty()) {
       return judged;

@@ -284,7 +284,7 @@ record Guesses(
   /// With the extension modules that a build script makes only when it is asked to.
   private Guess withSwitches(Guess guess, List<String> names) {
     List<String> pins = new ArrayList<>(guess.tools().pins());
-    pins.addAll(PackagePins.tools(names, source.name()));
+    pins.addAll(PackagePins.impliedBuildTools(names, source.name()));
     Imitation asked = guess.imitation().withExtensions(true, names);
     // The backend's two hooks would run mypyc twice in one process, which mypy's own setup.py does
     // not survive.

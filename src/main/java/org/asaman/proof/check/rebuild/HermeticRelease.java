@@ -60,7 +60,7 @@ final class HermeticRelease {
                 .map(strip ->
                     new HermeticBuild(
                         pinned.spec().toString(),
-                        pinned.lines(),
+                        pinned.packageLines(),
                         own.switches(),
                         platform,
                         strip,

@@ -58,7 +58,7 @@ record ProofSearch(
       if (inImage) {
         tryEach(publisher.inImage(), publisher, recipe, tried);
       } else {
-        for (ToolchainSpec spec : publisher.toolchains(builds.condaForge()::versions)) {
+        for (ToolchainSpec spec : publisher.toolchains(builds.condaForge()::listVersions)) {
           if (tried.stream().noneMatch(ProofSearch::isFinal)) {
             tryEach(ways(spec, publisher, recipe, ordinary), publisher, recipe, tried);
           }

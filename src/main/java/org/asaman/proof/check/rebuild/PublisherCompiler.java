@@ -117,7 +117,7 @@ record PublisherCompiler(WheelName wheel, List<BuildTraces> modules) {
         .map(target ->
             new Compilation(
                 toolchain.spec().toString(),
-                toolchain.lines(),
+                toolchain.packageLines(),
                 options(pythonMinor),
                 folder(BuildTraces::source),
                 folder(BuildTraces::headers),

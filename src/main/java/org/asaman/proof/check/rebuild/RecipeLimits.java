@@ -27,7 +27,7 @@ record RecipeLimits(SourcePackage source, SdistListing listing, HostedWheel whee
     NativeDependencyScanner needs = new NativeDependencyScanner(source, builds.store());
     Optional<HermeticBuild> own =
         needs
-            .lock()
+            .readProjectLock()
             .flatMap(lock ->
                 HermeticRelease.candidates(
                         HermeticRelease.target(lock, wheel.name()),
@@ -53,7 +53,7 @@ record RecipeLimits(SourcePackage source, SdistListing listing, HostedWheel whee
     }
     Imitation imitation = recipe.imitation();
     for (String name : imitation.switches()) {
-      if (!needs.switches().contains(name)) {
+      if (!needs.findExtensionFlags().contains(name)) {
         throw file.refuse("the source has no switch " + name);
       }
     }
@@ -67,9 +67,9 @@ record RecipeLimits(SourcePackage source, SdistListing listing, HostedWheel whee
     }
     for (PinnedToolchain compilers : recipe.toolchain().stream().toList()) {
       List<CondaPackage> extra =
-          builds.condaForge().unneeded(compilers, List.of(), CachePolicy.USE);
+          builds.condaForge().findUnneeded(compilers, List.of(), CachePolicy.USE);
       if (!extra.isEmpty()) {
-        throw file.refuse("its compilers do not need conda-forge's " + extra.getFirst().subject());
+        throw file.refuse("its compilers do not need conda-forge's " + extra.getFirst().displayName());
       }
     }
     imitation.check(

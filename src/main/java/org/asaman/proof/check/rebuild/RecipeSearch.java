@@ -90,7 +90,7 @@ record RecipeSearch(
     NativeDependencyScanner hints = new NativeDependencyScanner(task.source(), task.judge().store());
     // Of build tools, only the date and the constraints are taken. So the lock of a source can
     // add no tool.
-    Optional<BuildLock> lock = hints.lock().map(all -> HermeticRelease.target(all, wheel.name()));
+    Optional<BuildLock> lock = hints.readProjectLock().map(all -> HermeticRelease.target(all, wheel.name()));
     BuildDate date =
         BuildDate.of(
             pythons
@@ -141,7 +141,7 @@ record RecipeSearch(
             date,
             task.files().alsoNative(),
             likeliest,
-            hints.switches(),
+            hints.findExtensionFlags(),
             new Lazy<>(() ->
                 machineCode
                     ? PublisherCompiler.of(wheel).mypyc(wheel.facts().files().keySet())
@@ -167,7 +167,7 @@ record RecipeSearch(
       state.unstableRust = publisher.lacksRust();
       CondaToolchainProvider channel = pythons.any().condaForge();
       ToolchainSpec spec =
-          publisher.toolchains(channel::versions).stream().findFirst().orElseThrow(() -> e);
+          publisher.toolchains(channel::listVersions).stream().findFirst().orElseThrow(() -> e);
       state.tries = 0;
       found =
           nearest(
@@ -198,7 +198,7 @@ record RecipeSearch(
       }
       Recipe recipe =
           recipe(
-              build.pinned().python(),
+              build.pinned().pythonVersion(),
               asOf,
               made,
               Imitation.canonical(build.epoch()),

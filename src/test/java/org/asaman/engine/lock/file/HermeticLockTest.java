@@ -37,7 +37,7 @@ public class HermeticLockTest {
   void thePinsOfAPackageReplaceTheSharedOnesAndAreWrittenAgain() {
     BuildLock lock = read(LOCK);
     assertThat(lock.hermetic().orElseThrow().with(lock.project().pins()).packages())
-        .extracting(CondaPackage::subject)
+        .extracting(CondaPackage::displayName)
         .containsExactly("openssl 3.6", "python 3.11.17", "sysroot_linux-64 2.28");
     assertThat(BuildLockReader.readProject(BuildLockWriter.portable(lock)).first()).isEqualTo(lock);
   }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class CondaFileLocatorTest {
   @Test
-  void everyFileOfADamagedPackageAsksForAnotherRun(@TempDir Path cache) throws IOException {
+  void rejectsAllFilesOfCorruptPackage(@TempDir Path cache) throws IOException {
     try (CacheStore store = CacheStore.open(cache)) {
       Path folder = store.temporaryFolder("package");
       MerkleTreeBuilder tree = new MerkleTreeBuilder();
@@ -24,11 +24,11 @@ final class CondaFileLocatorTest {
         Files.writeString(folder.resolve(name), "sound");
         tree.file(name, Digest.ofUtf8(name));
       }
-      CondaFileLocator files = new CondaFileLocator(store);
-      files.add(tree.store(store), folder, /* hashed= */ false);
-      assertThat(files.text(Digest.ofUtf8("sound"))).isEqualTo("sound");
+      CondaFileLocator fileLocator = new CondaFileLocator(store);
+      fileLocator.addPackage(tree.store(store), folder, /* verified= */ false);
+      assertThat(fileLocator.readText(Digest.ofUtf8("sound"))).isEqualTo("sound");
       for (String name : names) {
-        assertThatThrownBy(() -> files.text(Digest.ofUtf8(name)))
+        assertThatThrownBy(() -> fileLocator.readText(Digest.ofUtf8(name)))
             .hasMessageContaining("was changed in the cache");
       }
     }

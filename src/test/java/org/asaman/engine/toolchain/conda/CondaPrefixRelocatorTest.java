@@ -13,11 +13,11 @@ import org.junit.jupiter.api.Test;
 class CondaPrefixRelocatorTest {
   private static final String PLACEHOLDER = "/home/conda/" + "placehold_".repeat(8);
 
-  private static String relocated(String text, boolean binary) throws IOException {
-    CondaPrefixRelocator relocation =
+  private static String relocate(String text, boolean binary) throws IOException {
+    CondaPrefixRelocator relocator =
         new CondaPrefixRelocator(Map.of("file", new CondaPrefixRelocator.Placeholder(PLACEHOLDER, binary)));
     ByteArrayOutputStream result = new ByteArrayOutputStream();
-    relocation.apply(
+    relocator.relocate(
         "file",
         new ByteArrayInputStream(text.replace("@", PLACEHOLDER).getBytes(ISO_8859_1)),
         result);
@@ -25,9 +25,9 @@ class CondaPrefixRelocatorTest {
   }
 
   @Test
-  void givesLibrariesThePathsOfTheSystemAndKeepsTheirLength() throws IOException {
+  void writesSystemPathsIntoBinaryAndPreservesLength() throws IOException {
     String library = "a\0@/ssl/certs\0@/etc/krb5.conf:@/lib\0@/lib/ossl-modules\0z";
-    String result = relocated(library, /* binary= */ true);
+    String result = relocate(library, /* binary= */ true);
     assertThat(result).hasSameSizeAs(library.replace("@", PLACEHOLDER));
     assertThat(result.split("\0+"))
         .containsExactly(
@@ -35,18 +35,18 @@ class CondaPrefixRelocatorTest {
   }
 
   @Test
-  void findsEveryPathInALargeFile() throws IOException {
+  void replacesPlaceholdersAcrossBufferBoundaries() throws IOException {
     for (boolean binary : List.of(true, false)) {
-      String part = "a\0@/ssl/certs:@/lib\0".repeat(2000) + "@/etc".repeat(2000);
-      assertThat(relocated(part, binary))
+      String content = "a\0@/ssl/certs:@/lib\0".repeat(2000) + "@/etc".repeat(2000);
+      assertThat(relocate(content, binary))
           .doesNotContain("placehold")
-          .startsWith(relocated("a\0@/ssl/certs:@/lib\0", binary).repeat(2000));
+          .startsWith(relocate("a\0@/ssl/certs:@/lib\0", binary).repeat(2000));
     }
   }
 
   @Test
-  void givesTextsThePrefix() throws IOException {
-    assertThat(relocated("prefix=@\n@/etc", /* binary= */ false))
+  void replacesPlaceholderWithUsrInTextFiles() throws IOException {
+    assertThat(relocate("prefix=@\n@/etc", /* binary= */ false))
         .isEqualTo("prefix=/usr\n/usr/etc");
   }
 }

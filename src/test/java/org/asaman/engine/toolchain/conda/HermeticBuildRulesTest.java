@@ -24,9 +24,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class HermeticBuildRulesTest {
   @TempDir Path folder;
 
-  private PackageConfig settings(HermeticBuildRules rules, String text, String own) throws IOException {
-    Release release = Release.parse(text);
-    Files.writeString(folder.resolve("asaman.toml"), "[packages." + release.name() + "]\n" + own);
+  private PackageConfig effectiveSettings(HermeticBuildRules rules, String releaseSpec, String userSettings) throws IOException {
+    Release release = Release.parse(releaseSpec);
+    Files.writeString(folder.resolve("asaman.toml"), "[packages." + release.name() + "]\n" + userSettings);
     return rules
         .defaults(Platform.BUILD_HOST)
         .under(
@@ -37,44 +37,44 @@ final class HermeticBuildRulesTest {
 
   @ParameterizedTest
   @CsvSource({"defaults.toml, 9bad719e8d6a7d96", "defaults-3.toml, b3da51b4e194ad3a"})
-  void theDefaultsOfARevisionNeverChange(String file, String hash) throws IOException {
+  void releasedDefaultSettingsNeverChange(String file, String hash) throws IOException {
     String values = Resource.text("engine/toolchain/" + file).replaceAll("(?m)^(#.*|)\n", "");
     assertThat(Digest.ofUtf8(values).hash())
         .as("users' locks rely on these; add a revision")
         .startsWith(hash);
-    assertThat(settings(HermeticBuildRules.FIRST, "pyodbc==5", "").facts()).isEmpty();
+    assertThat(effectiveSettings(HermeticBuildRules.FIRST, "pyodbc==5", "").facts()).isEmpty();
   }
 
   @Test
-  void theSettingsOfTheUserWin() throws IOException {
-    assertThat(settings(HermeticBuildRules.SECOND, "pyodbc==5", "").facts())
+  void userSettingsOverrideDefaults() throws IOException {
+    assertThat(effectiveSettings(HermeticBuildRules.SECOND, "pyodbc==5", "").facts())
         .containsExactly("system-libraries [\"libodbc\"]");
     assertThat(
-            settings(HermeticBuildRules.SECOND, "pyodbc==5", "system-libraries = []")
+            effectiveSettings(HermeticBuildRules.SECOND, "pyodbc==5", "system-libraries = []")
                 .get(PackageSettings.SYSTEM_LIBRARIES))
         .contains(List.of());
-    assertThat(settings(HermeticBuildRules.SECOND, "rtree==1", "include = {}\nlibraries = []").facts())
+    assertThat(effectiveSettings(HermeticBuildRules.SECOND, "rtree==1", "include = {}\nlibraries = []").facts())
         .containsExactly("libraries []");
-    assertThat(settings(HermeticBuildRules.SECOND, "lxml==6", "libraries = ['libxml2=2.15']").libraries())
+    assertThat(effectiveSettings(HermeticBuildRules.SECOND, "lxml==6", "libraries = ['libxml2=2.15']").libraries())
         .contains(List.of("libxslt", "libxml2=2.15"));
   }
 
   @Test
-  void theThirdRulesAddToTheSecond() throws IOException {
-    assertThat(settings(HermeticBuildRules.THIRD, "pillow==13", "").libraries().orElseThrow())
+  void revision3ExtendsDefaultsOfRevision2() throws IOException {
+    assertThat(effectiveSettings(HermeticBuildRules.THIRD, "pillow==13", "").libraries().orElseThrow())
         .contains("libavif", "zlib-ng");
-    assertThat(settings(HermeticBuildRules.SECOND, "pillow==13", "").libraries().orElseThrow())
+    assertThat(effectiveSettings(HermeticBuildRules.SECOND, "pillow==13", "").libraries().orElseThrow())
         .doesNotContain("zlib-ng");
-    assertThat(settings(HermeticBuildRules.THIRD, "pyarrow==25.0.1+own", "").libraries().orElseThrow())
+    assertThat(effectiveSettings(HermeticBuildRules.THIRD, "pyarrow==25.0.1+own", "").libraries().orElseThrow())
         .contains("libarrow==25.0.1", "libparquet==25.0.1");
   }
 
   @Test
-  void numpyGetsTheWideBlasOnlyWithTheOptionsThatUseIt() throws IOException {
-    assertThat(settings(HermeticBuildRules.THIRD, "numpy==2.6", "").libraries())
+  void numpyUsesIlp64BlasOnlyWithDefaultOptionsOnX86() throws IOException {
+    assertThat(effectiveSettings(HermeticBuildRules.THIRD, "numpy==2.6", "").libraries())
         .contains(List.of("openblas-ilp64", "!openblas"));
     assertThat(
-            settings(HermeticBuildRules.THIRD, "numpy==2.6", "config-settings.setup-args = '-Da=b'")
+            effectiveSettings(HermeticBuildRules.THIRD, "numpy==2.6", "config-settings.setup-args = '-Da=b'")
                 .facts())
         .containsExactly("config-settings setup-args = [\"-Da=b\"]");
     assertThat(
@@ -95,21 +95,21 @@ final class HermeticBuildRulesTest {
           pillow==13 | ["!zlib-ng"]
           pillow==13 | []
           """)
-  void theOptionsForALibraryGoWithThatLibrary(String release, String libraries) throws IOException {
-    assertThat(settings(HermeticBuildRules.THIRD, release, "libraries = " + libraries).facts())
-        .isEqualTo(settings(HermeticBuildRules.SECOND, release, "libraries = " + libraries).facts());
+  void dropsDefaultOptionsOfOverriddenLibrary(String release, String libraries) throws IOException {
+    assertThat(effectiveSettings(HermeticBuildRules.THIRD, release, "libraries = " + libraries).facts())
+        .isEqualTo(effectiveSettings(HermeticBuildRules.SECOND, release, "libraries = " + libraries).facts());
   }
 
   @Test
-  void olderRulesAddNoVariable() {
-    assertThat(HermeticBuildRules.SECOND.variables(Platform.LINUX_AARCH64)).isEmpty();
-    assertThat(HermeticBuildRules.THIRD.variables(Platform.LINUX_X86_64))
+  void setsEnvironmentVariablesOnlyFromRevision3() {
+    assertThat(HermeticBuildRules.SECOND.environmentVariables(Platform.LINUX_AARCH64)).isEmpty();
+    assertThat(HermeticBuildRules.THIRD.environmentVariables(Platform.LINUX_X86_64))
         .containsOnlyKeys("CARGO_TERM_PROGRESS_WHEN", "CARGO_TERM_PROGRESS_WIDTH");
   }
 
   @Test
-  void adviceNamesTheFileOfTheUser() throws IOException {
-    assertThat(settings(HermeticBuildRules.SECOND, "lxml==6", "").file().advice("lxml", "a = 1"))
+  void hintPointsToUserSettingsFile() throws IOException {
+    assertThat(effectiveSettings(HermeticBuildRules.SECOND, "lxml==6", "").file().advice("lxml", "a = 1"))
         .contains("asaman.toml, merged with")
         .endsWith("\n  [packages.lxml]\n  a = 1");
   }
@@ -124,8 +124,8 @@ final class HermeticBuildRulesTest {
         "imports = ['a; b']",
         "system-libraries = ['/lib']"
       })
-  void refusesAWrongSettingWithItsPlace(String line) {
-    assertThatThrownBy(() -> settings(HermeticBuildRules.SECOND, "a==1", line))
+  void rejectsInvalidSettingWithFileAndLine(String line) {
+    assertThatThrownBy(() -> effectiveSettings(HermeticBuildRules.SECOND, "a==1", line))
         .hasMessageContaining("asaman.toml:2");
   }
 }

@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class LibraryVersionCheckTest {
   @TempDir Path folder;
 
-  /// The root has libdb 2, which requires libdb-core 2, and one more package.
+  /// Each case checks `libdb=2` against two packages: libdb 2, which depends on libdb-core 2, and
+  /// the package in the row.
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -36,24 +37,24 @@ final class LibraryVersionCheckTest {
           user-1        | lib/libuser.so     | libdb >=1 | ''
           sysroot_linux-64-1 | x86_64-conda-linux-gnu/sysroot/usr/include/db/db.h | '' | ''
           """)
-  void judgesTheFilesOfTheRoot(String release, String file, String dependency, String violation)
+  void detectsShadowedFilesAndOutdatedSubpackages(String release, String file, String dependency, String expectedViolation)
       throws IOException {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       SequencedMap<CondaPackage, Digest> trees = new LinkedHashMap<>();
       trees.put(
           pin("libdb-2"),
-          tree(store, "libdb-core 2 0", "lib/libdb.so.2", "include/db/db.h", "bin/db-config"));
-      trees.put(pin(release), tree(store, dependency, file));
-      LibraryVersionCheck root =
+          storePackageTree(store, "libdb-core 2 0", "lib/libdb.so.2", "include/db/db.h", "bin/db-config"));
+      trees.put(pin(release), storePackageTree(store, dependency, file));
+      LibraryVersionCheck versionCheck =
           new LibraryVersionCheck(
               new MerkleTreeStore(store),
               new CondaFileLocator(store),
               ToolchainSpec.DEFAULT,
               trees,
-              (pin, bound) -> bound.equals(pin.subject().replace(' ', '=')));
-      assertThat(root.violations(CondaRequirement.Kind.NAMED.of("libdb=2")))
-          .hasSize(violation.isEmpty() ? 0 : 1)
-          .allMatch(text -> text.startsWith(violation));
+              (pin, requirement) -> requirement.equals(pin.displayName().replace(' ', '=')));
+      assertThat(versionCheck.findViolations(CondaRequirement.Kind.NAMED.of("libdb=2")))
+          .hasSize(expectedViolation.isEmpty() ? 0 : 1)
+          .allMatch(message -> message.startsWith(expectedViolation));
     }
   }
 
@@ -61,7 +62,7 @@ final class LibraryVersionCheckTest {
     return new CondaPackage("linux-64/" + release + "-0.conda", Digest.ofUtf8(release));
   }
 
-  private static Digest tree(CacheStore store, String dependency, String... files) {
+  private static Digest storePackageTree(CacheStore store, String dependency, String... files) {
     MerkleTreeBuilder tree = new MerkleTreeBuilder();
     tree.file("info/index.json", store.putText("{\"depends\": [\"" + dependency + "\"]}"));
     for (String file : files) {

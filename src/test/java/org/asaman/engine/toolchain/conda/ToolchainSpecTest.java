@@ -8,14 +8,14 @@ import org.junit.jupiter.api.Test;
 
 class ToolchainSpecTest {
   @Test
-  void fillsInDefaultsAndIgnoresTheOrder() {
+  void appliesDefaultsAndIgnoresComponentOrder() {
     assertThat(ToolchainSpec.parse("rust=1.89")).hasToString("gcc=14.2,sysroot=2.28,rust=1.89");
     assertThat(ToolchainSpec.parse("sysroot=2.17, gcc=10"))
         .isEqualTo(ToolchainSpec.parse("gcc=10,sysroot=2.17"));
   }
 
   @Test
-  void refusesAllButKnownNamesWithNumbers() {
+  void rejectsMalformedSpecs() {
     for (String text :
         List.of(
             "",

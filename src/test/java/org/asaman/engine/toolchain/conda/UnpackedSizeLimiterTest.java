@@ -9,31 +9,31 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class UnpackedSizeLimiterTest {
-  private static final CondaPackage ONE =
+  private static final CondaPackage PACKAGE =
       CondaPackage.parse("noarch/a-1-0.conda 1 sha256:" + "0".repeat(64));
 
   @TempDir Path folder;
 
-  private void fill(long bytes) throws IOException {
+  private void writeSparseFile(long bytes) throws IOException {
     try (RandomAccessFile file = new RandomAccessFile(folder.resolve("sparse").toFile(), "rw")) {
       file.setLength(bytes);
     }
   }
 
   @Test
-  void refusesOnePackageThatIsTooLarge() throws IOException {
-    fill((2L << 30) + 1);
-    assertThatThrownBy(() -> new UnpackedSizeLimiter().check(ONE, folder))
+  void rejectsOversizedPackage() throws IOException {
+    writeSparseFile((2L << 30) + 1);
+    assertThatThrownBy(() -> new UnpackedSizeLimiter().check(PACKAGE, folder))
         .hasMessageStartingWith("a-1-0.conda: unpacks to too much");
   }
 
   @Test
-  void refusesPackagesThatAreTooLargeTogether() throws IOException {
-    fill(2_000_000_000L);
-    UnpackedSizeLimiter size = new UnpackedSizeLimiter();
+  void rejectsPackagesExceedingTotalSizeLimit() throws IOException {
+    writeSparseFile(2_000_000_000L);
+    UnpackedSizeLimiter limiter = new UnpackedSizeLimiter();
     for (int i = 0; i < 4; i++) {
-      size.add(ONE, folder);
+      limiter.add(PACKAGE, folder);
     }
-    assertThatThrownBy(() -> size.add(ONE, folder)).hasMessageContaining("a toolchain 8 GiB");
+    assertThatThrownBy(() -> limiter.add(PACKAGE, folder)).hasMessageContaining("a toolchain 8 GiB");
   }
 }

@@ -20,28 +20,28 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class CrossBuildStrategyTest {
   private static final PlatformBuildStrategy ARM = PlatformBuildStrategy.of(Platform.LINUX_AARCH64);
-  private static final Map<String, String> FILES =
+  private static final Map<String, String> FILE_CONTENTS =
       Map.of(
-          "x86", elf(62),
-          "i386", elf(3),
-          "arm", elf(183),
-          "ppc", elf(21),
-          "static-x86", "!<arch>\n" + member("odd") + member(elf(62)),
-          "static-arm", "!<arch>\n" + member("odd") + member(elf(183)),
-          "cut", "!<arch>\n" + member("x".repeat(99)).substring(0, 70));
+          "x86", elfHeader(62),
+          "i386", elfHeader(3),
+          "arm", elfHeader(183),
+          "ppc", elfHeader(21),
+          "static-x86", "!<arch>\n" + arMember("odd") + arMember(elfHeader(62)),
+          "static-arm", "!<arch>\n" + arMember("odd") + arMember(elfHeader(183)),
+          "cut", "!<arch>\n" + arMember("x".repeat(99)).substring(0, 70));
 
   @TempDir Path folder;
 
-  private static String elf(int machine) {
+  private static String elfHeader(int machine) {
     return "\177ELF" + "\0".repeat(14) + (char) machine + "\0rest";
   }
 
-  private static String member(String content) {
+  private static String arMember(String content) {
     return "%-48s%-10d`\n%s%s"
         .formatted("name", content.length(), content, "\n".repeat(content.length() % 2));
   }
 
-  /// A file with a star comes from the sdist.
+  /// A leading `*` marks a file that came prebuilt in the sdist.
   @ParameterizedTest
   @CsvSource({
     "linux_aarch64, arm static-arm cut, ''",
@@ -54,28 +54,28 @@ class CrossBuildStrategyTest {
     "any, x86, x86 is x86 code",
     "manylinux_2_17_x86_64, arm, its wheel has the tag manylinux_2_17_x86_64"
   })
-  void aWheelForArmHasNoNewCodeForTheBuilder(String platform, String files, String fault)
+  void detectsX86CodeOrTagInArmWheel(String platform, String files, String expectedError)
       throws IOException {
     String name = "a-1-py3-none-" + platform + ".whl";
-    List<String> copied = new ArrayList<>();
+    List<String> sdistBinaries = new ArrayList<>();
     try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(folder.resolve(name)))) {
-      for (String word : files.split(" ", -1)) {
-        String file = word.replace("*", "");
+      for (String fileSpec : files.split(" ", -1)) {
+        String file = fileSpec.replace("*", "");
         zip.putNextEntry(new ZipEntry(file));
-        zip.write(FILES.get(file).getBytes(ISO_8859_1));
-        if (word.startsWith("*")) {
-          copied.add(file);
+        zip.write(FILE_CONTENTS.get(file).getBytes(ISO_8859_1));
+        if (fileSpec.startsWith("*")) {
+          sdistBinaries.add(file);
         }
       }
     }
-    assertThat(ARM.fault(WheelName.parse(name), folder.resolve(name), copied).orElse(""))
-        .isEqualTo(fault);
+    assertThat(ARM.findPlatformMismatch(WheelName.parse(name), folder.resolve(name), sdistBinaries).orElse(""))
+        .isEqualTo(expectedError);
   }
 
   @Test
-  void onlyAPureWheelCanBeATool() {
-    assertThat(ARM.faultAsTool(WheelName.parse("a-1-py3-none-any.whl"))).isEmpty();
-    assertThat(ARM.faultAsTool(WheelName.parse("a-1-cp311-abi3-linux_aarch64.whl"))).isPresent();
+  void acceptsOnlyPureWheelsAsBuildTools() {
+    assertThat(ARM.findBuildToolProblem(WheelName.parse("a-1-py3-none-any.whl"))).isEmpty();
+    assertThat(ARM.findBuildToolProblem(WheelName.parse("a-1-cp311-abi3-linux_aarch64.whl"))).isPresent();
   }
 
   @ParameterizedTest
@@ -91,11 +91,11 @@ class CrossBuildStrategyTest {
           cmake <4                 | false | [cmake <4]      | []
           libffi >=3.5             | false | []              | [libffi >=3.5]
           """)
-  void programsAreTheBuildersAndLibrariesTheTargets(
-      String requirement, boolean isTool, String ofBuilder, String ofTarget) {
-    assertThat(ARM.requirements(Platform.BUILD_HOST, requirement, isTool).toList())
-        .hasToString(ofBuilder);
-    assertThat(ARM.requirements(Platform.LINUX_AARCH64, requirement, isTool).toList())
-        .hasToString(ofTarget);
+  void splitsRequirementsBetweenBuildAndTargetPlatform(
+      String requirement, boolean isTool, String expectedForBuilder, String expectedForTarget) {
+    assertThat(ARM.translateRequirement(Platform.BUILD_HOST, requirement, isTool).toList())
+        .hasToString(expectedForBuilder);
+    assertThat(ARM.translateRequirement(Platform.LINUX_AARCH64, requirement, isTool).toList())
+        .hasToString(expectedForTarget);
   }
 }

@@ -56,22 +56,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Runs conda's solver on a small channel of tiny packages.
+/// Tests pin resolution with the real conda solver against a local channel of tiny packages.
 final class CondaPinResolverTest {
   private static final Interpreter PYTHON = Interpreter.probe("python3", System.getenv());
-  private static final String WITH_COMPILER =
+  private static final String COMPILER_PACKAGES =
       "binutils_impl_linux-64 diffutils gawk gxx_impl_linux-64 gzip make patch pkg-config which zlib";
 
   @TempDir static Path scratch;
   @TempDir Path folder;
 
-  private final List<String> said = new ArrayList<>();
+  private final List<String> messages = new ArrayList<>();
   private String version = "1.0";
   private Optional<Instant> cutoff = Optional.empty();
 
-  /// Name, version, requirements, one file with its text, and perhaps a constraint, which makes it
-  /// a second build.
-  private static final String LIBRARIES =
+  /// The packages of the test channel, as `name|version|dependencies|path=content`. An optional
+  /// fifth column is a `constrains` entry, and makes the row a second build of that version, named
+  /// `lean`.
+  private static final String CHANNEL_PACKAGES =
       """
       python|3.11||
       gxx_impl_linux-64|14.2||
@@ -101,16 +102,16 @@ final class CondaPinResolverTest {
 
   @BeforeAll
   static void writeChannel() throws IOException {
-    Path linux = Files.createDirectories(scratch.resolve("channel/linux-64"));
-    String empty =
-        WITH_COMPILER.replace(" gxx_impl_linux-64", "")
+    Path linuxSubdir = Files.createDirectories(scratch.resolve("channel/linux-64"));
+    String emptyPackages =
+        COMPILER_PACKAGES.replace(" gxx_impl_linux-64", "")
             + " python_abi libstdcxx bash coreutils findutils grep libfaketime sed tar gfortran_impl_linux-64 libone libtwo ";
     Map<String, Object> packages = new TreeMap<>();
-    for (String line : (LIBRARIES + empty.replace(" ", "|1.0||\n")).lines().toList()) {
+    for (String line : (CHANNEL_PACKAGES + emptyPackages.replace(" ", "|1.0||\n")).lines().toList()) {
       String[] row = line.split("\\|", -1);
       String[] file = (row[3].isEmpty() ? "nothing=" : row[3]).split("=", 2);
       String build = row.length > 4 ? "lean" : "0_cp311";
-      Path archive = linux.resolve(row[0] + "-" + row[1] + "-" + build + ".tar.bz2");
+      Path archive = linuxSubdir.resolve(row[0] + "-" + row[1] + "-" + build + ".tar.bz2");
       try (var tar =
           new TarArchiveOutputStream(
               new BZip2CompressorOutputStream(Files.newOutputStream(archive)))) {
@@ -147,14 +148,16 @@ final class CondaPinResolverTest {
       entry.put("constrains", List.of(row).subList(4, row.length));
       packages.put(archive.getFileName().toString(), entry);
     }
-    JsonMapper.shared().writeValue(linux.resolve("repodata.json"), Map.of("packages", packages));
+    JsonMapper.shared().writeValue(linuxSubdir.resolve("repodata.json"), Map.of("packages", packages));
     Files.writeString(
-        Files.createDirectories(linux.resolveSibling("noarch")).resolve("repodata.json"), "{}");
+        Files.createDirectories(linuxSubdir.resolveSibling("noarch")).resolve("repodata.json"), "{}");
   }
 
-  /// What a source with one more file gets, if its release has a wheel for this platform. The check
-  /// of a lock must accept that.
-  private List<String> pins(String name, String file, String platform, String settings)
+  /// Resolves the pins for an sdist that contains `file`, asserts that [CondaPinCheck] accepts
+  /// them, and returns the conda package names.
+  ///
+  /// @param platform the platform tag of the release's published wheel; empty for no wheel
+  private List<String> resolvePins(String name, String file, String platform, String settings)
       throws IOException {
     Path sdist =
         new SdistBuilder(name, version)
@@ -166,38 +169,38 @@ final class CondaPinResolverTest {
     Files.writeString(
         folder.resolve("pyproject.toml"), "[tool.asaman.packages." + name + "]\n" + settings);
     try (CacheStore store = CacheStore.open(scratch.resolve("store"))) {
-      CondaToolchainProvider channel = channel(store);
-      IndexClient index = index(store, "--no-index --find-links " + folder);
+      CondaToolchainProvider toolchainProvider = createProvider(store);
+      IndexClient index = createIndex(store, "--no-index --find-links " + folder);
       SourcePackage source =
           new SourceFetcher(store, index, _ -> Prereleases.IF_NEEDED, Version.parse("3.11"))
               .get(new SdistRequest.File(sdist, FileOwnership.settings(folder.resolve("r.txt"))));
-      PinnedToolchain shared = channel.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
+      PinnedToolchain sharedToolchain = toolchainProvider.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
       PackagePins pins =
           new CondaPinResolver(
                   store,
-                  channel,
-                  shared,
+                  toolchainProvider,
+                  sharedToolchain,
                   index,
                   PYTHON.markers(),
                   CachePolicy.USE,
-                  event -> said.add(event.toString()))
-              .of(source);
-      new CondaPinCheck(store, channel, PYTHON.markers())
-          .require(
+                  event -> messages.add(event.toString()))
+              .resolve(source);
+      new CondaPinCheck(store, toolchainProvider, PYTHON.markers())
+          .validate(
               PinFile.strict(sdist, PinFile.Kind.REQUIREMENTS_LOCK),
               source.with(pins),
-              shared.with(pins),
+              sharedToolchain.with(pins),
               _ -> {});
       return pins.packages().stream().map(CondaPackage::name).toList();
     }
   }
 
-  private CondaToolchainProvider channel(CacheStore store) throws IOException {
+  private CondaToolchainProvider createProvider(CacheStore store) throws IOException {
     return new CondaToolchainProvider(
         store,
         new RattlerClient(
             store,
-            index(store, ""),
+            createIndex(store, ""),
             PYTHON,
             TreeMap::new,
             Optional.of(scratch.resolve("channel").toString()),
@@ -214,89 +217,90 @@ final class CondaPinResolverTest {
         _ -> {});
   }
 
-  private static PinnedToolchain withOldLibxml(CondaToolchainProvider channel) {
-    PinnedToolchain shared = channel.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
+  private static PinnedToolchain resolveWithOldLibxml(CondaToolchainProvider toolchainProvider) {
+    PinnedToolchain sharedToolchain = toolchainProvider.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
     return new PinnedToolchain(
-        shared.spec(),
-        channel
-            .resolve(shared, List.of(CondaRequirement.Kind.NAMED.of("libxml=1.0")), CachePolicy.USE)
+        sharedToolchain.spec(),
+        toolchainProvider
+            .resolve(sharedToolchain, List.of(CondaRequirement.Kind.NAMED.of("libxml=1.0")), CachePolicy.USE)
             .packages());
   }
 
-  /// Lays out a root with libxml, as one run does. Returns the library's file in it.
-  private Path libxmlInRoot(String otherLibrary) throws IOException {
+  /// Simulates a new run that materializes a rootfs with libxml and `otherLibrary`. Returns the
+  /// path of `libxml.so` in the rootfs.
+  private Path materializeLibxml(String otherLibrary) throws IOException {
     try (CacheStore store = CacheStore.open(scratch.resolve("store"))) {
-      CondaToolchainProvider channel = channel(store);
-      PinnedToolchain shared = channel.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
+      CondaToolchainProvider toolchainProvider = createProvider(store);
+      PinnedToolchain sharedToolchain = toolchainProvider.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
       List<CondaRequirement> libraries =
           Stream.of("libxml=2.0", otherLibrary).map(CondaRequirement.Kind.NAMED::of).toList();
-      RootfsDirectory root =
-          channel.root(
+      RootfsDirectory rootfs =
+          toolchainProvider.materializeRootfs(
               new PinnedToolchain(
-                  shared.spec(), channel.resolve(shared, libraries, CachePolicy.USE).packages()));
+                  sharedToolchain.spec(), toolchainProvider.resolve(sharedToolchain, libraries, CachePolicy.USE).packages()));
       assertThat(store.has(Digest.ofUtf8("2"))).as("the library is a blob").isFalse();
-      return root.at("usr/lib/libxml.so");
+      return rootfs.at("usr/lib/libxml.so");
     }
   }
 
   @Test
-  void rootsShareTheFilesOfAPackageButNeverADamagedOne() throws IOException {
-    Path library = libxmlInRoot("libone");
-    assertThat(Files.isSameFile(library, libxmlInRoot("libstore"))).isTrue();
+  void hardLinksPackageFilesAndRestoresCorruptOnes() throws IOException {
+    Path library = materializeLibxml("libone");
+    assertThat(Files.isSameFile(library, materializeLibxml("libstore"))).isTrue();
 
     FilePermissions.readable(library);
     Files.writeString(library, "X");
-    assertThat(libxmlInRoot("libone")).hasContent("2");
-    assertThat(libxmlInRoot("libstore")).hasContent("2");
-    library = libxmlInRoot("font");
+    assertThat(materializeLibxml("libone")).hasContent("2");
+    assertThat(materializeLibxml("libstore")).hasContent("2");
+    library = materializeLibxml("font");
     assertThat(library).hasContent("2");
 
     FilePermissions.readable(library);
     Files.writeString(library, "");
-    assertThat(libxmlInRoot("libdraw")).hasContent("2");
+    assertThat(materializeLibxml("libdraw")).hasContent("2");
   }
 
   @Test
-  void anOlderLockHearsOfTheDefaultsOfNewerRules() throws IOException {
-    var _ = pins("numpy", "a.c", "", "libraries = []");
-    assertThat(said).noneMatch(line -> line.contains("newer build rules"));
+  void reportsDefaultsAvailableInNewerBuildRules() throws IOException {
+    var _ = resolvePins("numpy", "a.c", "", "libraries = []");
+    assertThat(messages).noneMatch(line -> line.contains("newer build rules"));
     version = "2.0";
-    var _ = pins("numpy", "a.c", "", "libraries = []");
-    assertThat(said).anyMatch(line -> line.contains("numpy 2.0: newer build rules"));
+    var _ = resolvePins("numpy", "a.c", "", "libraries = []");
+    assertThat(messages).anyMatch(line -> line.contains("numpy 2.0: newer build rules"));
   }
 
   @Test
-  void findsTheSettingsThatNoPinMeets() throws IOException {
+  void findsUnsatisfiedRequirements() throws IOException {
     try (CacheStore store = CacheStore.open(scratch.resolve("store"))) {
-      CondaToolchainProvider channel = channel(store);
-      List<CondaRequirement> settings =
+      CondaToolchainProvider toolchainProvider = createProvider(store);
+      List<CondaRequirement> requirements =
           Stream.of("libxml", "libxml=1", "libxml <2", "libxml=2.0", "libtwo")
               .map(CondaRequirement.Kind.NAMED::of)
               .toList();
 
-      assertThat(channel.unmet(withOldLibxml(channel), settings))
+      assertThat(toolchainProvider.findUnsatisfied(resolveWithOldLibxml(toolchainProvider), requirements))
           .containsExactly("libtwo", "libxml=2.0");
     }
   }
 
   @Test
-  void findsThePinsThatBreakADateOrABound() throws IOException {
+  void findsPinsViolatingCutoffOrVersionConstraint() throws IOException {
     try (CacheStore store = CacheStore.open(scratch.resolve("store"))) {
-      CondaToolchainProvider channel = channel(store);
-      PinnedToolchain shared = channel.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
-      List<CondaRequirement> requests =
+      CondaToolchainProvider toolchainProvider = createProvider(store);
+      PinnedToolchain sharedToolchain = toolchainProvider.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
+      List<CondaRequirement> requirements =
           Stream.of("store", "libstore", "gxx_impl_linux-64")
               .map(CondaRequirement.Kind.NAMED::of)
               .toList();
-      PinnedToolchain root =
+      PinnedToolchain toolchain =
           new PinnedToolchain(
-              shared.spec(), channel.resolve(shared, requests, CachePolicy.USE).packages());
-      assertThat(channel.publishedAfter(Instant.ofEpochSecond(1_650_000_000), root))
+              sharedToolchain.spec(), toolchainProvider.resolve(sharedToolchain, requirements, CachePolicy.USE).packages());
+      assertThat(toolchainProvider.findPublishedAfter(Instant.ofEpochSecond(1_650_000_000), toolchain))
           .map(CondaPackage::name)
           .containsExactly("libstore", "python", "sysroot_linux-64");
       assertThat(
-              channel.violations(
-                  root,
+              toolchainProvider.findViolations(
+                  toolchain,
                   List.of(
                       CondaRequirement.Kind.NAMED.of("libstore>=2"),
                       CondaRequirement.Kind.TOOL.of("gxx_impl_linux-64 15.*"))))
@@ -307,84 +311,84 @@ final class CondaPinResolverTest {
   }
 
   @Test
-  void anUpgradeNamesTheVersionThatOnlyTheCooldownExcludes() throws IOException {
+  void upgradeReportsVersionExcludedOnlyByCutoffDate() throws IOException {
     try (CacheStore store = CacheStore.open(scratch.resolve("store"))) {
-      CondaToolchainProvider channel = channel(store);
-      PinnedToolchain root = withOldLibxml(channel);
+      CondaToolchainProvider toolchainProvider = createProvider(store);
+      PinnedToolchain toolchain = resolveWithOldLibxml(toolchainProvider);
       List<CondaPackage> library =
-          root.packages().stream().filter(pin -> pin.name().equals("libxml")).toList();
-      List<CondaRequirement> bound = List.of(CondaRequirement.Kind.NAMED.of("libxml <2"));
+          toolchain.packages().stream().filter(pin -> pin.name().equals("libxml")).toList();
+      List<CondaRequirement> constraints = List.of(CondaRequirement.Kind.NAMED.of("libxml <2"));
 
-      assertThat(channel.upgrade(root, bound, library).packages())
-          .map(CondaPackage::subject)
+      assertThat(toolchainProvider.upgrade(toolchain, constraints, library).packages())
+          .map(CondaPackage::displayName)
           .containsExactly("libxml 1.1");
       cutoff = Optional.of(Instant.ofEpochSecond(1_650_000_000));
-      assertThat(channel.upgrade(root, bound, library).heldBack())
-          .containsExactly(new CondaSolution.HeldBack("libxml", "1.1", "", "", /* isTooNew= */ true));
+      assertThat(toolchainProvider.upgrade(toolchain, constraints, library).heldBack())
+          .containsExactly(new CondaSolution.HeldBackPackage("libxml", "1.1", "", "", /* isAfterCutoff= */ true));
     }
   }
 
-  private static List<String> files(CondaSolution solution) {
+  private static List<String> fileNames(CondaSolution solution) {
     return solution.packages().stream().map(CondaPackage::fileName).toList();
   }
 
   @Test
-  void takesALibraryWithoutIcuAndKeepsThatThroughUpgrades() throws IOException {
+  void prefersVariantWithoutIcuAcrossUpgrades() throws IOException {
     try (CacheStore store = CacheStore.open(scratch.resolve("store"))) {
-      CondaToolchainProvider channel = channel(store);
-      PinnedToolchain shared = channel.resolve(ToolchainSpec.parse("python=3.11,rules=3"));
-      Function<String, CondaSolution> choose =
+      CondaToolchainProvider toolchainProvider = createProvider(store);
+      PinnedToolchain sharedToolchain = toolchainProvider.resolve(ToolchainSpec.parse("python=3.11,rules=3"));
+      Function<String, CondaSolution> resolve =
           names ->
-              channel.resolve(
-                  shared,
+              toolchainProvider.resolve(
+                  sharedToolchain,
                   Stream.of(names.split(" ")).map(CondaRequirement.Kind.NAMED::of).toList(),
                   CachePolicy.USE);
-      CondaSolution old = choose.apply("libtext=1.0 libone=1.0");
-      PinnedToolchain root = new PinnedToolchain(shared.spec(), old.packages());
+      CondaSolution oldSolution = resolve.apply("libtext=1.0 libone=1.0");
+      PinnedToolchain toolchain = new PinnedToolchain(sharedToolchain.spec(), oldSolution.packages());
       Function<String, CondaSolution> upgrade =
           name ->
-              channel.upgrade(
-                  root,
+              toolchainProvider.upgrade(
+                  toolchain,
                   List.of(),
-                  root.packages().stream().filter(pin -> pin.name().equals(name)).toList());
+                  toolchain.packages().stream().filter(pin -> pin.name().equals(name)).toList());
 
-      assertThat(files(old))
+      assertThat(fileNames(oldSolution))
           .contains("libtext-1.0-lean.tar.bz2", "libtext-devel-1.0-0_cp311.tar.bz2");
-      assertThat(files(choose.apply("libtext icu"))).contains("libtext-1.1-0_cp311.tar.bz2");
-      PinnedToolchain second = channel.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
+      assertThat(fileNames(resolve.apply("libtext icu"))).contains("libtext-1.1-0_cp311.tar.bz2");
+      PinnedToolchain revision2Toolchain = toolchainProvider.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
       assertThat(
-              files(
-                  channel.resolve(
-                      second, List.of(CondaRequirement.Kind.NAMED.of("libtext")), CachePolicy.USE)))
+              fileNames(
+                  toolchainProvider.resolve(
+                      revision2Toolchain, List.of(CondaRequirement.Kind.NAMED.of("libtext")), CachePolicy.USE)))
           .contains("libtext-1.1-0_cp311.tar.bz2");
-      assertThat(files(upgrade.apply("libone"))).containsExactly("libone-1.1-0_cp311.tar.bz2");
-      assertThat(files(upgrade.apply("libtext")))
+      assertThat(fileNames(upgrade.apply("libone"))).containsExactly("libone-1.1-0_cp311.tar.bz2");
+      assertThat(fileNames(upgrade.apply("libtext")))
           .containsExactlyInAnyOrder(
               "libtext-1.1-lean.tar.bz2", "libtext-devel-1.1-0_cp311.tar.bz2");
     }
   }
 
   @Test
-  void namesTheNewestVersionOfALibraryThatMustHaveThePackagesOwn() {
-    assertThatThrownBy(() -> pins("plain", "a.c", "", "libraries = ['libarrow==1.0']"))
+  void suggestsNewestVersionIfMatchingLibraryIsMissing() {
+    assertThatThrownBy(() -> resolvePins("plain", "a.c", "", "libraries = ['libarrow==1.0']"))
         .hasMessageContaining("needs libarrow 1.0, which conda-forge lacks")
         .hasMessageContaining("its newest is 0.9, so lock that version of plain, or")
         .hasMessageContaining("--only-binary plain");
   }
 
-  private IndexClient index(CacheStore store, String options) throws IOException {
-    BuildContext host = new BuildContext("asaman", Needed.uv(), store, System.getenv());
+  private IndexClient createIndex(CacheStore store, String options) throws IOException {
+    BuildContext context = new BuildContext("asaman", Needed.uv(), store, System.getenv());
     BuildRequest request =
         BuildRequest.of(Files.writeString(folder.resolve("r.txt"), options), folder);
     return IndexClients.of(
-            new BuildPlanner(host, DependencySelection.BUILD_DEFAULTS, _ -> {}).withoutPackages(request), host, _ -> {})
+            new BuildPlanner(context, DependencySelection.BUILD_DEFAULTS, _ -> {}).withoutPackages(request), context, _ -> {})
         .sdists();
   }
 
   @ParameterizedTest
   @CsvSource({"a.py, ''", "tests/a.c, ''", "a.c, any"})
-  void aPurePackageGetsNothing(String file, String platform) throws IOException {
-    assertThat(pins("bound", file, platform, "")).isEmpty();
+  void pinsNothingForPurePythonPackage(String file, String platform) throws IOException {
+    assertThat(resolvePins("bound", file, platform, "")).isEmpty();
   }
 
   @ParameterizedTest
@@ -403,43 +407,43 @@ final class CondaPinResolverTest {
           bound | a.c   | ''           | libraries = ["!libone"] | ''
           bound | a.c   | ''           | libraries = []          | ''
           """)
-  void machineCodeGetsCompilersAndItsOwnLibraries(
-      String name, String file, String platform, String settings, String more) throws IOException {
-    assertThat(pins(name, file, platform, settings))
-        .containsExactlyInAnyOrder((WITH_COMPILER + " " + more).strip().split(" ", -1));
+  void pinsCompilersAndLibrariesForNativeCode(
+      String name, String file, String platform, String settings, String extraPackages) throws IOException {
+    assertThat(resolvePins(name, file, platform, settings))
+        .containsExactlyInAnyOrder((COMPILER_PACKAGES + " " + extraPackages).strip().split(" ", -1));
   }
 
   @Test
-  void anUnknownLibraryNamesTheSetting() {
-    assertThatThrownBy(() -> pins("plain", "a.c", "", "libraries = ['none']"))
+  void unknownLibraryErrorMentionsLibrariesSetting() {
+    assertThatThrownBy(() -> resolvePins("plain", "a.c", "", "libraries = ['none']"))
         .hasMessageContaining("correct the setting 'libraries'");
   }
 
   @Test
-  void dropsOnlyTheBoundThatNothingFitsAndSaysWhatItDid() throws IOException {
-    assertThat(pins("dated", "a.c", "", "libraries = ['!bash']"))
+  void relaxesOnlyUnsatisfiableConstraintAndReportsIt() throws IOException {
+    assertThat(resolvePins("dated", "a.c", "", "libraries = ['!bash']"))
         .contains("libone", "libxml")
         .doesNotContain("libxml-devel");
-    assertThat(said)
+    assertThat(messages)
         .satisfiesExactly(
-            text -> assertThat(text).contains("nothing fits the bound 'libone <1'"),
-            text ->
-                assertThat(text)
+            message -> assertThat(message).contains("nothing fits the bound 'libone <1'"),
+            message ->
+                assertThat(message)
                     .contains(
                         "libxml 1.1 is held behind 2.0, as its source, or conda-forge's build of it, requires libxml <2"),
-            text -> assertThat(text).contains("\"!bash\" has no effect"));
+            message -> assertThat(message).contains("\"!bash\" has no effect"));
   }
 
   @Test
-  void refusesTwoPackagesWithOneLibrary() {
-    assertThatThrownBy(() -> pins("plain", "a.c", "", "libraries = ['store', 'libstore']"))
+  void rejectsPackagesWithConflictingSharedLibrary() {
+    assertThatThrownBy(() -> resolvePins("plain", "a.c", "", "libraries = ['store', 'libstore']"))
         .hasMessageContaining("store 1.0 and libstore 2.0 of conda-forge both have libstore.so");
   }
 
   @Test
-  void aCooldownHoldsLibrariesBackAndKeepsTheLockedPython() throws IOException {
+  void appliesCutoffDateToLibrariesButNotLockedPython() throws IOException {
     cutoff = Optional.of(Instant.ofEpochSecond(1_650_000_000));
-    assertThat(pins("plain", "a.c", "", "libraries = ['libxml']"))
+    assertThat(resolvePins("plain", "a.c", "", "libraries = ['libxml']"))
         .contains("libxml")
         .doesNotContain("libxml-devel");
   }

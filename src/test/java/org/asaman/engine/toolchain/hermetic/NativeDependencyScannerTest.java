@@ -28,56 +28,56 @@ import org.junit.jupiter.params.provider.CsvSource;
 class NativeDependencyScannerTest {
   @TempDir Path folder;
 
-  private NativeDependencyScanner needs(CacheStore store, Map<String, String> files) {
+  private NativeDependencyScanner createScanner(CacheStore store, Map<String, String> files) {
     SortedMap<String, SourceTree.Entry> entries = new TreeMap<>();
     files.forEach((path, text) ->
         entries.put(path, new SourceTree.Entry.File(store.put(text.getBytes(UTF_8)))));
-    SourceFetcher sources =
+    SourceFetcher sourceFetcher =
         new SourceFetcher(
             store, IndexClient.none("here"), _ -> Prereleases.IF_NEEDED, Version.parse("3.11"));
-    return new NativeDependencyScanner(sources.get(new SourceTree(entries), folder, PackageConfig.NONE), store);
+    return new NativeDependencyScanner(sourceFetcher.get(new SourceTree(entries), folder, PackageConfig.NONE), store);
   }
 
   @Test
-  void codeOfTestsAndExamplesNeedsNoCompiler() {
+  void ignoresNativeCodeInTestsAndExamples() {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
-      assertThat(needs(store, Map.of("tests/a.c", "", "pkg/examples/b.f90", "")).hasNativeCode())
+      assertThat(createScanner(store, Map.of("tests/a.c", "", "pkg/examples/b.f90", "")).hasNativeCode())
           .isFalse();
-      assertThat(needs(store, Map.of("pkg/a.pyx", "")).hasNativeCode()).isTrue();
-      assertThat(needs(store, Map.of("pkg/a.F90", "")).hasFortran()).isTrue();
+      assertThat(createScanner(store, Map.of("pkg/a.pyx", "")).hasNativeCode()).isTrue();
+      assertThat(createScanner(store, Map.of("pkg/a.F90", "")).hasFortran()).isTrue();
     }
   }
 
   @Test
-  void refusesAWrongLockOnlyIfItIsHermetic() {
+  void rejectsInvalidLockOnlyIfHermeticOrOversized() {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
-      assertThat(needs(store, Map.of("pyproject.build.toml", "wrong")).lock()).isEmpty();
-      for (String hermetic :
+      assertThat(createScanner(store, Map.of("pyproject.build.toml", "wrong")).readProjectLock()).isEmpty();
+      for (String hermeticLock :
           List.of(
               "spec = 'python=3.11'",
               "toolchain = {spec = 'python=3.11,later=1'}",
               "targets = 1\n[toolchain]\nspec = 'python=3.11'",
               "wrong\n[[targets]]\ntoolchain.spec = 'python=3.11'")) {
-        assertThatThrownBy(needs(store, Map.of("pyproject.build.toml", hermetic))::lock)
-            .as(hermetic)
+        assertThatThrownBy(createScanner(store, Map.of("pyproject.build.toml", hermeticLock))::readProjectLock)
+            .as(hermeticLock)
             .isInstanceOf(AsamanException.class);
       }
-      NativeDependencyScanner padded = needs(store, Map.of("pyproject.build.toml", "#".repeat(5 << 20)));
-      assertThatThrownBy(padded::lock).hasMessageContaining("larger than 4 MiB");
+      NativeDependencyScanner oversizedLockScanner = createScanner(store, Map.of("pyproject.build.toml", "#".repeat(5 << 20)));
+      assertThatThrownBy(oversizedLockScanner::readProjectLock).hasMessageContaining("larger than 4 MiB");
     }
   }
 
   @Test
-  void turnsOnOnlySwitchesForSpeedUps() {
+  void selectsOnlyFlagsThatEnableSpeedups() {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       String script = "'A_USE_MYPYC', 'A_NO_EXTENSIONS', 'A_CYTHON_TRACE', 'WITH_CYTHON'";
-      assertThat(needs(store, Map.of("setup.py", script)).speedUps())
+      assertThat(createScanner(store, Map.of("setup.py", script)).findSpeedupFlags())
           .containsExactly("A_USE_MYPYC", "WITH_CYTHON");
     }
   }
 
   @Test
-  void readsTheExternalDependenciesThatApply() {
+  void readsExternalDependenciesMatchingMarkers() {
     String table =
         """
         [external]
@@ -86,8 +86,8 @@ class NativeDependencyScannerTest {
         """;
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       assertThat(
-              needs(store, Map.of("pyproject.toml", table))
-                  .external(Map.of("sys_platform", "linux")))
+              createScanner(store, Map.of("pyproject.toml", table))
+                  .readExternalRequirements(Map.of("sys_platform", "linux")))
           .contains(List.of("fortran", "c", "libffi >=3", "b"));
     }
   }
@@ -114,11 +114,11 @@ class NativeDependencyScannerTest {
           CMakeLists.txt ; find_package(ZLIB REQUIRED)~find_package(MPI)        ; zlib
           CMakeLists.txt ; pkg_check_modules(UV REQUIRED libuv>=1)              ; libuv
           """)
-  void findsTheLibrariesThatASourceAsksForAndDoesNotBring(
-      String path, String lines, String packages) {
+  void detectsRequiredLibrariesUnlessVendored(
+      String path, String lines, String expectedPackages) {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       NativeDependencyScan scan =
-          needs(
+          createScanner(
                   store,
                   Map.of(
                       path,
@@ -132,7 +132,7 @@ class NativeDependencyScannerTest {
               Stream.concat(scan.byHeaders().stream(), scan.byScripts().stream())
                   .map(CondaRequirement::requirement)
                   .collect(Collectors.joining(" ")))
-          .isEqualTo(packages);
+          .isEqualTo(expectedPackages);
     }
   }
 }
