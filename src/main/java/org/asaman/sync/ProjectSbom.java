@@ -89,7 +89,7 @@ public record ProjectSbom(
     List<String> reasons = List.of();
     try {
       SyncPlan fetched =
-          new FetchStep(plan, engine.planner(plan.project().files(), listener)).run();
+          new FetchStep(plan, engine.newPlanner(plan.project().files(), listener)).run();
       if (fetched.hasAllWheels()) {
         return fetched;
       }

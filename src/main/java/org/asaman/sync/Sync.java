@@ -74,7 +74,7 @@ public record Sync(
         target.isEmpty()
             ? ""
             : new InstallStep(
-                    engine.planner(plan.project().files(), log), plan, target.get(), hasher, log)
+                    engine.newPlanner(plan.project().files(), log), plan, target.get(), hasher, log)
                 .run()
                 .summary();
 
@@ -95,7 +95,7 @@ public record Sync(
   /// @param arguments the command-line arguments, including those that the settings file adds, and
   ///   the date that a relative `--exclude-newer` means today
   public String run(ProjectLayout layout, List<?> arguments) throws InterruptedException {
-    listener.on(new ProgressEvent.Stage("reading " + layout.input()));
+    listener.onEvent(new ProgressEvent.Stage("reading " + layout.input()));
     LastRunCache memory = memory(layout, arguments);
     Optional<String> summary =
         FolderLock.hasUnfinishedRun(layout.root()) ? Optional.empty() : memory.find(Optional::of);
@@ -119,7 +119,7 @@ public record Sync(
     log.memory().watch(request.output());
     SyncPlan plan = plan(request, engine, log);
     watchLocalTools(plan, log);
-    plan = new FetchStep(plan, engine.planner(plan.project().files(), log)).run(hasher::begin);
+    plan = new FetchStep(plan, engine.newPlanner(plan.project().files(), log)).run(hasher::begin);
     refuseIf(
         plan.request().kind().hermetic()
             && !Platform.BUILD_HOST.isCurrent()
@@ -135,7 +135,7 @@ public record Sync(
       target.status().stream()
           .flatMap(status -> status.lock().requirements().keySet().stream())
           .flatMap(
-              tool -> Stream.ofNullable(target.input().installer().elsewhere().get(tool.name())))
+              tool -> Stream.ofNullable(target.input().installer().nonIndexSources().get(tool.name())))
           .forEach(source -> source.folder().ifPresent(log.memory()::watch));
     }
   }
@@ -143,7 +143,7 @@ public record Sync(
   /// Reads and plans a project. Throws if the plan needs what `--locked` or `--no-build` forbids.
   static SyncPlan plan(SyncRequest request, BuildService engine, ProgressListener listener)
       throws InterruptedException {
-    BuildPlanner planner = engine.planner(request.build(), listener);
+    BuildPlanner planner = engine.newPlanner(request.build(), listener);
     SyncProject project =
         ProjectReader.read(
             new CommandLineOptions(
@@ -160,7 +160,7 @@ public record Sync(
   /// Opens the cached result of the last sync with the same options.
   private LastRunCache memory(ProjectLayout layout, List<?> arguments) {
     // Markers can test the version of the kernel.
-    return engine.memory(
+    return engine.openLastRunCache(
         List.of(
             engine.program(),
             arguments,

@@ -46,11 +46,11 @@ public record SyncPreview(
 
   public static SyncPreview of(SyncRequest options, BuildService engine, ProgressListener progress)
       throws InterruptedException {
-    ProgressListener listener = BuildService.once(progress);
+    ProgressListener listener = BuildService.deduplicateMessages(progress);
     SyncPlan plan = Sync.plan(options, engine, listener);
     Optional<BuildLockDiff> upgrade = Optional.empty();
     if (options.upgrade().isUpgrade()) {
-      BuildPlanner planner = engine.planner(plan.project().files(), listener);
+      BuildPlanner planner = engine.newPlanner(plan.project().files(), listener);
       plan = new LockUpdater(engine, planner).preview(new FetchStep(plan, planner).run());
       upgrade = Optional.of(plan.lockChanges());
     }

@@ -52,7 +52,7 @@ enum Reader {
   PYLOCK(data -> input("pylock.toml", data)),
   PYPROJECT(data -> {
     Path file = write("pyproject.toml", data);
-    var _ = ConfigReader.beside(file.resolveSibling("requirements.txt"), _ -> {});
+    var _ = ConfigReader.readForInput(file.resolveSibling("requirements.txt"), _ -> {});
   }),
   BUILD_LOCK(data -> {
     var _ = BuildLockReader.read("lock", new String(data, UTF_8), Folder.PATH);

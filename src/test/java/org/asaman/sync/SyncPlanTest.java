@@ -74,7 +74,7 @@ final class SyncPlanTest {
     ProjectLayout project = ProjectFinder.find(folder);
     BuildRequest build =
         options.apply(
-            BuildRequest.of(project.input(), project.output()).with(project.storedChoice()));
+            BuildRequest.of(project.input(), project.output()).withPackages(project.storedChoice()));
     try (BuildService service = new BuildService(cache, "asaman", Needed.uv(), System.getenv())) {
       return SyncPreview.of(
           SyncRequest.of(
@@ -132,7 +132,7 @@ final class SyncPlanTest {
     plan();
     assertThat(said).filteredOn(ProgressEvent.Warning.class::isInstance).hasSize(1);
     assertThat(said.subList(1, said.size()))
-        .isEqualTo(TABLE.lines().map(ProgressEvent.Detail::new).toList());
+        .isEqualTo(TABLE.lines().map(ProgressEvent.WarningDetail::new).toList());
     assertNothingToDo();
   }
 

@@ -302,7 +302,7 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
     if (packages > 0) {
       String what = count(findings.size(), "finding") + " of " + count(packages, "package");
       String any = patterns == 0 ? "" : ", with " + count(patterns, "pattern") + " for any content";
-      lines.add("accepted in " + AcceptedFindingsFile.NAME + ": " + what + any);
+      lines.add("accepted in " + AcceptedFindingsFile.FILE_NAME + ": " + what + any);
     }
   }
 
@@ -332,7 +332,7 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
     }
   }
 
-  private void allowed(VerificationResult wheel, ResultLabel word, VerifyConfig.Allowed exception) {
+  private void allowed(VerificationResult wheel, ResultLabel word, VerifyConfig.AllowEntry exception) {
     once("allowed: %s: %s (%s)".formatted(wheel.subject(), word, exception.reason()));
   }
 

@@ -114,7 +114,7 @@ public final class VerifyJson {
       return new AcceptedJson(
           objection.check(),
           objection.finding().map(Finding::member).orElse(""),
-          by.what(),
+          by.describeSubject(),
           by.reason());
     }
   }
@@ -159,7 +159,7 @@ public final class VerifyJson {
       Optional<String> sha256,
       String reason,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> paths) {
-    static ExceptionJson of(VerifyConfig.Allowed exception) {
+    static ExceptionJson of(VerifyConfig.AllowEntry exception) {
       return new ExceptionJson(
           exception.requirement(),
           exception.result(),

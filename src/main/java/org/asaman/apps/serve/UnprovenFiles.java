@@ -58,7 +58,7 @@ record UnprovenFiles(Policy policy, Function<String, Optional<VerificationResult
     return wheel
         .verified()
         .map(brief ->
-            policy.config().accepted().stream()
+            policy.config().acceptedFindings().stream()
                     .noneMatch(one -> one.name().value().equals(wheel.project()))
                 ? brief
                 : reports

@@ -224,7 +224,7 @@ public final class PinnedFileCheck {
   }
 
   private void warn(Pin pin) {
-    listener.on(new ProgressEvent.Provisional());
+    listener.onEvent(new ProgressEvent.UncacheableRun());
     if (!unreached.get() && !index.isOffline()) {
       listener.warn(
           "%s: the index does not list %s, so only the lock vouches for %s; if it was deleted, find out why, then run asaman lock --upgrade %s"

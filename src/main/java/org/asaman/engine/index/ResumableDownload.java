@@ -157,7 +157,7 @@ public final class ResumableDownload implements IndexTransport.Exchange<Void>, A
             answer.url(), "sends more than the " + most + " bytes that are expected", "");
       }
       if (size >= MEGABYTE && (written == 0 || written / MEGABYTE < (written + count) / MEGABYTE)) {
-        listener.on(new ProgressEvent.Download(file.filename(), written == 0 ? 0 : written + count, size));
+        listener.onEvent(new ProgressEvent.Download(file.filename(), written == 0 ? 0 : written + count, size));
       }
       write(buffer, count);
     }
@@ -192,7 +192,7 @@ public final class ResumableDownload implements IndexTransport.Exchange<Void>, A
   @Override
   public void close() {
     if (size >= MEGABYTE) {
-      listener.on(new ProgressEvent.Waiting(file.filename()));
+      listener.onEvent(new ProgressEvent.Waiting(file.filename()));
     }
     if (right.isEmpty()) {
       IOUtils.closeQuietly(out);

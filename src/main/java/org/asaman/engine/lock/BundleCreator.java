@@ -84,7 +84,7 @@ public final class BundleCreator {
       }
     }
     pins.removeIf(pin -> lock.requirement(pin.release()).isSource());
-    if (settings.fromSource()) {
+    if (settings.buildsToolsFromSource()) {
       pins.removeIf(pin -> lock.requirement(pin.release()).binary().isEmpty());
     }
     List<ValueOrProblem.Step<ValueOrProblem<String>>> fetches = new ArrayList<>();
@@ -102,7 +102,7 @@ public final class BundleCreator {
     for (PinnedBuildRequirement pin : pins) {
       fetches.add(() -> fetch(pin.release().subject(), () -> wheel(wheels, pin)));
     }
-    listener.on(new ProgressEvent.Planned(fetches.size()));
+    listener.onEvent(new ProgressEvent.WorkPlanned(fetches.size()));
     ValueOrProblem.requireAll(ParallelTasks.fetch(fetches, ValueOrProblem.Step::run).stream());
     toolchain(lock);
     packages.removeIf(planned -> entry(planned).crates().crates().isEmpty());
@@ -128,13 +128,13 @@ public final class BundleCreator {
 
   private ValueOrProblem<String> fetch(String subject, ValueOrProblem.Step<String> step)
       throws InterruptedException {
-    listener.on(new ProgressEvent.Phase(subject, "fetch"));
+    listener.onEvent(new ProgressEvent.Phase(subject, "fetch"));
     return ValueOrProblem.of(
         subject,
         listener,
         () -> {
           String name = step.run();
-          listener.on(new ProgressEvent.Finished(subject, ProgressEvent.Outcome.FETCHED, name));
+          listener.onEvent(new ProgressEvent.Finished(subject, ProgressEvent.Outcome.FETCHED, name));
           return name;
         });
   }
@@ -154,7 +154,7 @@ public final class BundleCreator {
               return add("sdists", sdist.fileName(), sdist.digest());
             }));
     for (ExtraSource source :
-        config.of(entry.release().name(), entry.release().version()).sources()) {
+        config.forPackage(entry.release().name(), entry.release().version()).sources()) {
       fetches.add(() ->
           fetch(
               planned.wanted().subject(),

@@ -174,7 +174,7 @@ public final class PackagePinner {
         outcomes.put(task, builds.output().wheel(build(task, source, from, repair)));
       } else {
         keep(task, source, builder.frontend().ask(source, from));
-        listener.on(new ProgressEvent.Finished(source.subject(), ProgressEvent.Outcome.LOCKED, ""));
+        listener.onEvent(new ProgressEvent.Finished(source.subject(), ProgressEvent.Outcome.LOCKED, ""));
       }
     }
 
@@ -226,10 +226,10 @@ public final class PackagePinner {
     for (String text : resolved.cutoffWarnings(entries.sources().index())) {
       ProgressEvent warning = new ProgressEvent.Warning(source.subject() + ": " + text);
       // The lock pins the tools anyway, so their date matters only if the user named it.
-      listener.on(
+      listener.onEvent(
           resolved.cutoff().filter(date -> date.reason() == ResolutionCutoff.Reason.ASKED).isPresent()
               ? warning
-              : new ProgressEvent.Remark(warning));
+              : new ProgressEvent.VerboseMessage(warning));
     }
 
     for (PinnedBuildRequirement pin : resolved.pins()) {
@@ -253,7 +253,7 @@ public final class PackagePinner {
         source.requires(),
         attempt.dynamic(),
         resolved.pins().stream().map(PinnedBuildRequirement::release).toList(),
-        source.config().facts(),
+        source.config().lockLines(),
         CrateProvider.locked(attempt.crates(), entries.sources().store()),
         source.pins(),
         source.installer());

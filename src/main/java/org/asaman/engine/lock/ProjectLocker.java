@@ -88,7 +88,7 @@ public record ProjectLocker(
             requires,
             needs.dynamic(),
             List.copyOf(files.keySet()),
-            target.locksLibraries() ? needs.folder().config().libraryFacts() : List.of(),
+            target.locksLibraries() ? needs.folder().config().libraryLockLines() : List.of(),
             LockedCrates.NONE,
             needs.folder().pins(),
             needs.sdist().installer());
@@ -118,7 +118,7 @@ public record ProjectLocker(
   private Needs ask(ProjectSdist made) throws InterruptedException {
     SourcePackage sdist = build.sources().fetch(made.wheel());
     BuildFrontend.Attempt wheel = frontend.ask(sdist, build.tools().of(made.wheel(), sdist));
-    listener.on(new ProgressEvent.Waiting(sdist.subject()));
+    listener.onEvent(new ProgressEvent.Waiting(sdist.subject()));
     return new Needs(
         made.built().source(),
         sdist,

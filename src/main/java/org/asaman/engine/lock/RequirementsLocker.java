@@ -144,7 +144,7 @@ public final class RequirementsLocker {
             packages,
             files,
             plan.config().seeds(),
-            plan.config().binaries())
+            plan.config().allowBinary())
         .with(plan.unlocked().system().toolchain())
         .withPublished(published);
   }
@@ -184,7 +184,7 @@ public final class RequirementsLocker {
   /// A tool from a folder of the project changes with each commit, so no lock describes its build.
   private boolean needsPackage(Release tool) {
     if (!requirement(tool).isSource()) {
-      return plan.fromSource() && !plan.config().binaries().contains(tool.name());
+      return plan.fromSource() && !plan.config().allowBinary().contains(tool.name());
     }
     boolean folder = requirement(tool).isFromProject();
     refuseIf(

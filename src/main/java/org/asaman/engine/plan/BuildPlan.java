@@ -123,7 +123,7 @@ public record BuildPlan(
 
   public BuildPlan with(BuildSettings other) {
     return new BuildPlan(
-        request.with(request.requirements(), other),
+        request.withRequirementsAndSettings(request.requirements(), other),
         system,
         index,
         inputs,

@@ -184,7 +184,7 @@ public record BuildPlanner(BuildContext host, InputFileCache files, TargetSystem
         Collections.nCopies(ofProject.isPresent() ? packages.size() : 0, Path.of("."));
     BuildPlan base =
         plan(
-            request.only(inputs.stream().map(RequirementsInput::path).toList(), List.of()),
+            request.withOnlyInputs(inputs.stream().map(RequirementsInput::path).toList(), List.of()),
             systems.unpinned(request).getFirst(),
             inputs);
     // The Python of a hermetic project must be there before its lock is compared with it.
@@ -216,7 +216,7 @@ public record BuildPlanner(BuildContext host, InputFileCache files, TargetSystem
   public List<BuildPlan> toVerify(
       BuildRequest request, RequirementsInput input, VerificationInterpreters.Scope pythonScope) {
     return toVerify(
-        request.only(List.of(), List.of()),
+        request.withOnlyInputs(List.of(), List.of()),
         pythonScope,
         system -> plan(request, system, List.of(input)));
   }
@@ -245,11 +245,11 @@ public record BuildPlanner(BuildContext host, InputFileCache files, TargetSystem
     Map<Path, BuildRequest> locks = new LinkedHashMap<>();
     request.requirements().stream()
         .filter(file -> PipedInput.text(file).isEmpty())
-        .forEach(file -> locks.put(BuildLockFile.of(file), request.only(List.of(file), List.of())));
+        .forEach(file -> locks.put(BuildLockFile.of(file), request.withOnlyInputs(List.of(file), List.of())));
     request
         .projects()
         .forEach(folder ->
-            locks.put(BuildLockFile.ofProject(folder), request.only(List.of(), List.of(folder))));
+            locks.put(BuildLockFile.ofProject(folder), request.withOnlyInputs(List.of(), List.of(folder))));
     if (locks.size()
         < request.requirements().size() + request.projects().size() + request.sources().size()) {
       listener.warn(
@@ -263,7 +263,7 @@ public record BuildPlanner(BuildContext host, InputFileCache files, TargetSystem
   public void warnOfUnusedNames(BuildRequest request, LockUpdateOptions choice, MultiTargetLock lock) {
     warnOfUnusedSettings(request, lock);
     choice
-        .unusedUpgrades(lock, files.locks(request).getFirst().file().path())
+        .unusedUpgradeWarnings(lock, files.locks(request).getFirst().file().path())
         .forEach(listener::warn);
   }
 
@@ -316,7 +316,7 @@ public record BuildPlanner(BuildContext host, InputFileCache files, TargetSystem
 
   /// The Pythons that may rebuild a wheel, the default first.
   public List<Interpreter> pythonsToVerify(BuildRequest request) {
-    return systems.toVerify(request.only(List.of(), List.of()), VerificationInterpreters.Scope.ALL);
+    return systems.toVerify(request.withOnlyInputs(List.of(), List.of()), VerificationInterpreters.Scope.ALL);
   }
 
   /// The indexes of these inputs, without the Python that builds them.
@@ -339,7 +339,7 @@ public record BuildPlanner(BuildContext host, InputFileCache files, TargetSystem
   /// Returns what resolves the shared packages of a new hermetic lock, for the first target of a
   /// request. Any thread may call it.
   public Supplier<PinnedToolchain> toolchainToLock(BuildRequest request, CondaToolchainProvider channel) {
-    Wanted wanted = toolchains(request).toLock(LockUpdateOptions.USUAL).getFirst();
+    Wanted wanted = toolchains(request).toLock(LockUpdateOptions.DEFAULT).getFirst();
     return () -> wanted.resolve(channel, CachePolicy.USE);
   }
 
@@ -415,7 +415,7 @@ public record BuildPlanner(BuildContext host, InputFileCache files, TargetSystem
       List<RequirementsFile> read,
       List<RequirementLine> lines) {
     IndexOptions index =
-        request.index().sdists(read, ProjectIndexCollector.read(request, lines, host, markers));
+        request.index().forSdists(read, ProjectIndexCollector.read(request, lines, host, markers));
     return request
         .packages()
         .stated()
@@ -426,7 +426,7 @@ public record BuildPlanner(BuildContext host, InputFileCache files, TargetSystem
   /// The installer's settings in a project's folder; warns of those that are not applied.
   private InstallerConfig installer(BuildPlan plan, Path folder) {
     InstallerConfig installer =
-        InstallerConfigReader.ofProject(folder, host.environment(), plan.python().markers());
+        InstallerConfigReader.readForProject(folder, host.environment(), plan.python().markers());
     installer.warnings().forEach(listener::warn);
     return installer;
   }
@@ -441,7 +441,7 @@ public record BuildPlanner(BuildContext host, InputFileCache files, TargetSystem
     inputs.forEach(input -> input.omissions().notesForBuild(input.path()).forEach(listener::note));
     plan.request().packages().onlyBinary().stream()
         .filter(name ->
-            inputs.stream().allMatch(input -> input.installer().line(name.name()).isEmpty()))
+            inputs.stream().allMatch(input -> input.installer().findRequirement(name.name()).isEmpty()))
         .forEach(name -> listener.warn("--only-binary " + name + ": no line has this project"));
   }
 }

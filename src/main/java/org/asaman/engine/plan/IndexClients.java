@@ -35,7 +35,7 @@ public record IndexClients(
               new Lazy<>(() -> configuration(python, options, host, listener));
           IndexClient index =
               plan.request()
-                  .offline()
+                  .offlineSource()
                   .map(IndexClient::none)
                   .orElseGet(() ->
                       new IndexClient(options, configuration, host.environment())
@@ -46,7 +46,7 @@ public record IndexClients(
               configuration,
               UvRunner.of(host.uv(), host.store(), configuration, host.environment()));
         };
-    IndexOptions forTools = plan.request().index().buildRequirements(plan.index());
+    IndexOptions forTools = plan.request().index().forBuildRequirements(plan.index());
     IndexClients tools = open.apply(forTools);
     return forTools.equals(plan.index())
         ? tools

@@ -76,7 +76,7 @@ public record LockPlan(
       InputFileCache.Lock before,
       LockUpdateOptions choice) {
     refuseIf(
-        choice.from().equals(Optional.of(BuildDepsMode.SOURCE)),
+        choice.buildDeps().equals(Optional.of(BuildDepsMode.SOURCE)),
         "--build-deps=source is for requirements files",
         "leave it out for a project");
     Optional<BuildLock> old =
@@ -114,7 +114,7 @@ public record LockPlan(
     Config config =
         old.map(input::configWithBinariesOf)
             .orElse(input.config())
-            .with(choice.seeds(), choice.binaries());
+            .withSeedsAndAllowBinary(choice.seeds(), choice.allowBinary());
 
     // Only a build tells the version of a tool from a folder or a commit, so its users are asked
     // again.
@@ -125,7 +125,7 @@ public record LockPlan(
         .filter(entry ->
             entry.buildRequirements().stream()
                 .map(Release::name)
-                .noneMatch(input.installer().elsewhere().keySet()::contains))
+                .noneMatch(input.installer().nonIndexSources().keySet()::contains))
         .forEach(entry -> kept.put(entry.release(), entry.withRequested(false)));
 
     List<PackagePlan> lines = new ArrayList<>();
@@ -162,6 +162,6 @@ public record LockPlan(
         plan.system()
             .toolchain()
             .filter(shared -> shared.spec().isHermetic() && choice.isUpgrade())
-            .map(shared -> new CondaUpgradeScope(choice.upgrades(), choice.bundled(), shared)));
+            .map(shared -> new CondaUpgradeScope(choice.upgrades(), choice.bundledLibraries(), shared)));
   }
 }

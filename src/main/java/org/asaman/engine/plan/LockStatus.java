@@ -160,7 +160,7 @@ public record LockStatus(
     if (!lock.isFor(python)) {
       status.add(Reason.PYTHON, "it is for " + lock.interpreter() + ", and this is " + python);
     }
-    if (!settings.toolchain().allows(lock.toolchain())) {
+    if (!settings.toolchain().isSatisfiedBy(lock.toolchain())) {
       status.add(Reason.TOOLCHAIN, "it has another toolchain");
     }
     return status;
@@ -173,7 +173,7 @@ public record LockStatus(
             () -> config.option("--toolchain").map(ToolchainSpec::parse),
             reason ->
                 AsamanException.badFile(config.file(), reason, "correct the setting 'toolchain'"));
-    if (!ToolchainOptions.ofCompilers(stated).allows(lock.toolchain())) {
+    if (!ToolchainOptions.ofCompilers(stated).isSatisfiedBy(lock.toolchain())) {
       add(Reason.TOOLCHAIN, "it has another toolchain than your settings name");
     }
   }
@@ -240,8 +240,8 @@ public record LockStatus(
     List<String> now =
         new LockOrderSorter(entry.settings())
             .applyTo(
-                lock.defaults().under(input.config().of(release, line), entry.installer(), release))
-            .facts();
+                lock.defaults().mergeWithUserConfig(input.config().forDependency(release, line), entry.installer(), release))
+            .lockLines();
     if (!entry.settings().equals(now)) {
       add(
           Reason.SETTINGS,
@@ -250,7 +250,7 @@ public record LockStatus(
               + " has different settings: "
               + LockedSettingsCheck.difference(entry.settings(), now));
     }
-    compareTools(entry, input.installer(), input.installer().of(release.name()), settings);
+    compareTools(entry, input.installer(), input.installer().forPackage(release.name()), settings);
     entry.buildRequirements().stream()
         .map(lock::requirement)
         .filter(tool -> tool.binary().isPresent())
@@ -260,7 +260,7 @@ public record LockStatus(
   /// With `build-deps = "source"`, only the settings can let a build tool be a published wheel.
   private void compareBinary(LockedPackage entry, LockedRequirement tool, Config config) {
     boolean seed = tool.binary().equals(Optional.of(BuildToolWheel.Origin.SEED));
-    if (!(seed ? config.seeds() : config.binaries()).contains(tool.release().name())) {
+    if (!(seed ? config.seeds() : config.allowBinary()).contains(tool.release().name())) {
       add(
           Reason.TOOL_SOURCE,
           entry,
@@ -276,7 +276,7 @@ public record LockStatus(
           Reason.INSTALLER_SETTINGS,
           entry,
           "the settings of your installer changed ("
-              + LockedSettingsCheck.difference(entry.installer().facts(), now.facts())
+              + LockedSettingsCheck.difference(entry.installer().lockLines(), now.lockLines())
               + ")");
     }
     if (settings.asOf().isPresent()
@@ -287,7 +287,7 @@ public record LockStatus(
     entry.buildRequirements().stream()
         .filter(tool ->
             !lock.requirement(tool).isSource()
-                && installer.needsSource(tool, entry.installer(), lock.fromSource()))
+                && installer.needsSourceBuild(tool, entry.installer(), lock.fromSource()))
         .forEach(tool ->
             add(
                 Reason.TOOL_SOURCE,
@@ -308,13 +308,13 @@ public record LockStatus(
   /// it.
   private boolean hasMoved(LockedRequirement tool, InstallerConfig installer) {
     ProjectName name = tool.release().name();
-    InstallerConfig.Place place = installer.elsewhere().get(name);
+    InstallerConfig.Place place = installer.nonIndexSources().get(name);
     if (place == null || place.folder().isPresent()) {
       return tool.isFromProject() != (place != null);
     }
     return !tool.isSource()
         && installer
-            .line(name)
+            .findRequirement(name)
             .map(entries::get)
             .flatMap(entry -> entry.sdist().uploadTime())
             .isEmpty();

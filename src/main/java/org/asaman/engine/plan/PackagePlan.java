@@ -56,7 +56,7 @@ public record PackagePlan(SdistRequest wanted, PinSource pins, InstallerConfig i
     return switch (pins) {
       case PinSource.Locked locked -> locked.entry().installer();
       case PinSource.Project project -> project.plan().settings();
-      case PinSource.None _, PinSource.Recorded _ -> installer.of(name);
+      case PinSource.None _, PinSource.Recorded _ -> installer.forPackage(name);
     };
   }
 }

@@ -79,7 +79,7 @@ record PackagePlanner(
     if (request.bundle().isPresent()) {
       requireNoNetwork(lock.get());
     }
-    if (request.settings().fromSource() && !lock.get().fromSource()) {
+    if (request.settings().buildsToolsFromSource() && !lock.get().fromSource()) {
       throw AsamanException.badFile(
           shown,
           "does not say how to build the build tools from source",
@@ -94,7 +94,7 @@ record PackagePlanner(
             bundled.map(one -> new MultiTargetLock(List.of(one))).or(beside.content()).orElseThrow(),
             LockedInterpreter.of(interpreter),
             input,
-            request.with(choice));
+            request.withPackages(choice));
     if (status.has(LockStatus.Reason.TOOLCHAIN)) {
       throw otherToolchain(shown, lock.get());
     }
@@ -119,7 +119,7 @@ record PackagePlanner(
         asked.hermetic() && lock.hermetic().isEmpty()
             ? "is not hermetic"
             : "does not pin the toolchain " + asked.spec().orElseThrow(),
-        "run " + command() + " " + asked.options());
+        "run " + command() + " " + asked.toCommandLine());
   }
 
   private Optional<BuildLock> lock(Path file) {
@@ -138,7 +138,7 @@ record PackagePlanner(
   /// A bundle stands for a build that reaches nothing else.
   private void requireNoNetwork(BuildLock lock) {
     for (Release release : lock.packages().keySet()) {
-      if (input.config().of(release.name(), release.version()).network()) {
+      if (input.config().forPackage(release.name(), release.version()).allowsNetwork()) {
         throw AsamanException.badFile(
             input.config().file(),
             "allows " + release.name() + " the network, and --bundle uses none",
@@ -153,7 +153,7 @@ record PackagePlanner(
     input.file().lines().forEach(line -> line.target().name().ifPresent(known::add));
     lock.ifPresent(l -> l.packages().keySet().forEach(release -> known.add(release.name())));
     input.config().entries().stream()
-        .map(Config.Entry::name)
+        .map(Config.PackageEntry::name)
         .filter(name -> !known.contains(name))
         .distinct()
         .map(name -> ": no package here is " + name + ", so its settings change nothing")
@@ -162,7 +162,7 @@ record PackagePlanner(
 
   private String command() {
     return "asaman lock "
-        + (request.settings().fromSource() ? "--build-deps=source " : "")
+        + (request.settings().buildsToolsFromSource() ? "--build-deps=source " : "")
         + input.path();
   }
 

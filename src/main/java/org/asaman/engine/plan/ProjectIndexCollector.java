@@ -41,7 +41,7 @@ final class ProjectIndexCollector {
     return LockedIndexPins.apply(
         files.stream()
             .flatMap(file ->
-                PackageManagerSettings.indexes(file, host.environment(), markers, publicIndex).stream())
+                PackageManagerSettings.readIndexes(file, host.environment(), markers, publicIndex).stream())
             .map(source ->
                 isThisServer(source, request.index().ownPort()) ? source.withoutAddress() : source)
             .distinct()

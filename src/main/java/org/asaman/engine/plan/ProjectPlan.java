@@ -41,6 +41,6 @@ public record ProjectPlan(
   }
 
   public InstallerSettings currentSettings() {
-    return installer.of(LocalProjects.readName(folder).orElse(SourcePackage.FOLDER.name()));
+    return installer.forPackage(LocalProjects.readName(folder).orElse(SourcePackage.FOLDER.name()));
   }
 }

@@ -50,11 +50,11 @@ record ProjectPlanner(BuildPlan run, InputFileCache files, ProgressListener list
                 .isPresent(),
         "--exclude-newer has no effect with the lock file " + file,
         "use it with asaman lock " + folder);
-    if (!settings.toolchain().allows(lock.toolchain())) {
+    if (!settings.toolchain().isSatisfiedBy(lock.toolchain())) {
       throw AsamanException.badFile(
           file,
           "does not pin this toolchain",
-          "run asaman lock " + folder + " " + settings.toolchain().options());
+          "run asaman lock " + folder + " " + settings.toolchain().toCommandLine());
     }
     ProjectPlan plan =
         new ProjectPlan(

@@ -32,9 +32,9 @@ public record RequirementsInput(
   /// Returns the settings, with all build tools that may be published wheels. A project without
   /// `[tool.asaman.sync]` keeps the names of `--seed` and `--allow-binary` in its lock.
   Config configWithBinariesOf(BuildLock lock) {
-    return config.tableOf(path).isPresent()
+    return config.findSyncTable(path).isPresent()
         ? config
-        : config.with(
+        : config.withSeedsAndAllowBinary(
             lock.binaries(BuildToolWheel.Origin.SEED), lock.binaries(BuildToolWheel.Origin.ALLOWED));
   }
 

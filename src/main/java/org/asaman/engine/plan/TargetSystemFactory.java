@@ -148,7 +148,7 @@ public final class TargetSystemFactory {
         List.of(
             plan.index(),
             plan.request().index(),
-            plan.request().offline(),
+            plan.request().offlineSource(),
             python.map(Interpreter::prefix)),
         () -> IndexClients.of(plan, python, host, listener));
   }
@@ -178,7 +178,7 @@ public final class TargetSystemFactory {
           return new CondaToolchainProvider(
               host.store(),
               client,
-              plan.request().offline(),
+              plan.request().offlineSource(),
               new Lazy<>(() -> cutoff(plan)),
               listener);
         });
@@ -197,14 +197,14 @@ public final class TargetSystemFactory {
         .or(() ->
             Stream.concat(
                     request.requirements().stream()
-                        .map(file -> InstallerConfigReader.beside(file, host.environment(), markers)),
+                        .map(file -> InstallerConfigReader.readForInput(file, host.environment(), markers)),
                     (request.requirements().isEmpty() && request.projects().isEmpty()
                             ? Stream.of(Path.of(""))
                             : request.projects().stream())
                         .map(folder ->
-                            InstallerConfigReader.ofProject(folder, host.environment(), markers)))
+                            InstallerConfigReader.readForProject(folder, host.environment(), markers)))
                 .map(installer ->
-                    new InstallerSettings(installer.shared())
+                    new InstallerSettings(installer.globalSettings())
                         .cooldown()
                         .cutoff(ResolutionCutoff.today(Instant.now()).instant()))
                 .filter(Instant.MAX::isAfter)

@@ -115,10 +115,10 @@ record ToolchainPlanner(BuildRequest request, List<InputFileCache.Lock> locks, P
           "leave --platform out, or " + relock + options("--platform", pinned, platforms));
     }
     refuseIf(
-        asked.spec().isPresent() && !asked.allows(locked.stream().findFirst()),
+        asked.spec().isPresent() && !asked.isSatisfiedBy(locked.stream().findFirst()),
         "the hermetic lock does not pin the toolchain "
             + asked.spec().map(Object::toString).orElse(""),
-        "run asaman lock " + asked.options());
+        "run asaman lock " + asked.toCommandLine());
     return locked.stream()
         .filter(one ->
             wanted.contains(one.spec().python()) && platforms.contains(one.spec().platform()))
@@ -169,7 +169,7 @@ record ToolchainPlanner(BuildRequest request, List<InputFileCache.Lock> locks, P
     if (!kind.hermetic()) {
       return there
           .flatMap(lock -> lock.first().toolchain())
-          .filter(old -> !old.spec().isHermetic() && asked.allows(Optional.of(old)))
+          .filter(old -> !old.spec().isHermetic() && asked.isSatisfiedBy(Optional.of(old)))
           .map(old -> choice.upgradeAll() ? Wanted.of(old.spec()) : Wanted.exactly(old))
           .or(() -> asked.spec().map(Wanted::of))
           .stream()
@@ -190,7 +190,7 @@ record ToolchainPlanner(BuildRequest request, List<InputFileCache.Lock> locks, P
     return kind.targets().stream()
         .map(target -> {
           Optional<PinnedToolchain> old =
-              choice.keptToolchain(there.map(lock -> lock.nearest(target)));
+              choice.findReusableToolchain(there.map(lock -> lock.nearest(target)));
           ToolchainSpec spec =
               spec(asked.spec().or(() -> stated).or(() -> old.map(PinnedToolchain::spec)), target)
                   .with(rules);
@@ -221,7 +221,7 @@ record ToolchainPlanner(BuildRequest request, List<InputFileCache.Lock> locks, P
             named.isEmpty() ? had.platforms() : named,
             hermetic,
             hermetic && (!had.hermetic() || choice.upgradeAll()) ? HermeticBuildRules.NEWEST : had.rules(),
-            choice.from().map(BuildDepsMode.SOURCE::equals).orElse(had.fromSource()));
+            choice.buildDeps().map(BuildDepsMode.SOURCE::equals).orElse(had.fromSource()));
     return !hermetic || (request.pythons().isEmpty() && !kind.pythons().isEmpty())
         ? kind
         : kind.forMinors(pythons());
@@ -230,7 +230,7 @@ record ToolchainPlanner(BuildRequest request, List<InputFileCache.Lock> locks, P
   /// The minor versions that the request names. They need not be installed.
   private List<String> pythons() {
     return request.pythonsOrDefault().stream()
-        .map(python -> PythonName.minorIn(python).orElseGet(() -> minor(python)))
+        .map(python -> PythonName.parseMinorVersion(python).orElseGet(() -> minor(python)))
         .distinct()
         .toList();
   }

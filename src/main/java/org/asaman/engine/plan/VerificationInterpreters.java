@@ -46,7 +46,7 @@ public record VerificationInterpreters(
     try {
       List<ProgressEvent> events = new ArrayList<>();
       Interpreter usual = find(Scope.TARGET, events::add).getFirst();
-      events.forEach(listener::on);
+      events.forEach(listener::onEvent);
       return usual;
     } catch (AsamanException _) {
       return find(listener).getFirst();

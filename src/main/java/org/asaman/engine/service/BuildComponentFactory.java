@@ -79,66 +79,69 @@ import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
-/// Constructs the classes that carry out one plan. Each gets what it uses, and none gets this one.
+/// Creates and wires the components that execute one [BuildPlan]. Each component receives only its
+/// own dependencies, never this factory.
 final class BuildComponentFactory {
-  private final BuildContext host;
+  private final BuildContext context;
   private final BuildPlan plan;
-  private final Optional<RemoteCluster> server;
+  private final Optional<RemoteCluster> cluster;
   private final ProgressListener listener;
   private final CacheStore store;
   private final TargetSystem system;
   private final BuildSettings settings;
   private final IndexClients indexes;
-  private final SourceFetcher archives;
-  private final BuildToolDownloader offered;
-  private final ActionRunner runner;
-  private final BuildActionFactory actions;
+  private final SourceFetcher sourceFetcher;
+  private final BuildToolDownloader toolDownloader;
+  private final ActionRunner actionRunner;
+  private final BuildActionFactory actionFactory;
   private final BuildLogs logs;
-  private final CrateProvider crates;
+  private final CrateProvider crateProvider;
   private final BuildFrontend frontend;
-  private final PublishedWheelDownloader published;
-  private final SourceToolBuilder sourceTools;
-  private final BuildToolSelector tools;
-  private final SourcePreparer sources;
-  private final WheelBuilder builder;
-  private final BackendSdistBuilder sdists;
+  private final PublishedWheelDownloader wheelDownloader;
+  private final SourceToolBuilder sourceToolBuilder;
+  private final BuildToolSelector toolSelector;
+  private final SourcePreparer sourcePreparer;
+  private final WheelBuilder wheelBuilder;
+  private final BackendSdistBuilder sdistBuilder;
 
-  BuildComponentFactory(BuildContext host, BuildPlan plan, Optional<RemoteCluster> server, ProgressListener listener) {
-    this(host, plan, IndexClients.of(plan, host, listener), server, CachePolicy.USE, listener);
+  BuildComponentFactory(BuildContext context, BuildPlan plan, Optional<RemoteCluster> cluster, ProgressListener listener) {
+    this(context, plan, IndexClients.of(plan, context, listener), cluster, CachePolicy.USE, listener);
   }
 
-  /// @param cachePolicy whether indexes are asked again for what was resolved before
+  /// Creates the components that all builds of the plan share.
+  ///
+  /// @param cachePolicy whether to reuse cached resolutions or to query the indexes again
   BuildComponentFactory(
-      BuildContext host,
+      BuildContext context,
       BuildPlan plan,
       IndexClients indexes,
-      Optional<RemoteCluster> server,
+      Optional<RemoteCluster> cluster,
       CachePolicy cachePolicy,
       ProgressListener listener) {
-    this.host = host;
+    this.context = context;
     this.plan = plan;
     this.indexes = indexes;
-    this.server = server;
+    this.cluster = cluster;
     this.listener = listener;
-    store = host.store();
+    store = context.store();
     system = plan.system();
     settings = plan.request().settings();
     Interpreter python = system.toolPython();
-    Optional<String> offline = plan.request().offline();
+    Optional<String> offlineSource = plan.request().offlineSource();
 
-    archives =
+    sourceFetcher =
         new SourceFetcher(store, indexes.sdists(), plan::prereleases, Version.parse(python.version()));
-    offered = new BuildToolDownloader(store, indexes.tools(), python);
-    PinnedFileCheck listedSdists = new PinnedFileCheck(store, indexes.sdists(), listener);
-    PinnedFileCheck listedTools =
+    toolDownloader = new BuildToolDownloader(store, indexes.tools(), python);
+    PinnedFileCheck sdistPinCheck = new PinnedFileCheck(store, indexes.sdists(), listener);
+    PinnedFileCheck toolPinCheck =
         indexes.tools().equals(indexes.sdists())
-            ? listedSdists
+            ? sdistPinCheck
             : new PinnedFileCheck(store, indexes.tools(), listener);
-    published = new PublishedWheelDownloader(archives, listedSdists, plan.python(), listener);
+    wheelDownloader = new PublishedWheelDownloader(sourceFetcher, sdistPinCheck, plan.python(), listener);
 
-    BuildEnvironmentFactory environments = new BuildEnvironmentFactory(indexes.uv(), python);
-    runner = new ActionRunner(system, server, archives, environments, listener);
-    actions = new BuildActionFactory(host, system, settings, plan.request().sandbox());
+    BuildEnvironmentFactory environmentFactory = new BuildEnvironmentFactory(indexes.uv(), python);
+    actionRunner = new ActionRunner(system, cluster, sourceFetcher, environmentFactory, listener);
+    actionFactory = new BuildActionFactory(context, system, settings, plan.request().sandbox());
     logs =
         new BuildLogs(
             store,
@@ -146,90 +149,91 @@ final class BuildComponentFactory {
             settings.isolation(),
             new Lazy<>(plan::projectsOfInputs),
             system.buildStrategy());
-    crates = new CrateProvider(store, this::crates, plan.request().packages().synced(), listener);
+    crateProvider = new CrateProvider(store, this::newCrateVendorer, plan.request().packages().synced(), listener);
     frontend =
         new BuildFrontend(
             store,
             python.markers(),
-            environments,
+            environmentFactory,
             new BuildToolPinCheck(store, python.markers(), plan.statedPythons()),
-            crates,
-            actions,
-            runner,
+            crateProvider,
+            actionFactory,
+            actionRunner,
             logs,
             listener);
 
     BuildRequirementResolver resolver =
         new BuildRequirementResolver(indexes.uv(), indexes.tools(), python, Clock.systemUTC(), cachePolicy);
-    sourceTools =
+    sourceToolBuilder =
         new SourceToolBuilder(
             python,
             resolver,
-            archives,
+            sourceFetcher,
             indexes.tools(),
-            listedSdists,
-            listedTools,
-            new ToolBuilder(),
-            settings.fromSource(),
+            sdistPinCheck,
+            toolPinCheck,
+            new DelegatingToolBuilder(),
+            settings.buildsToolsFromSource(),
             listener);
-    ExcludeNewerCheck excludeNewer =
-        new ExcludeNewerCheck(plan.request(), system, listedTools, listener);
-    tools =
-        new BuildToolSelector(system, settings, archives, offered, listedTools, sourceTools, excludeNewer);
-    GitDependencyArchiver commits =
-        new GitDependencyArchiver(store, archives, host.environment(), offline, system, tools, frontend);
-    sources =
+    ExcludeNewerCheck excludeNewerCheck =
+        new ExcludeNewerCheck(plan.request(), system, toolPinCheck, listener);
+    toolSelector =
+        new BuildToolSelector(system, settings, sourceFetcher, toolDownloader, toolPinCheck, sourceToolBuilder, excludeNewerCheck);
+    GitDependencyArchiver gitArchiver =
+        new GitDependencyArchiver(store, sourceFetcher, context.environment(), offlineSource, system, toolSelector, frontend);
+    sourcePreparer =
         new SourcePreparer(
-            archives,
-            commits,
+            sourceFetcher,
+            gitArchiver,
             system,
-            listedSdists,
-            listedTools,
-            excludeNewer,
+            sdistPinCheck,
+            toolPinCheck,
+            excludeNewerCheck,
             cachePolicy,
             listener);
-    RepairActionRunner repairActions =
-        new RepairActionRunner(store, system, actions, runner, settings.timeout());
-    WheelRepairer repairs = new WheelRepairer(system, repairTools(), environments, repairActions, listener);
-    builder =
+    RepairActionRunner repairRunner =
+        new RepairActionRunner(store, system, actionFactory, actionRunner, settings.timeout());
+    WheelRepairer repairer = new WheelRepairer(system, newRepairTools(), environmentFactory, repairRunner, listener);
+    wheelBuilder =
         new WheelBuilder(
-            host,
-            sources,
-            tools,
+            context,
+            sourcePreparer,
+            toolSelector,
             frontend,
             logs,
             new CanonicalWheelCache(store, settings.epoch()),
-            repairs,
-            new BuildRecordFactory(host, system, settings, actions.fixed(), runner::toolchains),
+            repairer,
+            new BuildRecordFactory(context, system, settings, actionFactory.fixed(), actionRunner::toolchains),
             system,
             settings.raw(),
             listener);
-    sdists = new BackendSdistBuilder(store, system, settings, frontend, logs);
+    sdistBuilder = new BackendSdistBuilder(store, system, settings, frontend, logs);
   }
 
-  /// Closes the one cycle: a build needs tools, and a tool may need a build.
-  private final class ToolBuilder implements SourceToolBuilder.Builder {
+  /// Breaks the only dependency cycle among the components: building a wheel needs build tools, and
+  /// a build tool may itself have to be built.
+  private final class DelegatingToolBuilder implements SourceToolBuilder.Builder {
     @Override
     public BuiltWheel build(PackagePlan tool) throws InterruptedException {
-      return builder.asTool(builder.build(tool));
+      return wheelBuilder.asTool(wheelBuilder.build(tool));
     }
 
     @Override
     public BuiltWheel build(Path folder, InstallerConfig installer) throws InterruptedException {
-      return builder.asTool(projects().asTool(folder, installer));
+      return wheelBuilder.asTool(newProjectSdistBuilder().asTool(folder, installer));
     }
   }
 
-  private CrateVendorer crates(SourcePackage source) {
+  private CrateVendorer newCrateVendorer(SourcePackage source) {
     return new CrateVendorer(
         store,
-        () -> runner.here(source.pins()),
+        () -> actionRunner.here(source.pins()),
         plan.python().binary().toString(),
         plan.python().libraryPath(),
         system.cargoCacheKey(source.pins()),
-        host.environment(),
-        () -> indexes.configuration().get().trust().file(host.environment()),
-        plan.request().offline(),
+        context.environment(),
+        () -> indexes.configuration().get().trust().file(context.environment()),
+        plan.request().offlineSource(),
         () ->
             system
                 .compilers()
@@ -237,157 +241,162 @@ final class BuildComponentFactory {
                 .map(Supplier::get));
   }
 
-  private RepairTools repairTools() {
-    return new RepairTools(store, system, offered, plan.request().offline());
+  private RepairTools newRepairTools() {
+    return new RepairTools(store, system, toolDownloader, plan.request().offlineSource());
   }
 
-  ProjectSdistBuilder projects() {
+  ProjectSdistBuilder newProjectSdistBuilder() {
     return new ProjectSdistBuilder(
-        host, settings, plan.python(), archives, sources, tools, sdists, builder, listener);
+        context, settings, plan.python(), sourceFetcher, sourcePreparer, toolSelector, sdistBuilder, wheelBuilder, listener);
   }
 
-  /// Builds the plan's packages and the wheels of its projects, so many at once.
-  <T> List<T> run(List<ProjectSdist> projects, int atOnce, WheelHandler<T> handler)
+  /// Builds the plan's packages and the wheels of the given projects, with at most `jobs`
+  /// concurrent builds.
+  <T> List<T> buildAll(List<ProjectSdist> projects, int jobs, WheelHandler<T> handler)
       throws InterruptedException {
-    List<PackagePlan> all =
+    List<PackagePlan> packages =
         Stream.concat(plan.packages().stream(), projects.stream().map(ProjectSdist::wheel))
             .toList();
     if (settings.isolation() && !plan.isLocked()) {
-      indexes.configuration().begin(); // asking pip takes as long as all else where nothing changed
+      // Start reading pip's configuration early, because that takes as long as the rest of a fully
+      // cached run.
+      indexes.configuration().begin();
     }
-    try (BuildToolPrefetcher preparation = preparation(atOnce)) {
-      return new BuildRunner<>(preparation, settings, builder, handler, listener, all).run(atOnce);
+    try (BuildToolPrefetcher prefetcher = newPrefetcher(jobs)) {
+      return new BuildRunner<>(prefetcher, settings, wheelBuilder, handler, listener, packages).run(jobs);
     }
   }
 
-  private BuildToolPrefetcher preparation(int atOnce) {
-    return new BuildToolPrefetcher(tools, frontend, server.isEmpty() && settings.isolation() && atOnce > 1);
+  private BuildToolPrefetcher newPrefetcher(int jobs) {
+    return new BuildToolPrefetcher(toolSelector, frontend, cluster.isEmpty() && settings.isolation() && jobs > 1);
   }
 
-  /// Pins and builds what a target asks for.
+  /// Builds the wheels of a target and passes them to its destination. Also creates a new build
+  /// lock if the target requests one.
   TargetBuildResult build(TargetPlan target, int jobs) throws InterruptedException {
     List<ProjectSdist> projects = List.of();
-    WheelOutputHandler output;
+    WheelOutputHandler outputHandler;
     switch (target.destination()) {
       case TargetPlan.ToVerifier verifier -> {
         return new TargetBuildResult(
             Optional.empty(),
-            run(projects, jobs, verifier.handler().apply(rebuilds(projects, CachePolicy.USE))));
+            buildAll(projects, jobs, verifier.handlerFactory().apply(newVariantRebuilder(projects, CachePolicy.USE))));
       }
-      case TargetPlan.ToOutput folder -> {
-        projects = folder.projects();
-        output = output(folder.earlier());
+      case TargetPlan.ToOutput destination -> {
+        projects = destination.projects();
+        outputHandler = newOutputHandler(destination.reusableWheels());
       }
-      case TargetPlan.ToCache cache -> output = toCache(cache.existing());
-      case TargetPlan.ToLoadTest test -> {
+      case TargetPlan.ToCache cache -> outputHandler = newCacheOutputHandler(cache.existingWheels());
+      case TargetPlan.ToLoadTest loadTest -> {
         return new TargetBuildResult(
-            Optional.empty(), toCache(test.existing()).tryShared(test.shared()));
+            Optional.empty(), newCacheOutputHandler(loadTest.existingWheels()).tryShared(loadTest.sharedWheels()));
       }
     }
     return target.lock().isPresent()
-        ? lock(target.lock().get(), new PackagePinner.Builds(target.wheels(), output), jobs)
+        ? lockAndBuild(target.lock().get(), new PackagePinner.Builds(target.buildPlan(), outputHandler), jobs)
         : new TargetBuildResult(
-            Optional.empty(), output.finish(run(projects, jobs, output), plan.published(), jobs));
+            Optional.empty(), outputHandler.finish(buildAll(projects, jobs, outputHandler), plan.published(), jobs));
   }
 
-  private WheelOutputHandler toCache(Map<Release, Path> existing) {
-    WheelOutputHandler output =
-        output(store.temporaryFolder("wheels"), new ReusableWheels(), /* locked= */ true);
-    existing.forEach(
-        (release, wheel) -> output.wheels().add(release, HostFileCache.put(RealPath.of(wheel), store)));
-    return output;
+  private WheelOutputHandler newCacheOutputHandler(Map<Release, Path> existingWheels) {
+    WheelOutputHandler outputHandler =
+        newOutputHandler(store.temporaryFolder("wheels"), new ReusableWheels(), /* locked= */ true);
+    existingWheels.forEach(
+        (release, wheel) -> outputHandler.wheels().add(release, HostFileCache.put(RealPath.of(wheel), store)));
+    return outputHandler;
   }
 
-  WheelOutputHandler output(ReusableWheels earlier) {
-    return output(settings.output(), earlier, plan.isLocked());
+  WheelOutputHandler newOutputHandler(ReusableWheels reusableWheels) {
+    return newOutputHandler(settings.output(), reusableWheels, plan.isLocked());
   }
 
-  private WheelOutputHandler output(Path folder, ReusableWheels earlier, boolean locked) {
+  private WheelOutputHandler newOutputHandler(Path folder, ReusableWheels reusableWheels, boolean locked) {
     return new WheelOutputHandler(
         store,
         new OutputFolder(folder, settings.layout(), store),
         settings.layout(),
-        builder,
+        wheelBuilder,
         new IncompleteWheelCheck(store, indexes.sdists(), system, listener),
-        published,
+        wheelDownloader,
         new WheelWarnings(indexes.sdists(), system.rules(), locked, listener),
         new YankedReleaseCheck(indexes.sdists(), listener),
         new WheelLoadTester(
             store,
             system,
-            new LoadTestAction(store, system, actions),
-            runner,
+            new LoadTestAction(store, system, actionFactory),
+            actionRunner,
             logs,
             plan.configs(),
             listener),
         new CompletedWheels(store, plan.python().markers()),
-        earlier,
+        reusableWheels,
         new Lazy<>(() -> Set.copyOf(plan.python().tags())),
         listener);
   }
 
-  VariantRebuilder rebuilds(List<ProjectSdist> projects, CachePolicy cachePolicy) {
+  VariantRebuilder newVariantRebuilder(List<ProjectSdist> projects, CachePolicy cachePolicy) {
     return new VariantRebuilder(
         store,
         system,
-        actions,
-        runner,
-        builder,
-        sdists,
+        actionFactory,
+        actionRunner,
+        wheelBuilder,
+        sdistBuilder,
         projects,
         new Lazy<>(() -> system.rootfs().map(RootfsExecutionContext::noClock).orElseGet(Libfaketime::missing)),
         cachePolicy);
   }
 
-  RecipeRebuilder recipes(TargetSystemFactory systems) {
+  RecipeRebuilder newRecipeRebuilder(TargetSystemFactory systemFactory) {
     return new RecipeRebuilder(
         plan,
-        host,
+        context,
         indexes.uv(),
-        archives,
-        tools,
+        sourceFetcher,
+        toolSelector,
         frontend,
-        builder,
-        sdists,
-        runner::toolchains,
-        systems,
-        other -> new BuildComponentFactory(host, other, server, listener).recipes(systems));
+        wheelBuilder,
+        sdistBuilder,
+        actionRunner::toolchains,
+        systemFactory,
+        otherPlan -> new BuildComponentFactory(context, otherPlan, cluster, listener).newRecipeRebuilder(systemFactory));
   }
 
-  private TargetBuildResult lock(LockPlan wanted, PackagePinner.Builds builds, int jobs)
+  private TargetBuildResult lockAndBuild(LockPlan lockPlan, PackagePinner.Builds builds, int jobs)
       throws InterruptedException {
     if (!plan.projects().isEmpty()) {
-      ProjectLocker lock = new ProjectLocker(system, projects(), frontend, entries(wanted), listener);
-      return new TargetBuildResult(Optional.of(lock.make(plan.projects().getFirst())), List.of());
+      ProjectLocker locker = new ProjectLocker(system, newProjectSdistBuilder(), frontend, newLockEntryFactory(lockPlan), listener);
+      return new TargetBuildResult(Optional.of(locker.make(plan.projects().getFirst())), List.of());
     }
-    try (BuildToolPrefetcher preparation = preparation(jobs)) {
+    try (BuildToolPrefetcher prefetcher = newPrefetcher(jobs)) {
       PackagePinner pinner =
-          new PackagePinner(builder, preparation, entries(wanted), wanted, listener);
-      return new RequirementsLocker(wanted, pinner, published).run(builds, jobs);
+          new PackagePinner(wheelBuilder, prefetcher, newLockEntryFactory(lockPlan), lockPlan, listener);
+      return new RequirementsLocker(lockPlan, pinner, wheelDownloader).run(builds, jobs);
     }
   }
 
-  private LockEntryFactory entries(LockPlan wanted) {
+  private LockEntryFactory newLockEntryFactory(LockPlan lockPlan) {
     return new LockEntryFactory(
-        wanted.file().path().toAbsolutePath().resolveSibling(""),
-        archives,
+        lockPlan.file().path().toAbsolutePath().resolveSibling(""),
+        sourceFetcher,
         indexes.tools(),
-        offered,
-        sourceTools,
+        toolDownloader,
+        sourceToolBuilder,
         system.toolPython());
   }
 
-  BundleCreator bundle() {
-    return new BundleCreator(plan, sources, tools, published, repairTools(), crates, listener);
+  BundleCreator newBundleCreator() {
+    return new BundleCreator(plan, sourcePreparer, toolSelector, wheelDownloader, newRepairTools(), crateProvider, listener);
   }
 
-  /// All that decides what a source gives, beside the source.
-  String conditions() {
+  /// Returns a cache key for the environment that affects build results: the asaman and uv
+  /// versions, the interpreter, the toolchain and the indexes.
+  String environmentFingerprint() {
     return String.join(
         "\n",
-        host.program(),
+        context.program(),
         indexes.uv().version(),
-        actions.salt(runner.toolchains()),
+        actionFactory.salt(actionRunner.toolchains()),
         plan.python().markers().toString(),
         indexes.sdists().places(),
         indexes.tools().places());

@@ -65,58 +65,60 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.snapshot.FileSnapshot;
 
-/// The engine's entry point. It builds wheels from source.
+/// The entry point of the build engine, which builds wheels from source.
 ///
-/// Several runs may use a service at the same time. An interrupted run stops its builds.
+/// Several threads may run builds on one service concurrently. Interrupting a thread stops the
+/// builds of its run.
 public final class BuildService implements AutoCloseable {
-  private final BuildContext host;
+  private final BuildContext context;
   private final AtomicBoolean cacheChecked = new AtomicBoolean();
 
-  /// @param store the cache folder, which is created if it is missing
-  public BuildService(Path store, String program, Path uv, Map<String, String> environment) {
-    this.host = new BuildContext(program, uv, CacheStore.open(store), environment);
+  /// Opens the service, and creates the cache folder if it does not exist.
+  public BuildService(Path cacheFolder, String program, Path uv, Map<String, String> environment) {
+    this.context = new BuildContext(program, uv, CacheStore.open(cacheFolder), environment);
   }
 
-  /// The cache.
   public CacheStore store() {
-    return host.store();
+    return context.store();
   }
 
-  /// Opens the "nothing changed" shortcut for a request.
-  public LastRunCache memory(List<?> request, ProgressListener listener) {
-    return new LastRunCache(host, request, listener);
+  /// Opens the cache that lets a run with this request finish immediately if none of its inputs
+  /// have changed.
+  public LastRunCache openLastRunCache(List<?> request, ProgressListener listener) {
+    return new LastRunCache(context, request, listener);
   }
 
   public String program() {
-    return host.program();
+    return context.program();
   }
 
-  /// The user's environment variables, for programs such as git.
+  /// Returns the user's environment variables, to pass to subprocesses such as git.
   public Map<String, String> environment() {
-    return host.environment();
+    return context.environment();
   }
 
   @Override
   public void close() {
-    host.store().close();
+    context.store().close();
   }
 
-  /// Fails if this machine cannot make the sandbox that the request needs.
+  /// Throws if the sandbox that the request needs is unavailable on this machine.
   ///
-  /// A run that may need no build skips this check, and gets the same error at its first build.
+  /// A run that may not have to build anything skips this check, and gets the same error at its
+  /// first build.
   public void requireSandbox(BuildRequest request) {
-    host.sandboxCheck().require(request.sandbox(), request.root().isPresent());
+    context.sandboxCheck().require(request.sandbox(), request.root().isPresent());
   }
 
-  /// Pins and builds the planned packages of one target. `sync`, `lock`, `build` and `verify
-  /// wheels` all come here.
+  /// Pins and builds the planned packages for one Python on one platform. The commands `sync`,
+  /// `lock`, `build` and `verify wheels` all use this method.
   public TargetBuildResult build(TargetPlan target, BuildPlanner planner) throws InterruptedException {
     ProgressListener listener = planner.listener();
-    BuildPlan plan = target.lock().map(LockPlan::unlocked).orElse(target.wheels());
-    boolean local =
+    BuildPlan plan = target.lock().map(LockPlan::unlocked).orElse(target.buildPlan());
+    boolean mustBuildLocally =
         target.destination() instanceof TargetPlan.ToVerifier
             || (target.lock().isPresent() && !plan.projects().isEmpty());
-    Optional<RemoteServerOptions.Server> server = local ? Optional.empty() : server(plan);
+    Optional<RemoteServerOptions.Server> server = mustBuildLocally ? Optional.empty() : selectServer(plan);
     if (server.isEmpty() && (target.lock().isEmpty() || !plan.isLocked())) {
       requireSandbox(plan.request());
     }
@@ -126,11 +128,11 @@ public final class BuildService implements AutoCloseable {
             .map(RemoteServerOptions.Server::jobs)
             .orElse(plan.request().settings().jobs());
     CachePolicy cachePolicy = target.lock().map(LockPlan::cachePolicy).orElse(CachePolicy.USE);
-    try (RemoteConnections servers =
-        RemoteConnections.open(server.stream().toList(), CachePolicy.USE, host, listener)) {
+    try (RemoteConnections connections =
+        RemoteConnections.open(server.stream().toList(), CachePolicy.USE, context, listener)) {
       TargetBuildResult result =
           new BuildComponentFactory(
-                  host, plan, planner.systems().indexes(plan), servers.one(), cachePolicy, listener)
+                  context, plan, planner.systems().indexes(plan), connections.firstCluster(), cachePolicy, listener)
               .build(target, jobs);
       result
           .lock()
@@ -140,301 +142,308 @@ public final class BuildService implements AutoCloseable {
     }
   }
 
-  /// `asaman build`: builds all that is requested, and writes the wheels and their records to the
-  /// output folder.
+  /// Implements `asaman build`: builds the requested packages, and writes the wheels and their
+  /// build records to the output folder.
   public BuildResult run(BuildRequest request, ProgressListener listener) throws InterruptedException {
-    return FileSnapshot.runWithChildThreads(() -> run(planner(request, once(listener)), request));
+    return FileSnapshot.runWithChildThreads(() -> run(newPlanner(request, deduplicateMessages(listener)), request));
   }
 
   private BuildResult run(BuildPlanner planner, BuildRequest request) throws InterruptedException {
     writeMissingLocks(planner, request);
-    List<BuildPlan> drafts =
+    List<BuildPlan> draftPlans =
         planner.drafts(request).stream()
             .filter(plan -> hasWork(plan, "build", planner.listener()))
             .toList();
     List<RequirementsInput> inputs =
-        drafts.stream().flatMap(plan -> plan.inputs().stream()).toList();
-    Optional<LastBuildCache> memory =
-        drafts.size() == 1 && server(drafts.getFirst()).isEmpty()
+        draftPlans.stream().flatMap(plan -> plan.inputs().stream()).toList();
+    Optional<LastBuildCache> lastBuildCache =
+        draftPlans.size() == 1 && selectServer(draftPlans.getFirst()).isEmpty()
             ? LastBuildCache.of(
-                drafts.getFirst(),
-                () -> here(drafts.getFirst(), _ -> {}).conditions(),
-                host,
+                draftPlans.getFirst(),
+                () -> newLocalComponents(draftPlans.getFirst(), _ -> {}).environmentFingerprint(),
+                context,
                 planner.listener())
             : Optional.empty();
-    Optional<List<PackageOutcome>> known = memory.flatMap(LastBuildCache::find);
-    if (known.isPresent()) {
+    Optional<List<PackageOutcome>> cachedOutcomes = lastBuildCache.flatMap(LastBuildCache::find);
+    if (cachedOutcomes.isPresent()) {
       return new BuildResult(
-          List.of(new BuildResult.Python(drafts.getFirst().python(), known.get())), inputs);
+          List.of(new BuildResult.Python(draftPlans.getFirst().python(), cachedOutcomes.get())), inputs);
     }
-    // The memory records the messages from here on, to repeat them.
-    ProgressListener listener = memory.<ProgressListener>map(LastBuildCache::memory).orElse(planner.listener());
-    BuildPlanner recording = new BuildPlanner(host, planner.files(), planner.systems(), listener);
+    // From here on, the last-run cache records notes and warnings, so that a cache hit can replay
+    // them.
+    ProgressListener listener = lastBuildCache.<ProgressListener>map(LastBuildCache::memory).orElse(planner.listener());
+    BuildPlanner recordingPlanner = new BuildPlanner(context, planner.files(), planner.systems(), listener);
     BuildResult result =
         new BuildResult(
-            buildEach(drafts.stream().map(recording::complete).toList(), recording), inputs);
+            buildPlans(draftPlans.stream().map(recordingPlanner::complete).toList(), recordingPlanner), inputs);
     if (!inputs.isEmpty()
         && result.outcomes().stream().noneMatch(PackageOutcome.Failed.class::isInstance)) {
       result.pythons().stream().flatMap(MissingDependencyCheck::of).forEach(listener::warn);
     }
-    memory.ifPresent(wheels -> wheels.keep(result.outcomes()));
+    lastBuildCache.ifPresent(cache -> cache.keep(result.outcomes()));
     return result;
   }
 
-  private List<BuildResult.Python> buildEach(List<BuildPlan> plans, BuildPlanner planner)
+  private List<BuildResult.Python> buildPlans(List<BuildPlan> plans, BuildPlanner planner)
       throws InterruptedException {
     ProgressListener listener = planner.listener();
     List<List<ProjectSdist>> sdists = new ArrayList<>();
     for (BuildPlan plan : plans) {
-      // The output folder holds one sdist of a project, so all its wheels must come from that one.
-      boolean shared =
+      // The output folder holds only one sdist per project, so the wheels for all targets must be
+      // built from that sdist.
+      boolean reuseSdists =
           !sdists.isEmpty() && plan.request().settings().layout() != OutputLayout.WHEELS;
-      sdists.add(sdists(plan, shared ? sdists.getFirst() : List.of(), listener));
+      sdists.add(buildSdists(plan, reuseSdists ? sdists.getFirst() : List.of(), listener));
     }
     List<BuildResult.Python> results = new ArrayList<>();
-    ReusableWheels earlier = new ReusableWheels();
+    ReusableWheels reusableWheels = new ReusableWheels();
     for (BuildPlan plan : plans) {
       if (plans.size() > 1) {
         listener.note("for " + plan.shown() + ":");
       }
       TargetPlan target =
           new TargetPlan(
-              plan, Optional.empty(), new TargetPlan.ToOutput(sdists.get(results.size()), earlier));
+              plan, Optional.empty(), new TargetPlan.ToOutput(sdists.get(results.size()), reusableWheels));
       results.add(
           new BuildResult.Python(
-              plan.python(), build(target, planner(planner.files(), listener)).outcomes()));
+              plan.python(), build(target, newPlanner(planner.files(), listener)).outcomes()));
     }
     return results;
   }
 
-  /// Makes the sdists of a plan's projects, always on this machine.
-  private List<ProjectSdist> sdists(BuildPlan plan, List<ProjectSdist> earlier, ProgressListener listener)
+  /// Builds the sdists of the plan's project folders. These builds always run locally.
+  private List<ProjectSdist> buildSdists(BuildPlan plan, List<ProjectSdist> existingSdists, ProgressListener listener)
       throws InterruptedException {
-    List<ProjectSdist> made = new ArrayList<>();
+    List<ProjectSdist> sdists = new ArrayList<>();
     for (ProjectPlan project : plan.projects()) {
-      made.add(
-          here(plan, listener)
-              .projects()
-              .sdist(project, earlier.stream().skip(made.size()).findFirst()));
+      sdists.add(
+          newLocalComponents(plan, listener)
+              .newProjectSdistBuilder()
+              .sdist(project, existingSdists.stream().skip(sdists.size()).findFirst()));
     }
-    return made;
+    return sdists;
   }
 
-  /// `asaman stress` and `build --check`: builds each wheel, and gives it to a handler that
-  /// rebuilds it.
+  /// Implements `asaman stress` and `asaman build --check`: builds each wheel, and passes it to a
+  /// handler that rebuilds it.
   ///
-  /// @param toOutput whether the wheels are also written to the output folder
-  /// @param newHandler creates the handler, which gets the servers to rebuild on
+  /// @param writeOutput whether to also write the wheels to the output folder
+  /// @param handlerFactory creates the handler from a rebuilder and the remote servers to rebuild
+  ///   on
   /// @return the handler's result for each package
   public <T> List<T> rebuild(
       BuildRequest request,
-      boolean toOutput,
+      boolean writeOutput,
       CachePolicy cachePolicy,
-      BiFunction<VariantRebuilder, List<RemoteCluster>, WheelHandler<T>> newHandler,
+      BiFunction<VariantRebuilder, List<RemoteCluster>, WheelHandler<T>> handlerFactory,
       ProgressListener progress)
       throws InterruptedException {
-    ProgressListener listener = once(progress);
-    BuildPlanner planner = planner(request, listener);
-    if (toOutput) {
+    ProgressListener listener = deduplicateMessages(progress);
+    BuildPlanner planner = newPlanner(request, listener);
+    if (writeOutput) {
       writeMissingLocks(planner, request);
     }
-    BuildPlan plan = onePlan(planner, request);
+    BuildPlan plan = requireSinglePlan(planner, request);
     if (!hasWork(plan, "verify", listener)) {
       return List.of();
     }
     refuseIf(
-        toOutput && server(plan).isPresent(),
+        writeOutput && selectServer(plan).isPresent(),
         "--check cannot be combined with a build server",
         "leave it out, or run asaman stress --remote");
-    List<RemoteServerOptions.Server> machines =
-        toOutput ? List.of() : request.servers().machines(request, plan.system());
-    if (machines.size() < 2) {
+    List<RemoteServerOptions.Server> servers =
+        writeOutput ? List.of() : request.servers().selectRebuildServers(request, plan.system());
+    if (servers.size() < 2) {
       requireSandbox(request);
     }
-    try (RemoteConnections servers = RemoteConnections.open(machines, CachePolicy.REFRESH, host, listener)) {
-      List<ProjectSdist> sdists = sdists(plan, List.of(), listener);
+    try (RemoteConnections connections = RemoteConnections.open(servers, CachePolicy.REFRESH, context, listener)) {
+      List<ProjectSdist> sdists = buildSdists(plan, List.of(), listener);
       for (PublishedWheelPlan wheel : plan.published()) {
         listener.note(wheel.subject() + " is not built, because of only-binary");
       }
-      BuildComponentFactory wiring =
-          new BuildComponentFactory(host, plan, servers.one().filter(_ -> machines.size() > 1), listener);
+      BuildComponentFactory components =
+          new BuildComponentFactory(context, plan, connections.firstCluster().filter(_ -> servers.size() > 1), listener);
       WheelHandler<T> handler =
-          newHandler.apply(wiring.rebuilds(sdists, cachePolicy), servers.all());
+          handlerFactory.apply(components.newVariantRebuilder(sdists, cachePolicy), connections.clusters());
       int jobs = request.settings().jobs();
-      if (!toOutput) {
-        return wiring.run(sdists, jobs, handler);
+      if (!writeOutput) {
+        return components.buildAll(sdists, jobs, handler);
       }
-      WheelOutputHandler output = wiring.output(new ReusableWheels());
-      List<WheelOutputHandler.Pending> pending = new CopyOnWriteArrayList<>();
-      List<T> results = new ArrayList<>(wiring.run(sdists, jobs, output.before(handler, pending)));
-      for (PackageOutcome outcome : output.finish(pending, plan.published(), jobs)) {
-        if (outcome instanceof PackageOutcome.Failed failed) {
-          results.add(handler.failed(failed));
+      WheelOutputHandler outputHandler = components.newOutputHandler(new ReusableWheels());
+      List<WheelOutputHandler.Pending> pendingWheels = new CopyOnWriteArrayList<>();
+      List<T> results = new ArrayList<>(components.buildAll(sdists, jobs, outputHandler.before(handler, pendingWheels)));
+      for (PackageOutcome outcome : outputHandler.finish(pendingWheels, plan.published(), jobs)) {
+        if (outcome instanceof PackageOutcome.Failed failure) {
+          results.add(handler.failed(failure));
         }
       }
       return results;
     }
   }
 
-  /// Rebuilds the wheels of one [RecordedWheelRebuild.Batch]. Their results come first, in their order.
+  /// Rebuilds the wheels of one [RecordedWheelRebuild.Batch] from their build records. The returned
+  /// list starts with their results, in the order of `batch`.
   public <T> List<T> rebuild(
-      List<RecordedWheelRebuild> batch, Function<VariantRebuilder, WheelHandler<T>> newHandler, ProgressListener listener)
+      List<RecordedWheelRebuild> batch, Function<VariantRebuilder, WheelHandler<T>> handlerFactory, ProgressListener listener)
       throws InterruptedException {
     BuildRequest request = batch.getFirst().request();
     requireSandbox(request);
-    ExpectedBuildInputs first = batch.getFirst().expected();
+    ExpectedBuildInputs expectedInputs = batch.getFirst().expected();
     BuildPlan plan =
-        planner(request, listener)
+        newPlanner(request, listener)
             .toRebuild(
                 request,
                 batch.getFirst().inputs(),
                 batch.stream().map(RecordedWheelRebuild::plan).toList(),
-                first.locked().filter(_ -> first.isOfProject()).map(PinSource.Locked::lock));
-    BuildComponentFactory wiring = here(plan, listener);
-    return wiring.run(
-        sdists(plan, List.of(), listener),
+                expectedInputs.locked().filter(_ -> expectedInputs.isOfProject()).map(PinSource.Locked::lock));
+    BuildComponentFactory components = newLocalComponents(plan, listener);
+    return components.buildAll(
+        buildSdists(plan, List.of(), listener),
         request.settings().jobs(),
-        newHandler.apply(wiring.rebuilds(List.of(), CachePolicy.USE)));
+        handlerFactory.apply(components.newVariantRebuilder(List.of(), CachePolicy.USE)));
   }
 
-  /// A lock that was just made.
-  ///
-  /// @param written whether its file changed
-  public record Locked(MultiTargetLock lock, BuildLockDiff changes, boolean written) {}
+  /// The result of `asaman lock`: the new build lock, and how it differs from the previous one.
+  public record LockResult(MultiTargetLock lock, BuildLockDiff changes, boolean fileChanged) {}
 
-  /// `asaman lock`: pins the build tools of a requirements file or a project, and writes the lock.
-  public Locked lock(BuildRequest request, LockUpdateOptions choice, ProgressListener progress)
+  /// Implements `asaman lock`: pins the build tools of a requirements file or a project, and writes
+  /// the build lock.
+  public LockResult lock(BuildRequest request, LockUpdateOptions updateOptions, ProgressListener progress)
       throws InterruptedException {
-    return lock(planner(request, once(progress)), request, choice);
+    return lock(newPlanner(request, deduplicateMessages(progress)), request, updateOptions);
   }
 
-  private Locked lock(BuildPlanner planner, BuildRequest request, LockUpdateOptions choice)
+  private LockResult lock(BuildPlanner planner, BuildRequest request, LockUpdateOptions updateOptions)
       throws InterruptedException {
-    InputFileCache.Lock before = planner.files().locks(request).getFirst();
+    InputFileCache.Lock previousLock = planner.files().locks(request).getFirst();
     List<BuildLock> targets = new ArrayList<>();
-    for (LockPlan plan : planner.toLock(request, choice)) {
-      targets.add(build(TargetPlan.toLock(plan, _ -> false, Map.of()), planner).lockOrThrow());
+    for (LockPlan plan : planner.toLock(request, updateOptions)) {
+      targets.add(build(TargetPlan.forLock(plan, _ -> false, Map.of()), planner).lockOrThrow());
     }
     MultiTargetLock lock = new MultiTargetLock(targets);
-    planner.warnOfUnusedNames(request, choice, lock);
-    return new Locked(
+    planner.warnOfUnusedNames(request, updateOptions, lock);
+    return new LockResult(
         lock,
-        BuildLockDiff.between(before.readable(), lock, choice.bundled()),
-        planner.files().write(lock, request.packages(), before.file().path()));
+        BuildLockDiff.between(previousLock.readable(), lock, updateOptions.bundledLibraries()),
+        planner.files().write(lock, request.packages(), previousLock.file().path()));
   }
 
-  /// `asaman bundle`: downloads every input of a locked requirements file into one archive.
+  /// Implements `asaman bundle`: downloads all build inputs of a locked requirements file into one
+  /// archive.
   ///
-  /// @return the archive's files, by name
+  /// @return the digests of the files in the archive, by name
   public SortedMap<String, Digest> bundle(BuildRequest request, Path output, ProgressListener progress)
       throws InterruptedException {
-    ProgressListener listener = once(progress);
-    BuildPlan plan = onePlan(planner(request, listener), request);
+    ProgressListener listener = deduplicateMessages(progress);
+    BuildPlan plan = requireSinglePlan(newPlanner(request, listener), request);
     List<PinSource.Locked> entries =
-        plan.packages().stream().flatMap(one -> one.locked().stream()).toList();
-    List<Release> wanted = entries.stream().map(one -> one.entry().release()).toList();
+        plan.packages().stream().flatMap(packagePlan -> packagePlan.locked().stream()).toList();
+    List<Release> releases = entries.stream().map(pin -> pin.entry().release()).toList();
     BuildLock lock =
         entries.stream()
             .findFirst()
-            .map(first -> first.lock().only(wanted))
+            .map(firstEntry -> firstEntry.lock().only(releases))
             .orElseThrow(() ->
                 AsamanException.badFile(
                     request.requirements().getFirst(),
                     "has no line that applies here and is built from source",
                     ""));
-    SortedMap<String, Digest> files = here(plan, listener).bundle().run(lock);
-    OfflineBundle.write(output, lock, files, request.settings().epoch(), host.store());
+    SortedMap<String, Digest> files = newLocalComponents(plan, listener).newBundleCreator().run(lock);
+    OfflineBundle.write(output, lock, files, request.settings().epoch(), context.store());
     return files;
   }
 
-  /// Where a run looks for sdists.
-  public IndexClient index(BuildRequest request, ProgressListener listener) {
+  /// Returns the client for the indexes in which this request looks up sdists.
+  public IndexClient sdistIndex(BuildRequest request, ProgressListener listener) {
     return IndexClients.of(
-            planner(request, listener).withoutPackages(onePython(request)), host, listener)
+            newPlanner(request, listener).withoutPackages(requireSinglePython(request)), context, listener)
         .sdists();
   }
 
-  /// The builders and the index that rebuild published wheels.
+  /// The rebuilders, index client and server connections that are needed to rebuild published
+  /// wheels.
   ///
-  /// @param inputs the requirements files, as far as they apply to the first interpreter
-  /// @param builds one for each interpreter, starting with the default
-  public record HostedBuilds(
+  /// @param inputs the requirements files, filtered for the first interpreter
+  /// @param rebuilders one rebuilder per interpreter, starting with the default interpreter
+  public record RebuildSession(
       List<RequirementsInput> inputs,
-      List<RecipeRebuilder> builds,
+      List<RecipeRebuilder> rebuilders,
       IndexClient index,
-      RemoteConnections servers)
+      RemoteConnections connections)
       implements AutoCloseable {
-    /// The interpreter that the wheels are for.
+    /// Returns the default interpreter, for which the wheels are selected.
     public Interpreter python() {
-      return builds.getFirst().interpreter();
+      return rebuilders.getFirst().interpreter();
     }
 
     @Override
     public void close() {
-      servers.close();
+      connections.close();
     }
   }
 
-  /// Prepares to rebuild published wheels with the requested interpreters, or else with all that
-  /// this machine has. A build server is used only if the caller names one.
-  public HostedBuilds hosted(
+  /// Prepares to rebuild published wheels with the requested interpreters, or with all installed
+  /// ones if none is requested. A build server is used only if the request specifies one.
+  public RebuildSession openRebuildSession(
       BuildRequest request, DependencySelection selection, VerificationInterpreters.Scope pythonScope, ProgressListener listener)
       throws InterruptedException {
-    begin(request, listener);
-    BuildPlanner planner = new BuildPlanner(host, selection, once(listener));
-    return hosted(planner, planner.toVerify(request, pythonScope));
+    warnAboutUnsafeSetup(request, listener);
+    BuildPlanner planner = new BuildPlanner(context, selection, deduplicateMessages(listener));
+    return openRebuildSession(planner, planner.toVerify(request, pythonScope));
   }
 
-  /// Prepares to rebuild published wheels with the indexes of an input that is already read.
-  public HostedBuilds hosted(
+  /// Prepares to rebuild published wheels, using the indexes of an already parsed lock or
+  /// requirements file.
+  public RebuildSession openRebuildSession(
       BuildRequest request,
       RequirementsInput input,
       VerificationInterpreters.Scope pythonScope,
       ProgressListener listener)
       throws InterruptedException {
-    BuildPlanner planner = planner(request, once(listener));
-    return hosted(planner, planner.toVerify(request, input, pythonScope));
+    BuildPlanner planner = newPlanner(request, deduplicateMessages(listener));
+    return openRebuildSession(planner, planner.toVerify(request, input, pythonScope));
   }
 
-  private HostedBuilds hosted(BuildPlanner planner, List<BuildPlan> plans) throws InterruptedException {
-    BuildPlan first = plans.getFirst();
-    BuildRequest request = first.request();
+  private RebuildSession openRebuildSession(BuildPlanner planner, List<BuildPlan> plans) throws InterruptedException {
+    BuildPlan firstPlan = plans.getFirst();
+    BuildRequest request = firstPlan.request();
     ProgressListener listener = planner.listener();
-    RemoteConnections servers =
+    RemoteConnections connections =
         RemoteConnections.open(
             request.servers().equals(RemoteServerOptions.NONE)
                 ? List.of()
-                : server(first).stream().toList(),
+                : selectServer(firstPlan).stream().toList(),
             CachePolicy.USE,
-            host,
+            context,
             listener);
-    return new HostedBuilds(
-        first.inputs(),
+    return new RebuildSession(
+        firstPlan.inputs(),
         plans.stream()
-            .map(plan -> new BuildComponentFactory(host, plan, servers.one(), listener).recipes(planner.systems()))
+            .map(plan -> new BuildComponentFactory(context, plan, connections.firstCluster(), listener).newRecipeRebuilder(planner.systems()))
             .toList(),
-        IndexClients.of(first, host, listener).sdists(),
-        servers);
+        IndexClients.of(firstPlan, context, listener).sdists(),
+        connections);
   }
 
-  /// Shows each note and warning once.
-  public static ProgressListener once(ProgressListener listener) {
-    Set<ProgressEvent> seen = ConcurrentHashMap.newKeySet();
+  /// Wraps a listener so that it receives each distinct note and warning only once.
+  public static ProgressListener deduplicateMessages(ProgressListener listener) {
+    Set<ProgressEvent> seenMessages = ConcurrentHashMap.newKeySet();
     return event -> {
       if (!(event instanceof ProgressEvent.Note
-              || event instanceof ProgressEvent.Remark
+              || event instanceof ProgressEvent.VerboseMessage
               || event instanceof ProgressEvent.Warning)
-          || seen.add(event)) {
-        listener.on(event);
+          || seenMessages.add(event)) {
+        listener.onEvent(event);
       }
     };
   }
 
-  /// Warns of an unsafe cache folder or a missing sandbox.
-  private void begin(BuildRequest request, ProgressListener listener) {
-    // A CI job has its machine to itself, whatever the permissions of its folders are.
-    if (!cacheChecked.getAndSet(true) && !host.environment().containsKey("CI")) {
-      host.store()
+  /// Warns if other users can replace the cache folder, or if builds run without a sandbox.
+  private void warnAboutUnsafeSetup(BuildRequest request, ProgressListener listener) {
+    // Skip the check in CI, where a job has the machine to itself and folder permissions do not
+    // matter.
+    if (!cacheChecked.getAndSet(true) && !context.environment().containsKey("CI")) {
+      context.store()
           .exposed()
           .ifPresent(folder ->
               listener.warn(
@@ -445,22 +454,22 @@ public final class BuildService implements AutoCloseable {
     BuildPlanner.warnOfNoSandbox(request, listener);
   }
 
-  public BuildPlanner planner(BuildRequest request, ProgressListener listener) {
-    begin(request, listener);
-    return new BuildPlanner(host, request.packages().selection(), listener);
+  public BuildPlanner newPlanner(BuildRequest request, ProgressListener listener) {
+    warnAboutUnsafeSetup(request, listener);
+    return new BuildPlanner(context, request.packages().selection(), listener);
   }
 
-  /// A planner for files that are already read.
-  public BuildPlanner planner(InputFileCache files, ProgressListener listener) {
-    return new BuildPlanner(host, files, new TargetSystemFactory(host, listener), listener);
+  /// Creates a planner that reuses already parsed input files.
+  public BuildPlanner newPlanner(InputFileCache files, ProgressListener listener) {
+    return new BuildPlanner(context, files, new TargetSystemFactory(context, listener), listener);
   }
 
-  private BuildComponentFactory here(BuildPlan plan, ProgressListener listener) {
-    return new BuildComponentFactory(host, plan, Optional.empty(), listener);
+  private BuildComponentFactory newLocalComponents(BuildPlan plan, ProgressListener listener) {
+    return new BuildComponentFactory(context, plan, Optional.empty(), listener);
   }
 
-  private static Optional<RemoteServerOptions.Server> server(BuildPlan plan) {
-    return plan.request().servers().one(plan.request(), plan.system(), plan.configs());
+  private static Optional<RemoteServerOptions.Server> selectServer(BuildPlan plan) {
+    return plan.request().servers().selectServer(plan.request(), plan.system(), plan.configs());
   }
 
   private static boolean hasWork(BuildPlan plan, String verb, ProgressListener listener) {
@@ -470,22 +479,22 @@ public final class BuildService implements AutoCloseable {
     return !plan.isEmpty();
   }
 
-  private static BuildPlan onePlan(BuildPlanner planner, BuildRequest request) {
-    List<BuildPlan> plans = planner.toBuild(onePython(request));
-    PythonTarget first = plans.getFirst().python().target();
+  private static BuildPlan requireSinglePlan(BuildPlanner planner, BuildRequest request) {
+    List<BuildPlan> plans = planner.toBuild(requireSinglePython(request));
+    PythonTarget firstTarget = plans.getFirst().python().target();
     refuseIf(
         plans.size() > 1,
         "the lock has several Pythons or platforms, and this takes one",
         "name it, as in --python "
-            + first.python()
+            + firstTarget.python()
             + (plans.stream()
-                    .allMatch(plan -> plan.python().target().platform() == first.platform())
+                    .allMatch(plan -> plan.python().target().platform() == firstTarget.platform())
                 ? ""
-                : " --platform " + first.platform()));
+                : " --platform " + firstTarget.platform()));
     return plans.getFirst();
   }
 
-  private static BuildRequest onePython(BuildRequest request) {
+  private static BuildRequest requireSinglePython(BuildRequest request) {
     refuseIf(
         request.pythons().size() > 1,
         "--python is given several times, and this takes one",
@@ -498,12 +507,12 @@ public final class BuildService implements AutoCloseable {
     ProgressListener listener = planner.listener();
     for (var lock : planner.missingLocks(request).entrySet()) {
       try {
-        Locked _ = lock(planner, lock.getValue(), LockUpdateOptions.USUAL);
+        LockResult _ = lock(planner, lock.getValue(), LockUpdateOptions.DEFAULT);
       } catch (AsamanException e) {
-        if (!isOfPackages(e.problem())) {
+        if (!isPackageFailure(e.problem())) {
           throw e;
         }
-        // The build meets the same failures, and goes on with the other packages.
+        // The build will report the same failures, and continue with the other packages.
         listener.warn(
             lock.getKey() + " is not written, as a package failed; others may build other wheels");
         continue;
@@ -512,22 +521,22 @@ public final class BuildService implements AutoCloseable {
     }
   }
 
-  private static boolean isOfPackages(Problem problem) {
+  private static boolean isPackageFailure(Problem problem) {
     return problem instanceof Problem.Located
-        || (problem instanceof Problem.Several several
-            && several.problems().stream().allMatch(BuildService::isOfPackages));
+        || (problem instanceof Problem.Several group
+            && group.problems().stream().allMatch(BuildService::isPackageFailure));
   }
 
-  /// Reads the locks that the user's own wheels must be built from.
-  public UserLockFinder userLocks(BuildRequest request, ProgressListener listener) {
+  /// Returns a finder for the build locks that the user's own wheels must have been built from.
+  public UserLockFinder newUserLockFinder(BuildRequest request, ProgressListener listener) {
     return new UserLockFinder(
         request,
-        new TargetSystemFactory(host, listener)
-            .toVerify(request.with(List.of(), request.settings()), VerificationInterpreters.Scope.ALL),
-        host.environment());
+        new TargetSystemFactory(context, listener)
+            .toVerify(request.withRequirementsAndSettings(List.of(), request.settings()), VerificationInterpreters.Scope.ALL),
+        context.environment());
   }
 
   public List<Interpreter> installedPythons() {
-    return new TargetSystemFactory(host, _ -> {}).installedPythons();
+    return new TargetSystemFactory(context, _ -> {}).installedPythons();
   }
 }

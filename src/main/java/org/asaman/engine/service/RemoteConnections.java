@@ -16,7 +16,8 @@ import org.asaman.engine.toolchain.BuildContext;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 
-/// The servers that a run uses: connected to before anything is done.
+/// The connections to the remote execution and cache servers of one run. They are opened before any
+/// build starts.
 final class RemoteConnections implements AutoCloseable {
   private final List<RemoteCluster> clusters = new ArrayList<>();
   private final ProgressListener listener;
@@ -25,38 +26,40 @@ final class RemoteConnections implements AutoCloseable {
     this.listener = listener;
   }
 
-  /// Connects to all of them.
+  /// Connects to all given servers.
   ///
-  /// @param cachePolicy whether they evaluate also what they have evaluated before
+  /// @param cachePolicy whether the servers may return cached results, or must execute each action
+  ///   again
   static RemoteConnections open(
-      List<RemoteServerOptions.Server> wanted, CachePolicy cachePolicy, BuildContext host, ProgressListener listener)
+      List<RemoteServerOptions.Server> servers, CachePolicy cachePolicy, BuildContext context, ProgressListener listener)
       throws InterruptedException {
-    RemoteConnections servers = new RemoteConnections(listener);
+    RemoteConnections connections = new RemoteConnections(listener);
     try {
-      for (RemoteServerOptions.Server server : wanted) {
-        servers.connect(server, cachePolicy, host);
+      for (RemoteServerOptions.Server server : servers) {
+        connections.connect(server, cachePolicy, context);
       }
-      return servers;
+      return connections;
     } catch (RuntimeException | InterruptedException e) {
-      servers.disconnect();
+      connections.disconnect();
       throw e;
     }
   }
 
-  /// A server that only shares results is not needed: without it the run goes on.
-  private void connect(RemoteServerOptions.Server server, CachePolicy cachePolicy, BuildContext host)
+  /// Connects to one server. If a cache-only server fails, the run continues without it after a
+  /// warning.
+  private void connect(RemoteServerOptions.Server server, CachePolicy cachePolicy, BuildContext context)
       throws InterruptedException {
     try {
       clusters.add(
           RemoteCluster.connect(
-              checked(server.access(), host.environment()),
+              withDefaultCaCertificates(server.connection(), context.environment()),
               new RemoteCluster.Use(server.executes(), cachePolicy, server.jobs()),
-              host.program(),
-              host.store(),
+              context.program(),
+              context.store(),
               listener::warn));
-      String what = server.executes() ? "builds run on " : "results are shared over ";
-      String from = server.from().isEmpty() ? "" : " (" + server.from() + ")";
-      listener.note(what + server.access() + from);
+      String prefix = server.executes() ? "builds run on " : "results are shared over ";
+      String originSuffix = server.origin().isEmpty() ? "" : " (" + server.origin() + ")";
+      listener.note(prefix + server.connection() + originSuffix);
     } catch (AsamanException e) {
       if (server.executes()) {
         throw e;
@@ -65,34 +68,36 @@ final class RemoteConnections implements AutoCloseable {
     }
   }
 
-  /// A server whose authority was not named is checked as indexes are.
-  private static RemoteConnectionOptions checked(RemoteConnectionOptions access, Map<String, String> environment) {
-    return access.address().tls() && access.authorities().isEmpty()
-        ? access.withAuthorities(
+  /// Adds the CA certificates that are used for package indexes, if a TLS server has none
+  /// configured.
+  private static RemoteConnectionOptions withDefaultCaCertificates(RemoteConnectionOptions options, Map<String, String> environment) {
+    return options.address().tls() && options.authorities().isEmpty()
+        ? options.withAuthorities(
             PipConfiguration.of(BuildRequest.DEFAULT_PYTHON, environment).trust().file(environment))
-        : access;
+        : options;
   }
 
-  Optional<RemoteCluster> one() {
+  Optional<RemoteCluster> firstCluster() {
     return clusters.stream().findFirst();
   }
 
-  List<RemoteCluster> all() {
+  List<RemoteCluster> clusters() {
     return List.copyOf(clusters);
   }
 
-  /// Says what was moved; closing it again changes nothing.
+  /// Reports the amount of data transferred to and from each server, and disconnects. Further calls
+  /// have no effect.
   @Override
   public void close() {
-    for (RemoteCluster server : clusters) {
-      String moved =
+    for (RemoteCluster cluster : clusters) {
+      String transferSummary =
           String.format(
               Locale.ROOT,
               "%s: %.1f MB sent, %.1f MB received",
-              server.name(),
-              server.sent() / 1e6,
-              server.received() / 1e6);
-      listener.note(moved);
+              cluster.name(),
+              cluster.sent() / 1e6,
+              cluster.received() / 1e6);
+      listener.note(transferSummary);
     }
     disconnect();
   }

@@ -16,35 +16,37 @@ import org.asaman.engine.build.scheduler.WheelHandler;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 
-/// All that the engine does for one Python on one platform.
+/// The work that the engine must do for one target, which is one Python on one platform.
 ///
-/// @param wheels the packages to build, and the published wheels to download
-/// @param lock present if the target needs new pins. One start of a backend then gives a package's
-///   pins and its wheel
-public record TargetPlan(BuildPlan wheels, Optional<LockPlan> lock, Destination destination) {
-  /// What happens to the wheels.
+/// @param buildPlan the packages to build and the published wheels to download
+/// @param lock present if the target needs new pins. A single run of the build backend then
+///   produces both a package's pins and its wheel
+public record TargetPlan(BuildPlan buildPlan, Optional<LockPlan> lock, Destination destination) {
+  /// Determines where the target's wheels go once they are built.
   public sealed interface Destination {}
 
-  /// The wheels are load-tested, and written to the request's output folder.
+  /// Tests that the wheels can be imported, and writes them to the request's output folder.
   ///
   /// @param projects the sdists of the plan's project folders
-  record ToOutput(List<ProjectSdist> projects, ReusableWheels earlier) implements Destination {}
+  record ToOutput(List<ProjectSdist> projects, ReusableWheels reusableWheels) implements Destination {}
 
-  /// The wheels are load-tested, and stay in the cache.
+  /// Tests that the wheels can be imported, and leaves them in the cache.
   ///
-  /// @param existing the target's other wheels, which the load tests may import
-  public record ToCache(Map<Release, Path> existing) implements Destination {}
+  /// @param existingWheels the target's other wheels, which the tested wheels may import
+  public record ToCache(Map<Release, Path> existingWheels) implements Destination {}
 
-  /// Nothing is built. The `shared` wheels, which another Python built, get the load test.
-  public record ToLoadTest(Map<Release, Path> existing, List<Path> shared) implements Destination {}
+  /// Builds nothing, and only tests that `sharedWheels`, which were built with another Python, can
+  /// be imported on this target.
+  public record ToLoadTest(Map<Release, Path> existingWheels, List<Path> sharedWheels) implements Destination {}
 
-  /// A verification takes the wheels, and may build them again. No build server is used.
-  public record ToVerifier(Function<VariantRebuilder, WheelHandler<PackageOutcome>> handler)
+  /// Passes the wheels to a verifier, which may rebuild them. All builds run locally.
+  public record ToVerifier(Function<VariantRebuilder, WheelHandler<PackageOutcome>> handlerFactory)
       implements Destination {}
 
-  /// Pins the packages of a lock, and builds only those of the `wanted` lines.
-  public static TargetPlan toLock(
-      LockPlan lock, Predicate<RequirementLine> wanted, Map<Release, Path> existing) {
-    return new TargetPlan(lock.wheels(wanted), Optional.of(lock), new ToCache(existing));
+  /// Returns a plan that pins all packages of a lock, but builds only the requirements that match
+  /// `shouldBuild`.
+  public static TargetPlan forLock(
+      LockPlan lock, Predicate<RequirementLine> shouldBuild, Map<Release, Path> existingWheels) {
+    return new TargetPlan(lock.wheels(shouldBuild), Optional.of(lock), new ToCache(existingWheels));
   }
 }

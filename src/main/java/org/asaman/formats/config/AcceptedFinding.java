@@ -3,21 +3,22 @@ package org.asaman.formats.config;
 import java.util.Locale;
 import org.asaman.formats.requirements.ProjectName;
 
-/// One decision of `asaman-accepted.toml`.
+/// A verification finding that the project has accepted: one entry of `asaman-accepted.toml`.
 ///
-/// @param seenIn the file of the release in which it was first accepted; may be empty
+/// @param seenIn the release file in which the finding was first accepted; may be empty
 public record AcceptedFinding(
     ProjectName name, Check check, Subject subject, String seenIn, String reason) {
-  /// The check that made the finding.
+  /// The verification check that reported the finding.
   public enum Check {
     QUICK,
     REBUILD,
     REPOSITORY,
-    /// The comparison with the release before, by `--since`.
+    /// The comparison with the previous release, which `--since` enables.
     UPDATE;
 
-    /// A decision on a wheel holds at both depths.
-    public boolean holdsFor(Check other) {
+    /// Returns true if a finding accepted for this check is also accepted for `other`. `QUICK` and
+    /// `REBUILD` both examine the wheel, so they are interchangeable.
+    public boolean appliesTo(Check other) {
       return this == other || (compareTo(REBUILD) <= 0 && other.compareTo(REBUILD) <= 0);
     }
 
@@ -27,22 +28,24 @@ public record AcceptedFinding(
     }
   }
 
-  /// What is accepted.
+  /// The thing that an entry accepts: a single file, a path pattern, or a cause of failure.
   public sealed interface Subject {}
 
-  /// One file.
+  /// A single file, accepted only with these exact hashes. The component names are stored, so do
+  /// not rename them.
   ///
-  /// @param sha256 empty if the release lacks the file
-  /// @param source the SHA-256 of what the source has there; empty for nothing
+  /// @param sha256 the hash of the file in the release, or empty if the release lacks the file
+  /// @param source the SHA-256 of the file in the source, or empty if the source lacks the file
   public record File(String path, String sha256, String source) implements Subject {}
 
-  /// Any content at these paths.
+  /// All files that match a path pattern, accepted regardless of their content.
   public record Paths(PathPattern pattern) implements Subject {}
 
-  /// Something that is no file of the release, such as `no-sdist`.
+  /// A failure that does not concern a file inside the release, such as `no-sdist`.
   ///
-  /// @param detail such as an address; may be empty
-  /// @param sha256 of the one file that it holds for; empty for the whole package
+  /// @param detail additional information such as a URL; may be empty
+  /// @param sha256 limits the entry to the file with this hash; if empty, the entry covers the
+  ///   whole package
   public record Cause(String id, String detail, String sha256) implements Subject {
     public static final String NO_SDIST = "no-sdist";
 
@@ -52,8 +55,8 @@ public record AcceptedFinding(
     }
   }
 
-  /// A few words for a list.
-  public String what() {
+  /// Returns a short description of the accepted file, pattern or cause, for display in a list.
+  public String describeSubject() {
     return switch (subject) {
       case File file -> file.path();
       case Paths(PathPattern pattern) -> "any content in " + pattern;

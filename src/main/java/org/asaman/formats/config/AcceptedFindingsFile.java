@@ -25,105 +25,107 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.toml.TomlLiterals;
 
-/// `asaman-accepted.toml`: the findings that a project accepts.
+/// Reads and edits `asaman-accepted.toml`, which lists the verification findings that a project
+/// accepts.
 ///
-/// Each decision is one table. A change adds and removes whole tables, so the text of the others
-/// stays as people wrote it.
+/// Each finding is one TOML table. An edit only adds and removes whole tables, so all others keep
+/// the user's formatting and comments.
 ///
-/// A new file has a heading for each letter. git merges what two branches add under different
-/// headings.
+/// A new file has a comment heading for each letter of the alphabet, so that git can merge two
+/// branches that add findings under different headings.
 public final class AcceptedFindingsFile {
-  public static final String NAME = "asaman-accepted.toml";
+  public static final String FILE_NAME = "asaman-accepted.toml";
 
-  private static final int VERSION = 1;
-  private static final int LIMIT = 16 << 20;
-  private static final String NOTHING = "nothing";
-  private static final String MISSING = "missing";
-  private static final List<String> START =
+  private static final int FORMAT_VERSION = 1;
+  private static final int MAX_FILE_BYTES = 16 << 20;
+  private static final String ABSENT_FROM_SOURCE = "nothing";
+  private static final String ABSENT_FROM_RELEASE = "missing";
+  private static final List<String> NEW_FILE_HEADER =
       List.of(
           "# Findings that this project accepts. asaman verify --accept adds and removes them.",
           "# Your comments and reasons stay.",
-          "version = " + VERSION,
+          "version = " + FORMAT_VERSION,
           "",
           heading('a'));
 
-  private static final Pattern HEADING = Pattern.compile("# -- [a-z]");
-  private static final Pattern CONFLICT = Pattern.compile("(<{7}|>{7}|\\|{7})( .*)?|={7}");
+  private static final Pattern HEADING_PATTERN = Pattern.compile("# -- [a-z]");
+  private static final Pattern CONFLICT_MARKER_PATTERN = Pattern.compile("(<{7}|>{7}|\\|{7})( .*)?|={7}");
 
-  /// A decision with its lines.
+  /// An accepted finding together with the text of its TOML table.
   ///
-  /// @param remarks comments above it that an empty line parts from it
-  private record Block(AcceptedFinding decision, List<String> remarks, List<String> lines) {}
+  /// @param detachedComments the comments above the table that are separated from it by a blank
+  ///   line
+  private record FindingBlock(AcceptedFinding finding, List<String> detachedComments, List<String> lines) {}
 
   private final String file;
-  private final String lineEnd;
+  private final String lineSeparator;
   private final boolean hasHeadings;
-  private final List<String> head;
-  private final List<Block> blocks = new ArrayList<>();
-  private final List<String> tail;
+  private final List<String> headerLines;
+  private final List<FindingBlock> blocks = new ArrayList<>();
+  private final List<String> trailingComments;
 
-  /// Where the file is for the settings beside an input.
-  public static Path beside(Path input) {
-    return input.resolveSibling(NAME);
+  /// Returns the path of `asaman-accepted.toml` in the same folder as `input`.
+  public static Path pathFor(Path input) {
+    return input.resolveSibling(FILE_NAME);
   }
 
-  /// A file that does not exist has no decisions.
+  /// Reads and parses the file. A missing file is treated as a new one without findings.
   public static AcceptedFindingsFile read(Path file) {
     return new AcceptedFindingsFile(
         file.toString(),
         Files.exists(file, LinkOption.NOFOLLOW_LINKS)
             ? TomlTableReader.text(
                 file,
-                LIMIT,
+                MAX_FILE_BYTES,
                 Files.exists(file)
                     ? ""
                     : "it is a link; create its target with the line version = 1")
-            : String.join("\n", START));
+            : String.join("\n", NEW_FILE_HEADER));
   }
 
   private AcceptedFindingsFile(String file, String text) {
     this.file = file;
-    lineEnd = text.contains("\r\n") ? "\r\n" : "\n";
-    hasHeadings = text.lines().anyMatch(HEADING.asMatchPredicate());
+    lineSeparator = text.contains("\r\n") ? "\r\n" : "\n";
+    hasHeadings = text.lines().anyMatch(HEADING_PATTERN.asMatchPredicate());
     List<String> lines =
-        text.lines().map(line -> HEADING.matcher(line).matches() ? "" : line).toList();
+        text.lines().map(line -> HEADING_PATTERN.matcher(line).matches() ? "" : line).toList();
     TomlTableReader root = parse(file, text, lines);
-    if (root.numberIfAny("version").orElse(0) != VERSION) {
+    if (root.numberIfAny("version").orElse(0) != FORMAT_VERSION) {
       throw root.refuse(
           "version",
-          "this asaman reads only version = " + VERSION,
+          "this asaman reads only version = " + FORMAT_VERSION,
           "upgrade asaman if the file is newer");
     }
     root.allowOnly("version accepted", "");
-    TomlTableReader all = root.tableOrEmpty("accepted");
-    NavigableMap<Integer, AcceptedFinding> byLine = new TreeMap<>();
-    for (String key : all.keys()) {
-      for (TomlTableReader table : all.tables(key)) {
+    TomlTableReader acceptedTable = root.tableOrEmpty("accepted");
+    NavigableMap<Integer, AcceptedFinding> findingsByLine = new TreeMap<>();
+    for (String key : acceptedTable.keys()) {
+      for (TomlTableReader table : acceptedTable.tables(key)) {
         if (!lines.get(table.line() - 1).strip().startsWith("[[")) {
-          throw all.refuse(
+          throw acceptedTable.refuse(
               key, "a decision needs a table of its own", "start it with [[accepted." + key + "]]");
         }
-        byLine.put(table.line() - 1, decision(name(all, key), table));
+        findingsByLine.put(table.line() - 1, parseFinding(parseProjectName(acceptedTable, key), table));
       }
     }
-    int done = end(lines, byLine.isEmpty() ? lines.size() : byLine.firstKey());
-    head = lines.subList(0, done);
-    for (Map.Entry<Integer, AcceptedFinding> table : byLine.entrySet()) {
-      int start = table.getKey();
-      while (start > done && !lines.get(start - 1).isBlank()) {
+    int previousEnd = findContentEnd(lines, findingsByLine.isEmpty() ? lines.size() : findingsByLine.firstKey());
+    headerLines = lines.subList(0, previousEnd);
+    for (Map.Entry<Integer, AcceptedFinding> entry : findingsByLine.entrySet()) {
+      int start = entry.getKey();
+      while (start > previousEnd && !lines.get(start - 1).isBlank()) {
         start--;
       }
-      int next = Objects.requireNonNullElse(byLine.higherKey(table.getKey()), lines.size());
-      int end = end(lines, next);
-      while (end < next && !lines.get(end).isBlank()) {
+      int nextTableLine = Objects.requireNonNullElse(findingsByLine.higherKey(entry.getKey()), lines.size());
+      int end = findContentEnd(lines, nextTableLine);
+      while (end < nextTableLine && !lines.get(end).isBlank()) {
         end++;
       }
       blocks.add(
-          new Block(
-              table.getValue(), comments(lines.subList(done, start)), lines.subList(start, end)));
-      done = end;
+          new FindingBlock(
+              entry.getValue(), nonBlankLines(lines.subList(previousEnd, start)), lines.subList(start, end)));
+      previousEnd = end;
     }
-    tail = comments(lines.subList(done, lines.size()));
+    trailingComments = nonBlankLines(lines.subList(previousEnd, lines.size()));
   }
 
   private static TomlTableReader parse(String file, String text, List<String> lines) {
@@ -132,7 +134,7 @@ public final class AcceptedFindingsFile {
     } catch (AsamanException e) {
       int line =
           IntStream.range(0, lines.size())
-              .filter(i -> CONFLICT.matcher(lines.get(i)).matches())
+              .filter(i -> CONFLICT_MARKER_PATTERN.matcher(lines.get(i)).matches())
               .findFirst()
               .orElseThrow(() -> e);
       throw new AsamanException(
@@ -150,30 +152,31 @@ public final class AcceptedFindingsFile {
     return "# -- " + Character.toString(letter);
   }
 
-  private List<String> headings(int after, int last) {
+  private List<String> headingsBetween(int previousLetter, int lastLetter) {
     return hasHeadings
-        ? IntStream.rangeClosed(after + 1, last).mapToObj(AcceptedFindingsFile::heading).toList()
+        ? IntStream.rangeClosed(previousLetter + 1, lastLetter).mapToObj(AcceptedFindingsFile::heading).toList()
         : List.of();
   }
 
-  private static ProjectName name(TomlTableReader all, String key) {
-    return ExceptionTranslator.parse(() -> ProjectName.of(key), reason -> all.refuse(key, reason, ""));
+  private static ProjectName parseProjectName(TomlTableReader acceptedTable, String key) {
+    return ExceptionTranslator.parse(() -> ProjectName.of(key), reason -> acceptedTable.refuse(key, reason, ""));
   }
 
-  /// Where the keys before a line end.
-  private static int end(List<String> lines, int next) {
-    int end = next;
+  /// Returns the index just past the last line before `nextTableLine` that is neither blank nor a
+  /// comment.
+  private static int findContentEnd(List<String> lines, int nextTableLine) {
+    int end = nextTableLine;
     while (end > 0 && lines.get(end - 1).matches("\\s*(#.*)?")) {
       end--;
     }
     return end;
   }
 
-  private static List<String> comments(List<String> lines) {
+  private static List<String> nonBlankLines(List<String> lines) {
     return lines.stream().filter(line -> !line.isBlank()).toList();
   }
 
-  private static AcceptedFinding decision(ProjectName name, TomlTableReader table) {
+  private static AcceptedFinding parseFinding(ProjectName name, TomlTableReader table) {
     AcceptedFinding.Subject subject;
     if (table.has("cause")) {
       table.allowOnly("cause detail sha256 check seen-in reason", "");
@@ -181,7 +184,7 @@ public final class AcceptedFindingsFile {
           new AcceptedFinding.Cause(
               table.text("cause"),
               table.textIfAny("detail").orElse(""),
-              table.parsedIfAny("sha256", text -> digest(text, "")).orElse(""));
+              table.parsedIfAny("sha256", text -> parseHash(text, "")).orElse(""));
     } else if (table.has("paths")) {
       table.allowOnly("paths check seen-in reason", "");
       subject = new AcceptedFinding.Paths(table.parsed("paths", PathPattern::new));
@@ -190,93 +193,96 @@ public final class AcceptedFindingsFile {
       subject =
           new AcceptedFinding.File(
               table.text("path"),
-              table.parsed("sha256", text -> digest(text, MISSING)),
-              table.parsed("source", text -> digest(text, NOTHING)));
+              table.parsed("sha256", text -> parseHash(text, ABSENT_FROM_RELEASE)),
+              table.parsed("source", text -> parseHash(text, ABSENT_FROM_SOURCE)));
     }
 
     return new AcceptedFinding(
         name,
-        table.parsed("check", text -> ConfigReader.oneOf(text, List.of(AcceptedFinding.Check.values()))),
+        table.parsed("check", text -> ConfigReader.parseChoice(text, List.of(AcceptedFinding.Check.values()))),
         subject,
         table.textIfAny("seen-in").orElse(""),
-        table.parsed("reason", VerifyConfigReader::reason));
+        table.parsed("reason", VerifyConfigReader::validateReason));
   }
 
-  /// Of a file above 4 MiB, a commit gives only git's shorter id.
-  private static String digest(String text, String none) {
-    if (!text.equals(none) && !text.matches("[0-9a-f]{64}|[0-9a-f]{40}")) {
+  /// Validates a hash, and returns an empty string for `absentKeyword`. A 40-digit git object ID is
+  /// valid too, because a commit provides no SHA-256 for files above 4 MiB.
+  private static String parseHash(String text, String absentKeyword) {
+    if (!text.equals(absentKeyword) && !text.matches("[0-9a-f]{64}|[0-9a-f]{40}")) {
       throw new IllegalArgumentException(
-          "write a SHA-256" + (none.isEmpty() ? "" : ", or \"" + none + "\""));
+          "write a SHA-256" + (absentKeyword.isEmpty() ? "" : ", or \"" + absentKeyword + "\""));
     }
-    return text.equals(none) ? "" : text;
+    return text.equals(absentKeyword) ? "" : text;
   }
 
-  public List<AcceptedFinding> decisions() {
-    return blocks.stream().map(Block::decision).toList();
+  public List<AcceptedFinding> findings() {
+    return blocks.stream().map(FindingBlock::finding).toList();
   }
 
-  /// The text of the file after a change, sorted by package and subject.
-  public String changed(Collection<AcceptedFinding> added, Set<AcceptedFinding> dropped) {
-    List<Block> all = new ArrayList<>(blocks);
-    added.stream().distinct().forEach(one -> all.add(new Block(one, List.of(), lines(one))));
-    all.sort(
-        Comparator.comparing((Block block) -> block.decision().name())
-            .thenComparing(block -> block.decision().what())
-            .thenComparing(block -> block.decision().subject().toString()));
-    List<List<String>> parts = new ArrayList<>(List.of(head));
-    List<AcceptedFinding> kept = new ArrayList<>();
-    int letter = 'a' - 1;
-    for (Block block : all) {
-      boolean stays = !dropped.contains(block.decision());
-      List<String> own =
-          block.lines().stream().filter(line -> stays || line.strip().startsWith("#")).toList();
-      if (stays) {
-        kept.add(block.decision());
+  /// Returns the text of the file after adding and removing the given findings, sorted by package
+  /// and subject.
+  public String renderWithChanges(Collection<AcceptedFinding> additions, Set<AcceptedFinding> removals) {
+    List<FindingBlock> sortedBlocks = new ArrayList<>(blocks);
+    additions.stream().distinct().forEach(finding -> sortedBlocks.add(new FindingBlock(finding, List.of(), renderTable(finding))));
+    sortedBlocks.sort(
+        Comparator.comparing((FindingBlock block) -> block.finding().name())
+            .thenComparing(block -> block.finding().describeSubject())
+            .thenComparing(block -> block.finding().subject().toString()));
+    List<List<String>> paragraphs = new ArrayList<>(List.of(headerLines));
+    List<AcceptedFinding> retainedFindings = new ArrayList<>();
+    int lastHeadingLetter = 'a' - 1;
+    for (FindingBlock block : sortedBlocks) {
+      boolean isRetained = !removals.contains(block.finding());
+      List<String> blockLines =
+          block.lines().stream().filter(line -> isRetained || line.strip().startsWith("#")).toList();
+      if (isRetained) {
+        retainedFindings.add(block.finding());
       }
-      if (!own.isEmpty() || !block.remarks().isEmpty()) {
-        int initial = Math.max(letter, block.decision().name().value().charAt(0));
-        parts.addAll(List.of(headings(letter, initial), block.remarks(), own));
-        letter = initial;
+      if (!blockLines.isEmpty() || !block.detachedComments().isEmpty()) {
+        int firstLetter = Math.max(lastHeadingLetter, block.finding().name().value().charAt(0));
+        paragraphs.addAll(List.of(headingsBetween(lastHeadingLetter, firstLetter), block.detachedComments(), blockLines));
+        lastHeadingLetter = firstLetter;
       }
     }
-    parts.addAll(List.of(headings(letter, 'z'), tail));
+    paragraphs.addAll(List.of(headingsBetween(lastHeadingLetter, 'z'), trailingComments));
     String text =
-        parts.stream()
-            .filter(part -> !part.isEmpty())
-            .map(part -> String.join(lineEnd, part) + lineEnd)
-            .collect(Collectors.joining(lineEnd));
-    if (text.length() > LIMIT
-        || !new HashSet<>(new AcceptedFindingsFile(file, text).decisions()).equals(new HashSet<>(kept))) {
+        paragraphs.stream()
+            .filter(paragraph -> !paragraph.isEmpty())
+            .map(paragraph -> String.join(lineSeparator, paragraph) + lineSeparator)
+            .collect(Collectors.joining(lineSeparator));
+    if (text.length() > MAX_FILE_BYTES
+        || !new HashSet<>(new AcceptedFindingsFile(file, text).findings()).equals(new HashSet<>(retainedFindings))) {
       throw AsamanException.badFile(
           file, "cannot be changed safely", "keep it below 16 MiB, with each reason on one line");
     }
     return text;
   }
 
-  private static List<String> lines(AcceptedFinding decision) {
-    // The last line differs from table to table, or git would move it out of a conflict.
-    Map<String, String> keys = new LinkedHashMap<>();
-    keys.put("reason", decision.reason());
-    keys.put("check", decision.check().toString());
-    switch (decision.subject()) {
+  private static List<String> renderTable(AcceptedFinding finding) {
+    // Each table must end with a distinctive line. git moves identical trailing lines out of a
+    // merge conflict, which would leave one table incomplete.
+    Map<String, String> fields = new LinkedHashMap<>();
+    fields.put("reason", finding.reason());
+    fields.put("check", finding.check().toString());
+    switch (finding.subject()) {
       case AcceptedFinding.File(String path, String sha256, String source) -> {
-        keys.put("path", path);
-        keys.put("sha256", sha256.isEmpty() ? MISSING : sha256);
-        keys.put("source", source.isEmpty() ? NOTHING : source);
+        fields.put("path", path);
+        fields.put("sha256", sha256.isEmpty() ? ABSENT_FROM_RELEASE : sha256);
+        fields.put("source", source.isEmpty() ? ABSENT_FROM_SOURCE : source);
       }
-      case AcceptedFinding.Paths(PathPattern pattern) -> keys.put("paths", pattern.text());
+      case AcceptedFinding.Paths(PathPattern pattern) -> fields.put("paths", pattern.text());
       case AcceptedFinding.Cause(String id, String detail, String sha256) -> {
-        keys.put("cause", id);
-        keys.put("detail", detail);
-        keys.put("sha256", sha256);
+        fields.put("cause", id);
+        fields.put("detail", detail);
+        fields.put("sha256", sha256);
       }
     }
-    keys.put("seen-in", decision.seenIn());
+    fields.put("seen-in", finding.seenIn());
     return Stream.concat(
-            Stream.of("[[accepted." + TomlLiterals.key(decision.name().value()) + "]]"),
-            keys.entrySet().stream()
-                .filter(key -> !key.getValue().isEmpty())
-                .map(key -> key.getKey() + " = " + TomlLiterals.visible(key.getValue())))
+            Stream.of("[[accepted." + TomlLiterals.key(finding.name().value()) + "]]"),
+            fields.entrySet().stream()
+                .filter(field -> !field.getValue().isEmpty())
+                .map(field -> field.getKey() + " = " + TomlLiterals.visible(field.getValue())))
         .toList();
   }
 }

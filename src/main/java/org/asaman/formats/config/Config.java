@@ -15,30 +15,32 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
 
-/// The settings that count for a requirements file: those of single packages, and of the chain that
-/// builds them.
+/// The parsed asaman settings of a project, from `asaman.toml` or `[tool.asaman]`.
 ///
-/// @param seeds projects that may break a cycle of packages that need each other to be built
-/// @param binaries projects that may be taken as wheels in a chain built from source
-/// @param onlyBinary projects whose published wheels are taken
-/// @param options of the command line that hold unless it says otherwise, as it words them
+/// @param entries the `[packages.NAME]` tables
+/// @param seeds build tools whose published wheels may be used to break a cycle of build
+///   requirements
+/// @param allowBinary build tools that may come from published wheels despite `--build-deps=source`
+/// @param onlyBinary packages whose published wheels are used instead of building them
+/// @param options defaults for command-line options, in command-line syntax such as
+///   `--output=wheels`
 public record Config(
     String file,
-    List<Entry> entries,
+    List<PackageEntry> entries,
     Set<ProjectName> seeds,
-    Set<ProjectName> binaries,
+    Set<ProjectName> allowBinary,
     Set<ProjectName> onlyBinary,
     VerifyConfig verify,
     Optional<TrustConfig> trust,
     List<String> options,
     Optional<RemoteConfig> remote,
-    List<SyncTable> sync) {
+    List<SyncTable> syncTables) {
 
   private static final String AUTO_BUILD_TAG = "--build-tag=auto";
 
   public static final Config NONE = empty("");
 
-  /// No settings, with the file where they would go.
+  /// Returns empty settings. `file` is the file to which the user would add some.
   static Config empty(String file) {
     return new Config(
         file,
@@ -53,135 +55,140 @@ public record Config(
         List.of());
   }
 
-  /// The same, or `asaman.toml` as the place for settings where there is no file yet.
+  /// Returns these settings if their file exists, and otherwise empty settings for a new
+  /// `asaman.toml` in the same folder.
   public Config orNewFile() {
     return Files.exists(Path.of(file))
         ? this
-        : empty(Path.of(file).resolveSibling(ConfigReader.FILE).toString());
+        : empty(Path.of(file).resolveSibling(ConfigReader.ASAMAN_TOML).toString());
   }
 
-  /// The settings of one table, and the versions of the project that they are for.
-  public record Entry(ProjectName name, SpecifierSet versions, PackageConfig settings) {
+  /// One `[packages.NAME]` table, with the versions of the package that it applies to.
+  public record PackageEntry(ProjectName name, SpecifierSet versions, PackageConfig settings) {
     public boolean appliesTo(ProjectName project, Version version) {
       return name.equals(project) && versions.contains(version);
     }
   }
 
-  /// All settings that count for this version of the project, later tables over earlier ones.
-  public PackageConfig of(ProjectName name, Version version) {
+  /// Returns the merged settings for one version of a package. Later tables override earlier ones.
+  public PackageConfig forPackage(ProjectName name, Version version) {
     return entries.stream()
-        .filter(e -> e.appliesTo(name, version))
-        .map(Entry::settings)
+        .filter(entry -> entry.appliesTo(name, version))
+        .map(PackageEntry::settings)
         .reduce(
             file.isEmpty()
                 ? PackageConfig.NONE
                 : PackageConfig.empty(PackageSettingsFile.withoutTable(file)),
-            PackageConfig::with);
+            PackageConfig::mergedWith);
   }
 
-  /// The same for a dependency, with the options of its `line`. Only dependencies get an automatic
-  /// build tag, so a release of the user's own project never has one.
-  public PackageConfig of(Release release, Optional<RequirementLine> line) {
-    PackageConfig named = of(release.name(), release.version());
-    return line.map(dependency -> named.withLine(dependency).withAutoBuildTag(hasAutoBuildTag()))
-        .orElse(named);
+  /// Returns the merged settings for a release, including the options of its requirement, if it has
+  /// one. Only dependencies get an automatic build tag, so a release of the user's own project
+  /// never has one.
+  public PackageConfig forDependency(Release release, Optional<RequirementLine> line) {
+    PackageConfig packageConfig = forPackage(release.name(), release.version());
+    return line.map(dependency -> packageConfig.withRequirementOptions(dependency).withAutoBuildTag(hasAutoBuildTag()))
+        .orElse(packageConfig);
   }
 
-  /// Whether the settings have `build-tag = "auto"`.
+  /// Returns true if the settings contain `build-tag = "auto"`.
   public boolean hasAutoBuildTag() {
     return options.contains(AUTO_BUILD_TAG);
   }
 
-  public Config withAutoBuildTag(boolean on) {
-    List<String> words = new ArrayList<>(options);
-    words.remove(AUTO_BUILD_TAG);
-    if (on) {
-      words.add(AUTO_BUILD_TAG);
+  public Config withAutoBuildTag(boolean enabled) {
+    List<String> newOptions = new ArrayList<>(options);
+    newOptions.remove(AUTO_BUILD_TAG);
+    if (enabled) {
+      newOptions.add(AUTO_BUILD_TAG);
     }
-    return with(words, sync);
+    return withOptionsAndSyncTables(newOptions, syncTables);
   }
 
-  /// The value that the settings give to an option such as `--output`. That of a switch is empty
-  /// text.
+  /// Returns the configured value of an option such as `--output`. The value of a boolean flag is
+  /// the empty string.
   public Optional<String> option(String name) {
     return options.stream()
-        .filter(word -> word.equals(name) || word.startsWith(name + "="))
-        .map(word -> word.replaceFirst("[^=]*=?", ""))
+        .filter(option -> option.equals(name) || option.startsWith(name + "="))
+        .map(option -> option.replaceFirst("[^=]*=?", ""))
         .findFirst();
   }
 
-  /// The table of `asaman sync` for a lock or requirements file.
-  public Optional<SyncTable> tableOf(Path input) {
-    return sync.stream()
+  /// Returns the `[tool.asaman.sync."FILE"]` table for a lock or requirements file, if there is
+  /// one.
+  public Optional<SyncTable> findSyncTable(Path input) {
+    return syncTables.stream()
         .filter(table -> RealPath.resolveParent(table.input()).equals(RealPath.resolveParent(input)))
         .findFirst();
   }
 
-  /// These settings with the options of that table, if there is one. Its wheels lie at the
-  /// project's root.
+  /// Returns these settings overridden by the options in the sync table for `input`, if there is
+  /// such a table. The output folder then defaults to `wheels` in the project root.
   public Config forInput(Path input) {
-    return tableOf(input)
+    return findSyncTable(input)
         .map(table -> {
-          List<String> words = new ArrayList<>(options);
-          words.removeIf(table::hides);
-          words.addAll(table.options());
-          if (words.stream().noneMatch(word -> word.startsWith("--output="))) {
-            words.add("--output=" + ProjectRoot.find(input).resolve("wheels"));
+          List<String> newOptions = new ArrayList<>(options);
+          newOptions.removeIf(table::overrides);
+          newOptions.addAll(table.options());
+          if (newOptions.stream().noneMatch(option -> option.startsWith("--output="))) {
+            newOptions.add("--output=" + ProjectRoot.find(input).resolve("wheels"));
           }
-          return with(words, sync);
+          return withOptionsAndSyncTables(newOptions, syncTables);
         })
         .orElse(this);
   }
 
-  /// Returns a copy in which the Pythons for `input` build in the order of these minor versions.
-  public Config withBuildOrder(Path input, List<String> minors) {
-    Optional<SyncTable> own = tableOf(input);
-    return with(
+  /// Returns a copy in which the Python versions for `input` are built in the order of
+  /// `minorVersions`.
+  public Config withBuildOrder(Path input, List<String> minorVersions) {
+    Optional<SyncTable> inputTable = findSyncTable(input);
+    return withOptionsAndSyncTables(
         options,
-        sync.stream()
-            .map(table -> own.equals(Optional.of(table)) ? table.withBuildOrder(minors) : table)
+        syncTables.stream()
+            .map(table -> inputTable.equals(Optional.of(table)) ? table.withBuildOrder(minorVersions) : table)
             .toList());
   }
 
-  Config with(List<String> words, List<SyncTable> tables) {
+  Config withOptionsAndSyncTables(List<String> newOptions, List<SyncTable> tables) {
     return new Config(
-        file, entries, seeds, binaries, onlyBinary, verify, trust, words, remote, tables);
+        file, entries, seeds, allowBinary, onlyBinary, verify, trust, newOptions, remote, tables);
   }
 
-  /// Where `asaman build` writes its wheels.
+  /// Returns the folder to which `asaman build` writes its wheels.
   public Path output() {
     return Path.of(option("--output").orElse("./wheels"));
   }
 
-  /// Whether both call the same wheels good.
-  public boolean judgesLike(Config other) {
-    return verify.unordered().equals(other.verify.unordered())
-        && trust.map(TrustConfig::unordered).equals(other.trust.map(TrustConfig::unordered));
+  /// Returns true if `other` has equivalent `verify` and `trust` tables, so that both
+  /// configurations accept the same wheels.
+  public boolean hasSameVerifyPolicy(Config other) {
+    return verify.comparisonKey().equals(other.verify.comparisonKey())
+        && trust.map(TrustConfig::comparisonKey).equals(other.trust.map(TrustConfig::comparisonKey));
   }
 
-  public Config with(VerifyConfig other) {
+  public Config withVerify(VerifyConfig newVerify) {
     return new Config(
-        file, entries, seeds, binaries, onlyBinary, other, trust, options, remote, sync);
+        file, entries, seeds, allowBinary, onlyBinary, newVerify, trust, options, remote, syncTables);
   }
 
-  /// These settings with what the command line adds to them.
-  public Config with(Set<ProjectName> moreSeeds, Set<ProjectName> moreBinaries) {
+  /// Returns a copy that also includes the packages from the `--seed` and `--allow-binary` options.
+  public Config withSeedsAndAllowBinary(Set<ProjectName> extraSeeds, Set<ProjectName> extraAllowBinary) {
     return new Config(
         file,
         entries,
-        union(seeds, moreSeeds),
-        union(binaries, moreBinaries),
+        union(seeds, extraSeeds),
+        union(allowBinary, extraAllowBinary),
         onlyBinary,
         verify,
         trust,
         options,
         remote,
-        sync);
+        syncTables);
   }
 
-  private static Set<ProjectName> union(Set<ProjectName> one, Set<ProjectName> other) {
-    Set<ProjectName> union = new TreeSet<>(one);
-    union.addAll(other);
+  private static Set<ProjectName> union(Set<ProjectName> first, Set<ProjectName> second) {
+    Set<ProjectName> union = new TreeSet<>(first);
+    union.addAll(second);
     return union;
   }
 }

@@ -29,133 +29,143 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Reads the settings beside a requirements file: `asaman.toml`, or `[tool.asaman]` of a
-/// pyproject.toml.
+/// Reads a project's settings from `asaman.toml`, or from `[tool.asaman]` in `pyproject.toml`.
+///
+/// @param folder the folder against which relative paths in the settings are resolved
 public record ConfigReader(Path folder) {
-  static final String FILE = "asaman.toml";
-  static final String PYPROJECT = "pyproject.toml";
-  private static final long LIMIT = 4L << 20;
-  private static final long LONGEST_TIMEOUT = 31_536_000;
+  static final String ASAMAN_TOML = "asaman.toml";
+  static final String PYPROJECT_TOML = "pyproject.toml";
+  private static final long MAX_FILE_BYTES = 4L << 20;
+  private static final long MAX_TIMEOUT_SECONDS = 31_536_000;
 
-  /// Options of the command line that a project can set for itself. None of them weakens the
-  /// sandbox or the checks of servers: the settings may be a stranger's.
-  private static final String TEXTS =
+  /// This list and the next two name the command-line options that a settings file may set. The
+  /// file may be untrusted, so none of them may weaken the sandbox or the verification of servers.
+  private static final String STRING_OPTIONS =
       "index-url exclude-newer source-date-epoch build-deps plat toolchain build-tag";
 
-  private static final String PATHS = "output root find-links toolchain-mirror wheels-from";
-  private static final String SWITCHES =
+  private static final String PATH_OPTIONS = "output root find-links toolchain-mirror wheels-from";
+  private static final String BOOLEAN_OPTIONS =
       "no-index no-hash locked repair strip raw keep-sources hermetic";
 
-  private static final String KEYS =
+  private static final String TOP_LEVEL_KEYS =
       String.join(
           " ",
           "packages seed allow-binary only-binary remote verify trust sync python timeout",
-          TEXTS,
-          PATHS,
-          SWITCHES);
+          STRING_OPTIONS,
+          PATH_OPTIONS,
+          BOOLEAN_OPTIONS);
 
-  /// What `[tool.asaman]` of a pyproject.toml may hold for the build backend `asaman.backend`.
+  /// The keys of `[tool.asaman]` in `pyproject.toml` that configure the build backend
+  /// `asaman.backend`.
   private static final List<String> BACKEND_KEYS = List.of("backend", "backend-path");
 
-  private static final String PYPROJECT_KEYS = KEYS + " " + String.join(" ", BACKEND_KEYS);
+  private static final String PYPROJECT_KEYS = TOP_LEVEL_KEYS + " " + String.join(" ", BACKEND_KEYS);
 
-  /// What every build has from asaman, and what its paths depend on.
-  private static final Set<String> FIXED =
+  /// The environment variables that settings cannot override, because asaman sets them for every
+  /// build or the build's paths depend on them.
+  private static final Set<String> RESERVED_VARIABLES =
       Set.of("PATH", "HOME", "TMPDIR", "SOURCE_DATE_EPOCH", "PYTHONHASHSEED", "PWD");
 
-  private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
+  private static final Pattern VARIABLE_NAME_PATTERN = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
 
-  /// The settings that stand beside a file, or else those of the project that syncs it.
+  /// Reads the settings for a lock or requirements file. They come from the inline metadata of the
+  /// lock's script, or else from the enclosing project if it has a sync table for the file, or else
+  /// from the file's own folder.
   ///
-  /// @param trust refuses a settings file that a stranger may have put there, before it is parsed
-  public static Config beside(Path requirements, Consumer<Path> trust) {
+  /// @param ownershipCheck is called before a settings file is parsed, and throws if another user
+  ///   may have planted the file
+  public static Config readForInput(Path requirements, Consumer<Path> ownershipCheck) {
     Path folder = Optional.ofNullable(requirements.getParent()).orElse(Path.of(""));
     Optional<InlineScript> script =
         InlineScript.readForLock(requirements)
-            .filter(found -> found.metadata().at("tool").has("asaman"));
+            .filter(candidate -> candidate.metadata().at("tool").has("asaman"));
     if (script.isPresent()) {
-      trust.accept(script.get().file());
-      Config inline =
-          new ConfigReader(folder).read(script.get().metadata().at("tool.asaman"), KEYS);
-      return inline.with(
-          inline.options(), syncing(requirements, trust).map(Config::sync).orElse(List.of()));
+      ownershipCheck.accept(script.get().file());
+      Config inlineConfig =
+          new ConfigReader(folder).read(script.get().metadata().at("tool.asaman"), TOP_LEVEL_KEYS);
+      return inlineConfig.withOptionsAndSyncTables(
+          inlineConfig.options(), readSyncProject(requirements, ownershipCheck).map(Config::syncTables).orElse(List.of()));
     }
     return ProjectRoot.settingsFolder(requirements).equals(folder)
-        ? in(folder, trust)
-        : syncing(requirements, trust).orElseGet(() -> in(folder, trust));
+        ? readFromFolder(folder, ownershipCheck)
+        : readSyncProject(requirements, ownershipCheck).orElseGet(() -> readFromFolder(folder, ownershipCheck));
   }
 
-  private static Optional<Config> syncing(Path input, Consumer<Path> trust) {
+  /// Returns the settings of the enclosing project if they have a sync table for `input`.
+  private static Optional<Config> readSyncProject(Path input, Consumer<Path> ownershipCheck) {
     try {
-      return Optional.of(in(ProjectRoot.settingsFolder(input), trust))
-          .filter(root -> root.tableOf(input).isPresent());
+      return Optional.of(readFromFolder(ProjectRoot.settingsFolder(input), ownershipCheck))
+          .filter(rootConfig -> rootConfig.findSyncTable(input).isPresent());
     } catch (AsamanException _) {
-      // Only asaman sync and its verification need that file, and they report this.
+      // Only `asaman sync` and its verification need the enclosing project's settings, and they
+      // report this error themselves.
       return Optional.empty();
     }
   }
 
-  /// The settings in a folder; none where there are none.
-  public static Config in(Path folder, Consumer<Path> trust) {
-    Path own = folder.resolve(FILE);
-    Path pyproject = folder.resolve(PYPROJECT);
-    Optional<TomlTableReader> tool =
-        mayHoldSettings(pyproject, trust)
-            ? TomlTableReader.readSettings(pyproject, LIMIT)
+  /// Reads the settings file in `folder`. Returns empty settings if there is none.
+  public static Config readFromFolder(Path folder, Consumer<Path> ownershipCheck) {
+    Path asamanToml = folder.resolve(ASAMAN_TOML);
+    Path pyproject = folder.resolve(PYPROJECT_TOML);
+    Optional<TomlTableReader> pyprojectTable =
+        mayContainSettings(pyproject, ownershipCheck)
+            ? TomlTableReader.readSettings(pyproject, MAX_FILE_BYTES)
                 .tableIfAny("tool")
-                .flatMap(t -> t.tableIfAny("asaman"))
+                .flatMap(toolTable -> toolTable.tableIfAny("asaman"))
                 .filter(table -> table.keys().isEmpty() || !BACKEND_KEYS.containsAll(table.keys()))
             : Optional.empty();
-    if (!Files.exists(FileSnapshot.track(own), LinkOption.NOFOLLOW_LINKS)) {
-      return tool.map(table -> new ConfigReader(folder).read(table, PYPROJECT_KEYS))
+    if (!Files.exists(FileSnapshot.track(asamanToml), LinkOption.NOFOLLOW_LINKS)) {
+      return pyprojectTable.map(table -> new ConfigReader(folder).read(table, PYPROJECT_KEYS))
           .orElseGet(() -> Config.empty(pyproject.toString()));
     }
-    if (tool.isPresent()) {
+    if (pyprojectTable.isPresent()) {
       throw new AsamanException(
           new Problem.BadPlace(
               pyproject.toString(),
-              tool.get().line(),
+              pyprojectTable.get().line(),
               0,
-              "[tool.asaman] and " + own + " are both there",
+              "[tool.asaman] and " + asamanToml + " are both there",
               "keep one of them"));
     }
-    trust.accept(own);
-    return new ConfigReader(folder).read(TomlTableReader.readSettings(own, LIMIT), KEYS);
+    ownershipCheck.accept(asamanToml);
+    return new ConfigReader(folder).read(TomlTableReader.readSettings(asamanToml, MAX_FILE_BYTES), TOP_LEVEL_KEYS);
   }
 
-  /// The settings that a file would have with this text.
+  /// Parses `text` as if it were the content of the settings file `file`.
   public static Config parse(Path file, String text) {
     ConfigReader reader =
         new ConfigReader(Optional.ofNullable(file.getParent()).orElse(Path.of("")));
     TomlTableReader root = TomlTableReader.parse(file.toString(), text, "");
-    return file.endsWith(FILE)
-        ? reader.read(root, KEYS)
+    return file.endsWith(ASAMAN_TOML)
+        ? reader.read(root, TOP_LEVEL_KEYS)
         : reader.read(root.at("tool.asaman"), PYPROJECT_KEYS);
   }
 
-  /// A stranger's file is not parsed, and no matter if it says nothing of asaman.
-  private static boolean mayHoldSettings(Path pyproject, Consumer<Path> trust) {
+  /// Returns true if a `pyproject.toml` must be parsed for settings. A file that never mentions
+  /// asaman is ignored, whoever owns it. Any other file must pass the ownership check before it is
+  /// parsed.
+  private static boolean mayContainSettings(Path pyproject, Consumer<Path> ownershipCheck) {
     if (!Files.isRegularFile(FileSnapshot.track(pyproject))) {
       return Files.isSymbolicLink(pyproject);
     }
-    byte[] bytes = ExceptionTranslator.read(pyproject, () -> FileSnapshot.read(pyproject, (int) LIMIT + 1));
-    // Without its zeros, a file in UTF-16 shows the word too.
-    if (bytes.length <= LIMIT
+    byte[] bytes = ExceptionTranslator.read(pyproject, () -> FileSnapshot.read(pyproject, (int) MAX_FILE_BYTES + 1));
+    // Removing NUL bytes lets the search find "asaman" in a UTF-16 file too.
+    if (bytes.length <= MAX_FILE_BYTES
         && !new String(bytes, ISO_8859_1).replace("\0", "").contains("asaman")) {
       return false;
     }
-    trust.accept(pyproject);
+    ownershipCheck.accept(pyproject);
     return true;
   }
 
-  private Config read(TomlTableReader table, String keys) {
-    table.allowOnly(keys, "");
+  private Config read(TomlTableReader table, String allowedKeys) {
+    table.allowOnly(allowedKeys, "");
     TomlTableReader packages = table.tableOrEmpty("packages");
     TomlTableReader sync = table.tableOrEmpty("sync");
     return new Config(
         table.file(),
         packages.keys().stream()
-            .map(key -> entry(packages, key, PackageSettings.keys(_ -> true)))
+            .map(key -> parsePackageEntry(packages, key, PackageSettings.keys(_ -> true)))
             .toList(),
         new TreeSet<>(table.parsedAll("seed", ProjectName::of)),
         new TreeSet<>(table.parsedAll("allow-binary", ProjectName::of)),
@@ -164,32 +174,32 @@ public record ConfigReader(Path folder) {
             .tableIfAny("verify")
             .map(new VerifyConfigReader(folder)::read)
             .orElse(VerifyConfig.NONE),
-        table.tableIfAny("trust").map(this::trust),
-        Stream.concat(options(table).stream(), python(table).stream()).toList(),
-        table.tableIfAny("remote").map(this::remote),
+        table.tableIfAny("trust").map(this::parseTrust),
+        Stream.concat(parseOptions(table).stream(), parsePythonOption(table).stream()).toList(),
+        table.tableIfAny("remote").map(this::parseRemote),
         sync.keys().stream()
-            .map(name -> SyncTable.read(folder, sync, name, this::options))
+            .map(name -> SyncTable.read(folder, sync, name, this::parseOptions))
             .toList());
   }
 
-  private List<String> options(TomlTableReader table) {
-    List<String> words = new ArrayList<>();
+  private List<String> parseOptions(TomlTableReader table) {
+    List<String> options = new ArrayList<>();
     Optional<String> _ =
-        table.parsedIfAny("build-deps", text -> oneOf(text, List.of("binary", "source")));
-    Optional<String> _ = table.parsedIfAny("build-tag", ConfigReader::projectBuildTag);
-    Stream.of(TEXTS.split(" "))
+        table.parsedIfAny("build-deps", text -> parseChoice(text, List.of("binary", "source")));
+    Optional<String> _ = table.parsedIfAny("build-tag", ConfigReader::validateProjectBuildTag);
+    Stream.of(STRING_OPTIONS.split(" "))
         .filter(table::has)
-        .forEach(key -> words.add("--" + key + "=" + table.text(key)));
-    Stream.of(PATHS.split(" "))
+        .forEach(key -> options.add("--" + key + "=" + table.text(key)));
+    Stream.of(PATH_OPTIONS.split(" "))
         .filter(table::has)
-        .flatMap(key -> table.textOrTexts(key).stream().map(text -> "--" + key + "=" + place(text)))
-        .forEach(words::add);
-    Stream.of(SWITCHES.split(" ")).filter(table::isTrue).forEach(key -> words.add("--" + key));
-    timeout(table).ifPresent(time -> words.add("--timeout=" + time.toSeconds()));
-    return words;
+        .flatMap(key -> table.textOrTexts(key).stream().map(text -> "--" + key + "=" + resolveUrlOrPath(text)))
+        .forEach(options::add);
+    Stream.of(BOOLEAN_OPTIONS.split(" ")).filter(table::isTrue).forEach(key -> options.add("--" + key));
+    parseTimeout(table).ifPresent(timeout -> options.add("--timeout=" + timeout.toSeconds()));
+    return options;
   }
 
-  private static String projectBuildTag(String text) {
+  private static String validateProjectBuildTag(String text) {
     if (!text.equals("auto")) {
       throw new IllegalArgumentException(
           "a whole project takes only \"auto\"; put another tag into the table of a package");
@@ -197,7 +207,7 @@ public record ConfigReader(Path folder) {
     return text;
   }
 
-  private static Optional<String> python(TomlTableReader table) {
+  private static Optional<String> parsePythonOption(TomlTableReader table) {
     Optional<String> python = table.textIfAny("python");
     if (python.isPresent() && !python.get().matches("[A-Za-z0-9.]+")) {
       throw table.refuse(
@@ -206,50 +216,50 @@ public record ConfigReader(Path folder) {
     return python.map("--python="::concat);
   }
 
-  /// A URL as it is; paths begin at the folder of the settings.
-  private String place(String text) {
+  /// Returns a URL unchanged, and resolves a path against the folder of the settings file.
+  private String resolveUrlOrPath(String text) {
     return text.contains("://") ? text : folder.resolve(text).toString();
   }
 
-  private TrustConfig trust(TomlTableReader table) {
+  private TrustConfig parseTrust(TomlTableReader table) {
     table.allowOnly("quorum builder", "");
-    List<TrustConfig.Builder> builders = new ArrayList<>();
-    Set<String> known = new HashSet<>();
-    for (TomlTableReader one : table.tables("builder")) {
-      boolean revoked = one.isTrue("revoked");
-      TrustConfig.Builder builder = builder(one, revoked);
-      if (!revoked && !known.add(builder.name())) {
-        throw one.refuse(
+    List<TrustConfig.TrustedBuilder> builders = new ArrayList<>();
+    Set<String> seenNamesAndKeys = new HashSet<>();
+    for (TomlTableReader builderTable : table.tables("builder")) {
+      boolean revoked = builderTable.isTrue("revoked");
+      TrustConfig.TrustedBuilder builder = parseBuilder(builderTable, revoked);
+      if (!revoked && !seenNamesAndKeys.add(builder.name())) {
+        throw builderTable.refuse(
             "name",
             "there are two builders '" + builder.name() + "'",
             "write the keys of one builder as a list");
       }
       for (VerifyingKey key : builder.keys()) {
-        if (!known.add(key.toString())) {
-          throw one.refuse("key", "another builder has the same key", "one key counts once");
+        if (!seenNamesAndKeys.add(key.toString())) {
+          throw builderTable.refuse("key", "another builder has the same key", "one key counts once");
         }
       }
       if (!revoked) {
         builders.add(builder);
       }
     }
-    int most = builders.size() + 1; // a rebuild here counts too
+    int maxQuorum = builders.size() + 1; // A local rebuild also counts toward the quorum.
     long quorum =
         table
             .numberIfAny("quorum")
             .orElseThrow(() ->
                 table.refuse(
                     "quorum", "'quorum' is missing", "it says how many builders must agree"));
-    if (quorum < 1 || quorum > most) {
+    if (quorum < 1 || quorum > maxQuorum) {
       throw table.refuse(
           "quorum",
-          "'quorum' must be a number from 1 to " + most,
+          "'quorum' must be a number from 1 to " + maxQuorum,
           "it says how many builders must agree");
     }
     return new TrustConfig((int) quorum, builders);
   }
 
-  private TrustConfig.Builder builder(TomlTableReader table, boolean revoked) {
+  private TrustConfig.TrustedBuilder parseBuilder(TomlTableReader table, boolean revoked) {
     table.allowOnly("name key evidence format from until projects revoked", "");
     List<VerifyingKey> keys = new ArrayList<>();
     for (String line : table.textOrTexts("key")) {
@@ -262,12 +272,12 @@ public record ConfigReader(Path folder) {
     if (keys.isEmpty()) {
       throw table.refuse("key", "has no 'key'", "ask the builder for what asaman key show prints");
     }
-    return new TrustConfig.Builder(
-        table.parsed("name", ConfigReader::builderName),
+    return new TrustConfig.TrustedBuilder(
+        table.parsed("name", ConfigReader::validateBuilderName),
         keys,
-        revoked ? "" : evidence(table),
+        revoked ? "" : parseEvidenceLocation(table),
         table
-            .parsedIfAny("format", text -> oneOf(text, List.of("asaman", "oss-rebuild")))
+            .parsedIfAny("format", text -> parseChoice(text, List.of("asaman", "oss-rebuild")))
             .filter("oss-rebuild"::equals)
             .isPresent(),
         table.instantIfAny("from"),
@@ -275,31 +285,31 @@ public record ConfigReader(Path folder) {
         Set.copyOf(table.parsedAll("projects", ProjectName::of)));
   }
 
-  private String evidence(TomlTableReader table) {
+  private String parseEvidenceLocation(TomlTableReader table) {
     String text = table.text("evidence");
-    return text.contains("://") ? table.address("evidence").toString() : place(text);
+    return text.contains("://") ? table.address("evidence").toString() : resolveUrlOrPath(text);
   }
 
-  private static String builderName(String text) {
+  private static String validateBuilderName(String text) {
     if (!text.matches("[\\w. -]{1,60}")) {
       throw new IllegalArgumentException("use letters, digits, dots, spaces and dashes");
     }
-    if (text.equalsIgnoreCase(TrustConfig.HERE)) {
+    if (text.equalsIgnoreCase(TrustConfig.LOCAL_BUILDER_NAME)) {
       throw new IllegalArgumentException("a rebuild here counts anyway");
     }
     return text;
   }
 
-  /// The choice that is spelled like the text.
-  static <T> T oneOf(String text, List<T> choices) {
-    List<String> words = choices.stream().map(Object::toString).toList();
-    if (!words.contains(text)) {
-      throw new IllegalArgumentException("'" + text + "' is none of " + String.join(", ", words));
+  /// Returns the choice whose `toString()` equals `text`, or throws if there is none.
+  static <T> T parseChoice(String text, List<T> choices) {
+    List<String> names = choices.stream().map(Object::toString).toList();
+    if (!names.contains(text)) {
+      throw new IllegalArgumentException("'" + text + "' is none of " + String.join(", ", names));
     }
-    return choices.get(words.indexOf(text));
+    return choices.get(names.indexOf(text));
   }
 
-  private RemoteConfig remote(TomlTableReader table) {
+  private RemoteConfig parseRemote(TomlTableReader table) {
     table.allowOnly("address cache headers properties ca cert key jobs", "");
     if (table.has("address") == table.has("cache")) {
       throw table.refuse("address", "a server has either an 'address' or a 'cache'", "");
@@ -308,43 +318,46 @@ public record ConfigReader(Path folder) {
         table.file() + ":" + table.line(),
         table.textIfAny("address"),
         table.textIfAny("cache"),
-        texts(table, "headers"),
-        texts(table, "properties"),
-        table.parsedIfAny("ca", this::path),
-        table.parsedIfAny("cert", this::path),
-        table.parsedIfAny("key", this::path),
+        parseStringMap(table, "headers"),
+        parseStringMap(table, "properties"),
+        table.parsedIfAny("ca", this::resolvePath),
+        table.parsedIfAny("cert", this::resolvePath),
+        table.parsedIfAny("key", this::resolvePath),
         table.numberIfAny("jobs"));
   }
 
-  private static SortedMap<String, String> texts(TomlTableReader table, String key) {
+  private static SortedMap<String, String> parseStringMap(TomlTableReader table, String key) {
     return new TreeMap<>(table.tableOrEmpty(key).pairs());
   }
 
-  /// Reads the table of one package, which may have only these keys.
-  Config.Entry entry(TomlTableReader packages, String key, String keys) {
-    Requirement which;
+  /// Parses one `[packages.NAME]` table.
+  ///
+  /// @param allowedKeys the keys that the table may contain, separated by spaces
+  Config.PackageEntry parsePackageEntry(TomlTableReader packages, String key, String allowedKeys) {
+    Requirement requirement;
     try {
-      which = Requirement.parse(key);
+      requirement = Requirement.parse(key);
     } catch (IllegalArgumentException e) {
       throw packages.refuse(
           key, String.valueOf(e.getMessage()), "write [packages.NAME] or [packages.\"NAME==1.0\"]");
     }
-    if (!which.extras().isEmpty() || which.marker().isPresent() || which.url().isPresent()) {
+    if (!requirement.extras().isEmpty() || requirement.marker().isPresent() || requirement.url().isPresent()) {
       throw packages.refuse(
           key, "'" + key + "' has more than a name and versions", "write [packages.\"NAME==1.0\"]");
     }
     TomlTableReader table = packages.table(key);
-    table.allowOnly(keys, "");
-    return new Config.Entry(which.name(), which.specifier(), new PackageTable(table, this).parse());
+    table.allowOnly(allowedKeys, "");
+    return new Config.PackageEntry(requirement.name(), requirement.specifier(), new PackageTable(table, this).parse());
   }
 
-  /// Throws an IllegalArgumentException for a variable that no setting can give to a build.
-  static void checkVariable(String name, String value) {
-    if (!VARIABLE.matcher(name).matches()) {
+  /// Throws IllegalArgumentException if an environment variable for a build is malformed or
+  /// reserved by asaman.
+  static void validateVariable(String name, String value) {
+    if (!VARIABLE_NAME_PATTERN.matcher(name).matches()) {
       throw new IllegalArgumentException(
           "'" + name + "' is not the name of an environment variable");
     }
-    if (FIXED.contains(name)) {
+    if (RESERVED_VARIABLES.contains(name)) {
       throw new IllegalArgumentException(name + " is the same in every build");
     }
     if (value.indexOf('\0') >= 0) {
@@ -352,23 +365,24 @@ public record ConfigReader(Path folder) {
     }
   }
 
-  static Optional<Duration> timeout(TomlTableReader table) {
+  static Optional<Duration> parseTimeout(TomlTableReader table) {
     OptionalLong seconds = table.numberIfAny("timeout");
     if (seconds.isEmpty()) {
       return Optional.empty();
     }
-    if (seconds.getAsLong() < 1 || seconds.getAsLong() > LONGEST_TIMEOUT) {
-      throw table.refuse("timeout", "'timeout' is not between 1 and " + LONGEST_TIMEOUT, "");
+    if (seconds.getAsLong() < 1 || seconds.getAsLong() > MAX_TIMEOUT_SECONDS) {
+      throw table.refuse("timeout", "'timeout' is not between 1 and " + MAX_TIMEOUT_SECONDS, "");
     }
     return Optional.of(Duration.ofSeconds(seconds.getAsLong()));
   }
 
-  Path path(String text) {
+  Path resolvePath(String text) {
     return folder.resolve(text).toAbsolutePath().normalize();
   }
 
-  /// A relative path that stays where it starts.
-  static boolean isPlainPath(String text) {
+  /// Returns true for a relative path that cannot escape its base folder: it has no empty, `.` or
+  /// `..` segment, no backslash and no control character.
+  static boolean isSafeRelativePath(String text) {
     return Stream.of(text.split("/", -1)).noneMatch(Set.of("", ".", "..")::contains)
         && text.chars().noneMatch(c -> c < 0x20 || c == '\\');
   }

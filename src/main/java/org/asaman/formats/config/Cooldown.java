@@ -11,26 +11,26 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// How old a release must be for an installer to take it, as in uv's `exclude-newer`.
+/// A cutoff date or minimum age that excludes recent releases, like uv's `exclude-newer`.
 ///
-/// @param before a fixed moment; the end of time if there is none
-public record Cooldown(Instant before, Optional<Duration> age) {
+/// @param fixedCutoff the absolute cutoff date, or `Instant.MAX` if there is none
+public record Cooldown(Instant fixedCutoff, Optional<Duration> minAge) {
   public static final Cooldown NONE = new Cooldown(Instant.MAX, Optional.empty());
 
-  private static final String PART =
+  private static final String DURATION_PART_REGEX =
       "(\\d{1,7}(?:\\.\\d{1,9})?) *(w(?:ee)?ks?|w|days?|d|h(?:ou)?rs?|h|min(?:ute)?s?|m|sec(?:ond)?s?|s)";
-  private static final Map<Character, Integer> SECONDS =
+  private static final Map<Character, Integer> SECONDS_PER_UNIT =
       Map.of('w', 604_800, 'd', 86_400, 'h', 3600, 'm', 60, 's', 1);
 
-  /// Reads `false`, a date, a time, or a duration such as `1 week` or `P7D`. A date includes its
-  /// day, in UTC.
+  /// Parses `false`, a date, a timestamp, or a duration such as `1 week` or `P7D`. A date allows
+  /// uploads until the end of that day in UTC.
   public static Cooldown parse(String text) {
     if (text.equalsIgnoreCase("false")) {
       return NONE;
     }
-    Optional<Duration> age = duration(text);
-    if (age.isPresent()) {
-      return new Cooldown(Instant.MAX, age);
+    Optional<Duration> minAge = parseDuration(text);
+    if (minAge.isPresent()) {
+      return new Cooldown(Instant.MAX, minAge);
     }
     try {
       return new Cooldown(
@@ -43,27 +43,27 @@ public record Cooldown(Instant before, Optional<Duration> age) {
     }
   }
 
-  /// Empty if the text is no duration.
-  public static Optional<Duration> duration(String text) {
-    String words = text.toLowerCase(Locale.ROOT);
-    // In ISO 8601, an M before the T means months, which no installer takes.
-    if (words.matches("[+-]?p?(?:[t, ]*" + PART + "){1,5}(?: ago)?")
-        && !words.matches("[+-]?p[^t]*m.*")) {
+  /// Parses a duration such as `1 week` or `P7D`. Returns empty if `text` is not a duration.
+  public static Optional<Duration> parseDuration(String text) {
+    String lowerCaseText = text.toLowerCase(Locale.ROOT);
+    // In ISO 8601, an M before the T means months, which no installer accepts.
+    if (lowerCaseText.matches("[+-]?p?(?:[t, ]*" + DURATION_PART_REGEX + "){1,5}(?: ago)?")
+        && !lowerCaseText.matches("[+-]?p[^t]*m.*")) {
       double seconds =
-          Pattern.compile(PART)
-              .matcher(words)
+          Pattern.compile(DURATION_PART_REGEX)
+              .matcher(lowerCaseText)
               .results()
               .mapToDouble(part ->
                   Double.parseDouble(part.group(1))
-                      * SECONDS.getOrDefault(part.group(2).charAt(0), 0))
+                      * SECONDS_PER_UNIT.getOrDefault(part.group(2).charAt(0), 0))
               .sum();
       return Optional.of(Duration.ofSeconds((long) seconds));
     }
     return Optional.empty();
   }
 
-  /// Only what was uploaded before this moment is old enough.
+  /// Returns the cutoff date as of `now`. Only files uploaded before it may be used.
   public Instant cutoff(Instant now) {
-    return age.map(now::minus).orElse(before);
+    return minAge.map(now::minus).orElse(fixedCutoff);
   }
 }

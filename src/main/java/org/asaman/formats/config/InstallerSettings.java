@@ -14,22 +14,23 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 
-/// The settings of uv or pip that apply to the build of one package. Locks and build records list
-/// them, a line each.
-public record InstallerSettings(List<Setting> all) {
+/// The uv or pip settings that apply to the build of one package. Build locks and build records
+/// store them as one line per setting.
+public record InstallerSettings(List<Setting> entries) {
   public static final InstallerSettings NONE = new InstallerSettings(List.of());
 
-  /// Each has the name that uv gives it.
+  /// The kinds of installer settings, named after uv's configuration keys. The names are stored in
+  /// build locks.
   public enum Kind {
-    /// A requirement, followed by any `--hash=` options.
+    /// The value is a requirement, optionally followed by `--hash=` options.
     BUILD_CONSTRAINT_DEPENDENCIES,
     EXTRA_BUILD_DEPENDENCIES,
-    /// `NAME=VALUE`
+    /// The value is an environment variable in the form `NAME=VALUE`.
     EXTRA_BUILD_VARIABLES,
-    /// `KEY=VALUE`
+    /// The value is a config setting for the build backend, in the form `KEY=VALUE`.
     CONFIG_SETTINGS_PACKAGE,
     EXCLUDE_NEWER,
-    /// `NAME=COOLDOWN`
+    /// The value has the form `NAME=COOLDOWN`, such as `setuptools=1 week`.
     EXCLUDE_NEWER_PACKAGE,
     NO_BINARY_PACKAGE;
 
@@ -38,53 +39,58 @@ public record InstallerSettings(List<Setting> all) {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /// Whether it adds something to a build. The others only limit the choice of its tools.
-    public boolean adds() {
+    /// Returns true if this kind adds a requirement, variable or config setting to a build. The
+    /// other kinds only restrict which build tools are selected.
+    public boolean addsBuildInput() {
       return this == EXTRA_BUILD_DEPENDENCIES
           || this == EXTRA_BUILD_VARIABLES
           || this == CONFIG_SETTINGS_PACKAGE;
     }
 
-    /// The kind of a line, if it is one of these.
-    public static Optional<Kind> of(String line) {
+    /// Returns the kind that a line such as `exclude-newer 1 week` starts with, or empty if the
+    /// line is not an installer setting.
+    public static Optional<Kind> fromLine(String line) {
       return Stream.of(values()).filter(kind -> line.startsWith(kind + " ")).findFirst();
     }
   }
 
-  /// One setting. A value that does not fit its kind is an IllegalArgumentException.
+  /// One installer setting. The constructor throws IllegalArgumentException if the value is invalid
+  /// for the kind.
   public record Setting(Kind kind, String value) {
     public Setting {
       switch (kind) {
         case BUILD_CONSTRAINT_DEPENDENCIES -> Constraint.parse(value);
         case EXTRA_BUILD_DEPENDENCIES -> Requirement.parse(value);
-        case EXTRA_BUILD_VARIABLES -> ConfigReader.checkVariable(left(value), right(value));
-        case CONFIG_SETTINGS_PACKAGE -> left(value);
+        case EXTRA_BUILD_VARIABLES -> ConfigReader.validateVariable(pairKey(value), pairValue(value));
+        case CONFIG_SETTINGS_PACKAGE -> pairKey(value);
         case EXCLUDE_NEWER -> Cooldown.parse(value);
         case EXCLUDE_NEWER_PACKAGE -> {
-          ProjectName.of(left(value));
-          Cooldown.parse(right(value));
+          ProjectName.of(pairKey(value));
+          Cooldown.parse(pairValue(value));
         }
         case NO_BINARY_PACKAGE -> ProjectName.of(value);
       }
     }
 
-    /// Whether both set the same tool, variable or key, to whatever version or value.
-    public boolean hasNameOf(Setting other) {
+    /// Returns true if both settings refer to the same build tool, variable or key, ignoring the
+    /// version or value.
+    public boolean hasSameName(Setting other) {
       return kind == other.kind && name().equals(other.name());
     }
 
     private String name() {
       return kind == Kind.EXTRA_BUILD_DEPENDENCIES
           ? Requirement.parse(value).name().value() + Requirement.parse(value).extras()
-          : left(value);
+          : pairKey(value);
     }
 
-    /// Settings with equal keys keep their order: the first one wins, or they form a list.
+    /// Returns the key for a stable sort. Settings with equal keys must keep their order, because
+    /// either the first one wins or they form a list.
     private String sortKey() {
       return switch (kind) {
         case BUILD_CONSTRAINT_DEPENDENCIES, EXTRA_BUILD_DEPENDENCIES, NO_BINARY_PACKAGE -> value;
-        case EXTRA_BUILD_VARIABLES, CONFIG_SETTINGS_PACKAGE -> left(value);
-        case EXCLUDE_NEWER_PACKAGE -> ProjectName.normalise(left(value));
+        case EXTRA_BUILD_VARIABLES, CONFIG_SETTINGS_PACKAGE -> pairKey(value);
+        case EXCLUDE_NEWER_PACKAGE -> ProjectName.normalise(pairKey(value));
         case EXCLUDE_NEWER -> "";
       };
     }
@@ -100,7 +106,7 @@ public record InstallerSettings(List<Setting> all) {
 
     public static Setting parse(String line) {
       return new Setting(
-          Kind.of(line)
+          Kind.fromLine(line)
               .orElseThrow(() ->
                   new IllegalArgumentException("'" + line + "' is not a setting of an installer")),
           line.substring(line.indexOf(' ') + 1));
@@ -112,36 +118,37 @@ public record InstallerSettings(List<Setting> all) {
     }
   }
 
-  /// The versions of a build tool that are allowed and, if it lists any, the files.
+  /// A build constraint: the allowed versions of a build tool and, if `hashes` is not empty, its
+  /// allowed files.
   public record Constraint(Requirement requirement, List<Hash> hashes) {
-    private static final String HASH = " --hash=";
+    private static final String HASH_OPTION = " --hash=";
 
     static Constraint parse(String text) {
-      String[] parts = text.split(HASH, -1);
+      String[] parts = text.split(HASH_OPTION, -1);
       return new Constraint(
           Requirement.parse(parts[0]), Stream.of(parts).skip(1).map(Hash::parse).toList());
     }
 
-    /// Whether it permits a file of a build tool.
+    /// Returns true if this constraint permits a file of the given build tool.
     ///
-    /// @param hasAny tells whether that file has one of the given hashes
-    public boolean allows(Release tool, Predicate<List<Hash>> hasAny) {
+    /// @param matchesAnyHash tests whether the file has one of the given hashes
+    public boolean allows(Release tool, Predicate<List<Hash>> matchesAnyHash) {
       return !tool.name().equals(requirement.name())
           || (requirement.specifier().contains(tool.version())
-              && (hashes.isEmpty() || hasAny.test(hashes)));
+              && (hashes.isEmpty() || matchesAnyHash.test(hashes)));
     }
 
     @Override
     public String toString() {
-      return requirement + hashes.stream().map(hash -> HASH + hash).collect(Collectors.joining());
+      return requirement + hashes.stream().map(hash -> HASH_OPTION + hash).collect(Collectors.joining());
     }
   }
 
-  /// Those that apply to an interpreter.
+  /// Returns the build constraints that apply to an interpreter with these marker values.
   public List<Constraint> constraints(Map<String, String> markers) {
     return values(Kind.BUILD_CONSTRAINT_DEPENDENCIES)
         .map(Constraint::parse)
-        .filter(one -> one.requirement().appliesTo(markers, Set.of()))
+        .filter(constraint -> constraint.requirement().appliesTo(markers, Set.of()))
         .toList();
   }
 
@@ -149,30 +156,34 @@ public record InstallerSettings(List<Setting> all) {
     return values(Kind.EXTRA_BUILD_DEPENDENCIES).toList();
   }
 
-  /// Of two values the first counts, here and below.
+  /// Returns the extra environment variables for the build. If a variable is set twice, the first
+  /// value wins.
   public Map<String, String> variables() {
     return values(Kind.EXTRA_BUILD_VARIABLES)
         .collect(
             Collectors.toMap(
-                InstallerSettings::left, InstallerSettings::right, (first, _) -> first));
+                InstallerSettings::pairKey, InstallerSettings::pairValue, (first, _) -> first));
   }
 
+  /// Returns the general `exclude-newer` limit. If there are several, the first one wins.
   public Cooldown cooldown() {
     return values(Kind.EXCLUDE_NEWER).findFirst().map(Cooldown::parse).orElse(Cooldown.NONE);
   }
 
-  /// Returns the cooldown of one build tool: its own, or else the general one.
+  /// Returns the `exclude-newer-package` limit of a build tool, falling back to the general
+  /// `exclude-newer`.
   public Cooldown cooldown(ProjectName tool) {
-    return cooldowns().getOrDefault(tool, cooldown());
+    return cooldownsByTool().getOrDefault(tool, cooldown());
   }
 
-  /// The build tools that have a cooldown of their own.
-  public Map<ProjectName, Cooldown> cooldowns() {
+  /// Returns the `exclude-newer-package` limits by build tool. If a tool has several, the first one
+  /// wins.
+  public Map<ProjectName, Cooldown> cooldownsByTool() {
     return values(Kind.EXCLUDE_NEWER_PACKAGE)
         .collect(
             Collectors.toMap(
-                pair -> ProjectName.of(left(pair)),
-                pair -> Cooldown.parse(right(pair)),
+                pair -> ProjectName.of(pairKey(pair)),
+                pair -> Cooldown.parse(pairValue(pair)),
                 (first, _) -> first));
   }
 
@@ -180,16 +191,16 @@ public record InstallerSettings(List<Setting> all) {
     return values(Kind.CONFIG_SETTINGS_PACKAGE)
         .collect(
             Collectors.groupingBy(
-                InstallerSettings::left,
-                Collectors.mapping(InstallerSettings::right, Collectors.toList())));
+                InstallerSettings::pairKey,
+                Collectors.mapping(InstallerSettings::pairValue, Collectors.toList())));
   }
 
-  /// Whether a build tool must be built from source.
+  /// Returns true if `no-binary` requires this build tool to be built from source.
   public boolean isNoBinary(ProjectName tool) {
     return values(Kind.NO_BINARY_PACKAGE).map(ProjectName::of).anyMatch(tool::equals);
   }
 
-  /// Whether both have the same settings, apart from an order that has no meaning.
+  /// Returns true if `other` has the same settings, ignoring their order where it has no effect.
   public boolean isEquivalentTo(InstallerSettings other) {
     return equals(other) || sorted().equals(other.sorted());
   }
@@ -199,43 +210,43 @@ public record InstallerSettings(List<Setting> all) {
   }
 
   private List<Setting> sorted() {
-    return all.stream()
+    return entries.stream()
         .map(Setting::withSortedHashes)
         .sorted(Comparator.comparing(Setting::kind).thenComparing(Setting::sortKey))
         .toList();
   }
 
-  public InstallerSettings only(Kind... kinds) {
+  public InstallerSettings filterByKind(Kind... kinds) {
     return new InstallerSettings(
-        all.stream().filter(one -> List.of(kinds).contains(one.kind())).toList());
+        entries.stream().filter(setting -> List.of(kinds).contains(setting.kind())).toList());
   }
 
   public InstallerSettings additions() {
-    return new InstallerSettings(all.stream().filter(one -> one.kind().adds()).toList());
+    return new InstallerSettings(entries.stream().filter(setting -> setting.kind().addsBuildInput()).toList());
   }
 
   public InstallerSettings plus(Kind kind, List<String> values) {
     return new InstallerSettings(
-        Stream.concat(all.stream(), values.stream().map(value -> new Setting(kind, value)))
+        Stream.concat(entries.stream(), values.stream().map(value -> new Setting(kind, value)))
             .toList());
   }
 
-  public List<String> facts() {
-    return all.stream().map(Setting::toString).toList();
+  public List<String> lockLines() {
+    return entries.stream().map(Setting::toString).toList();
   }
 
   private Stream<String> values(Kind kind) {
-    return only(kind).all.stream().map(Setting::value);
+    return filterByKind(kind).entries.stream().map(Setting::value);
   }
 
-  private static String left(String pair) {
+  private static String pairKey(String pair) {
     if (!pair.contains("=")) {
       throw new IllegalArgumentException("'" + pair + "' is not KEY=VALUE");
     }
     return pair.substring(0, pair.indexOf('='));
   }
 
-  private static String right(String pair) {
+  private static String pairValue(String pair) {
     return pair.substring(pair.indexOf('=') + 1);
   }
 }

@@ -5,35 +5,36 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.requirements.ProjectName;
 
-/// A package whose published wheel is taken: `NAME`, `NAME:PLATFORM` or `NAME:PYTHON`.
+/// An `only-binary` entry, which selects a package's published wheel instead of a build. Its syntax
+/// is `NAME`, `NAME:PLATFORM` or `NAME:PYTHON`.
 ///
-/// @param scope the one platform or Python that it holds for
+/// @param scope the platform or Python version that the entry is limited to, if any
 public record OnlyBinary(ProjectName name, Optional<String> scope)
     implements Comparable<OnlyBinary> {
-  private static final int LONGEST_OPTION = 72;
+  private static final int MAX_OPTION_LENGTH = 72;
 
   public static OnlyBinary of(ProjectName name) {
     return new OnlyBinary(name, Optional.empty());
   }
 
-  /// Reads what [#toString] gives.
+  /// Parses `NAME`, `NAME:PLATFORM` or `NAME:PYTHON`.
   ///
-  /// @throws IllegalArgumentException if it starts with no name of a project
+  /// @throws IllegalArgumentException if the text does not start with a valid project name
   public static OnlyBinary parse(String text) {
     String[] parts = text.split("(?<=.):(?=[\\w.-]+$)", 2);
     return new OnlyBinary(
         ProjectName.of(parts[0]), parts.length == 2 ? Optional.of(parts[1]) : Optional.empty());
   }
 
-  /// The `--only-binary` options for these packages, each short enough for one line.
-  public static List<String> options(List<OnlyBinary> names) {
+  /// Formats the entries as `--only-binary` options, split so that each option fits on one line.
+  public static List<String> formatOptions(List<OnlyBinary> entries) {
     List<String> options = new ArrayList<>();
-    for (OnlyBinary name : names) {
+    for (OnlyBinary entry : entries) {
       if (options.isEmpty()
-          || options.getLast().length() + name.toString().length() > LONGEST_OPTION) {
-        options.add("--only-binary " + name);
+          || options.getLast().length() + entry.toString().length() > MAX_OPTION_LENGTH) {
+        options.add("--only-binary " + entry);
       } else {
-        options.add(options.removeLast() + "," + name);
+        options.add(options.removeLast() + "," + entry);
       }
     }
     return options;

@@ -24,49 +24,52 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.snapshot.FileSnapshot;
 
-/// What the user's settings change in the build of one package; [#facts] lists all of it that can
-/// change the wheel.
+/// The user's build settings for one package. [#lockLines] lists all settings that can affect the
+/// wheel.
 ///
 /// @param values the values that differ from their defaults, by key; read them with [#get]
-/// @param autoBuildTag whether the finished wheel gets a build tag from its content. This is a
-///   setting of the whole project and changes no build, so asaman's lock does not list it
+/// @param autoBuildTag whether the finished wheel gets a build tag derived from its content. This
+///   is a project-wide setting that does not affect the build, so the build lock omits it
 public record PackageConfig(
     SortedMap<String, Object> values, boolean autoBuildTag, PackageSettingsFile file) {
 
-  /// A unified diff that is applied to a source before it is built.
+  /// A unified diff that is applied to the source before the build.
   ///
-  /// @param name the path as the settings have it
-  /// @param digest of the bytes that were there when the settings were read
+  /// @param name the path as written in the settings
+  /// @param digest the digest of the patch at the time when the settings were read
   public record Patch(String name, Path file, Digest digest) {
-    /// On Windows, git gives a patch CRLF, which then fits no source. Its headers show that.
+    /// Reads a patch file. On Windows, git may check it out with CRLF line endings, so that it no
+    /// longer applies. This method detects that from the `+++` headers and restores LF.
     public static byte[] read(Path file) throws IOException {
       String text = new String(FileSnapshot.read(file, Integer.MAX_VALUE), ISO_8859_1);
-      boolean converted =
+      boolean hasCrlfHeaders =
           file.getFileSystem().getSeparator().equals("\\")
               && Pattern.compile("\n\\+\\+\\+ [^\n]*\r\n").matcher(text).find();
-      return (converted ? text.replace("\r\n", "\n") : text).getBytes(ISO_8859_1);
+      return (hasCrlfHeaders ? text.replace("\r\n", "\n") : text).getBytes(ISO_8859_1);
     }
 
-    String fact() {
+    String lockLine() {
       return "patch " + name + " sha256:" + digest.hash();
     }
   }
 
-  /// A file that a source lacks: fetched, checked and put into it before it is built.
+  /// An additional file that is downloaded, verified and added to the source tree before the build.
   ///
-  /// @param hashes of which its bytes must have one; at least one, sorted
-  /// @param unpack whether it is an archive whose top folder becomes the folder `to`
-  public record ExtraSource(String to, URI url, List<Hash> hashes, boolean unpack) {
-    String fact() {
+  /// @param destination the path inside the source tree
+  /// @param hashes the accepted hashes, sorted and never empty; the file must match one of them
+  /// @param unpack whether the file is an archive whose top-level folder is extracted as
+  ///   `destination`
+  public record ExtraSource(String destination, URI url, List<Hash> hashes, boolean unpack) {
+    String lockLine() {
       return "source "
-          + to
+          + destination
           + (unpack ? " unpacked from " : " from ")
           + hashes.stream().map(Hash::toString).collect(Collectors.joining(" "));
     }
   }
 
-  /// Nothing changed.
-  public static final PackageConfig NONE = empty(PackageSettingsFile.USUAL);
+  /// The configuration in which every setting has its default value.
+  public static final PackageConfig NONE = empty(PackageSettingsFile.DEFAULT);
 
   static PackageConfig empty(PackageSettingsFile file) {
     return new PackageConfig(Collections.emptySortedMap(), /* autoBuildTag= */ false, file);
@@ -110,7 +113,7 @@ public record PackageConfig(
     return get(PackageSettings.TIMEOUT);
   }
 
-  public boolean network() {
+  public boolean allowsNetwork() {
     return get(PackageSettings.ALLOW_NETWORK);
   }
 
@@ -123,7 +126,7 @@ public record PackageConfig(
   }
 
   /// Returns the settings that differ from their defaults, in declaration order.
-  List<PackageSetting<?>> configured() {
+  List<PackageSetting<?>> nonDefaultSettings() {
     return PackageSettings.all().stream()
         .filter(setting -> values.containsKey(setting.key()))
         .toList();
@@ -140,24 +143,25 @@ public record PackageConfig(
     return new PackageConfig(Collections.unmodifiableSortedMap(copy), autoBuildTag, file);
   }
 
-  /// Merges later settings into these, each as its declaration says.
-  PackageConfig with(PackageConfig later) {
+  /// Returns a copy with `overrides` applied on top, using the merge function of each setting.
+  PackageConfig mergedWith(PackageConfig overrides) {
     PackageConfig result =
-        new PackageConfig(values, autoBuildTag || later.autoBuildTag, later.file);
-    for (PackageSetting<?> setting : later.configured()) {
-      result = result.merge(setting, later);
+        new PackageConfig(values, autoBuildTag || overrides.autoBuildTag, overrides.file);
+    for (PackageSetting<?> setting : overrides.nonDefaultSettings()) {
+      result = result.merge(setting, overrides);
     }
     return result;
   }
 
-  private <T> PackageConfig merge(PackageSetting<T> setting, PackageConfig later) {
-    return with(setting, setting.merge().apply(get(setting), later.get(setting)));
+  private <T> PackageConfig merge(PackageSetting<T> setting, PackageConfig overrides) {
+    return with(setting, setting.merge().apply(get(setting), overrides.get(setting)));
   }
 
-  /// Keeps only the settings of these stages, and drops the automatic build tag.
-  public PackageConfig only(Stage... stages) {
+  /// Returns a copy with only the settings of these build stages, and without the automatic build
+  /// tag.
+  public PackageConfig filterByStage(Stage... stages) {
     PackageConfig result = empty(file);
-    for (PackageSetting<?> setting : configured()) {
+    for (PackageSetting<?> setting : nonDefaultSettings()) {
       if (List.of(stages).contains(setting.stage())) {
         result = result.merge(setting, this);
       }
@@ -170,37 +174,38 @@ public record PackageConfig(
     return with(setting, setting.defaultValue());
   }
 
-  /// These defaults without the libraries that the user names, and without what the installer's
-  /// settings give.
-  PackageConfig without(PackageConfig user, InstallerSettings installer) {
+  /// Treats these settings as defaults, and returns them without the libraries that `userConfig`
+  /// lists and without the variables and config settings that `installer` sets.
+  PackageConfig withoutOverridden(PackageConfig userConfig, InstallerSettings installer) {
     SortedMap<String, String> variables = new TreeMap<>(environment());
     variables.keySet().removeAll(installer.variables().keySet());
     SortedMap<String, List<String>> settings = new TreeMap<>(configSettings());
     settings.keySet().removeAll(installer.configSettings().keySet());
-    List<String> named =
-        user.libraries().orElse(List.of()).stream().map(PackageConfig::libraryName).toList();
+    List<String> userLibraries =
+        userConfig.libraries().orElse(List.of()).stream().map(PackageConfig::libraryName).toList();
     return with(PackageSettings.ENVIRONMENT, variables)
         .with(PackageSettings.CONFIG_SETTINGS, settings)
         .with(
             PackageSettings.LIBRARIES,
             libraries()
-                .map(all ->
-                    all.stream().filter(text -> !named.contains(libraryName(text))).toList()));
+                .map(libraries ->
+                    libraries.stream().filter(library -> !userLibraries.contains(libraryName(library))).toList()));
   }
 
-  PackageConfig withLibraries(UnaryOperator<String> change) {
+  PackageConfig mapLibraries(UnaryOperator<String> mapper) {
     return with(
-        PackageSettings.LIBRARIES, libraries().map(all -> all.stream().map(change).toList()));
+        PackageSettings.LIBRARIES, libraries().map(libraries -> libraries.stream().map(mapper).toList()));
   }
 
-  /// The name in a requirement of conda's, such as `libpq=17` or `!libavif`.
+  /// Returns the package name of a conda requirement such as `libpq=17` or `!libavif`.
   public static String libraryName(String requirement) {
     return requirement.replaceFirst("^!?([a-z0-9_.+-]+).*", "$1");
   }
 
-  /// These settings with those of a requirements line over them.
-  PackageConfig withLine(RequirementLine line) {
-    return with(
+  /// Returns a copy overridden by the `--config-settings` and the git subdirectory of a
+  /// requirement.
+  PackageConfig withRequirementOptions(RequirementLine line) {
+    return mergedWith(
         empty(file)
             .with(PackageSettings.CONFIG_SETTINGS, new TreeMap<>(line.configSettings()))
             .with(
@@ -208,51 +213,55 @@ public record PackageConfig(
                 line.target() instanceof RequirementTarget.Git git ? git.source().directory() : ""));
   }
 
-  PackageConfig withAutoBuildTag(boolean on) {
-    return new PackageConfig(values, on, file);
+  PackageConfig withAutoBuildTag(boolean enabled) {
+    return new PackageConfig(values, enabled, file);
   }
 
-  /// The build requirements that they name.
-  public List<String> namedTools() {
+  /// Returns the requirements from both `build-requires` and `extra-build-requires`.
+  public List<String> allBuildRequires() {
     return Stream.concat(buildRequires().orElse(List.of()).stream(), extraBuildRequires().stream())
         .toList();
   }
 
-  /// Whether the source itself is another one than the sdist's.
+  /// Returns true if these settings patch the sdist, add files to it, or select a subdirectory of
+  /// it.
   public boolean changesSource() {
-    return !sourceFacts().isEmpty();
+    return !sourceLockLines().isEmpty();
   }
 
-  /// What changes the source, a line each: equal lines mean equal changes.
-  public List<String> sourceFacts() {
-    return only(Stage.FETCH, Stage.PREPARE).facts();
+  /// Returns the [#lockLines] of the settings that modify the source. Equal lines imply equal
+  /// modifications.
+  public List<String> sourceLockLines() {
+    return filterByStage(Stage.FETCH, Stage.PREPARE).lockLines();
   }
 
-  /// All inputs that the settings are, a line each, fit to be read and compared.
-  public List<String> facts() {
-    return configured().stream()
+  /// Returns every setting that can affect the wheel, as the human-readable lines that build locks
+  /// and build records store and compare.
+  public List<String> lockLines() {
+    return nonDefaultSettings().stream()
         .sorted(Comparator.comparing(PackageSetting::stage))
         .flatMap(setting -> setting.lockLines(this))
         .toList();
   }
 
-  public List<String> libraryFacts() {
-    return NONE.with(PackageSettings.LIBRARIES, libraries()).facts();
+  public List<String> libraryLockLines() {
+    return NONE.with(PackageSettings.LIBRARIES, libraries()).lockLines();
   }
 
-  /// Returns the lines of [#facts] that apply after the backend has written the wheel.
-  public List<String> wheelFacts() {
-    return only(Stage.WHEEL).facts();
+  /// Returns the [#lockLines] of the settings that apply after the backend has written the wheel.
+  public List<String> wheelLockLines() {
+    return filterByStage(Stage.WHEEL).lockLines();
   }
 
-  public static <T> SortedMap<String, T> merged(Map<String, T> first, Map<String, T> second) {
-    SortedMap<String, T> all = new TreeMap<>(first);
-    all.putAll(second);
-    return all;
+  public static <T> SortedMap<String, T> mergeMaps(Map<String, T> first, Map<String, T> second) {
+    SortedMap<String, T> result = new TreeMap<>(first);
+    result.putAll(second);
+    return result;
   }
 
-  /// The settings as a build record lists them: these, then the installer's.
-  public List<String> factsWith(InstallerSettings installer) {
-    return Stream.concat(facts().stream(), installer.facts().stream()).toList();
+  /// Returns [#lockLines] followed by the lines of the installer's settings, as a build record
+  /// lists them.
+  public List<String> lockLinesWith(InstallerSettings installer) {
+    return Stream.concat(lockLines().stream(), installer.lockLines().stream()).toList();
   }
 }

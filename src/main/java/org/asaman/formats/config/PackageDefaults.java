@@ -9,46 +9,52 @@ import java.util.stream.Stream;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// The settings that asaman brings for packages that need them. They have the form of the user's
-/// own, each with a reason.
+/// The built-in settings for packages that need special configuration. They use the same format as
+/// the user's `[packages.NAME]` tables, plus a `reason` key.
 public final class PackageDefaults {
-  private static final String KEYS =
+  private static final String ALLOWED_KEYS =
       "reason platform together environment config-settings libraries "
           + PackageSettings.keys(setting -> setting.stage() == PackageSetting.Stage.WHEEL);
 
-  /// @param together whether its libraries and its other settings work only with each other
-  private record Default(Config.Entry entry, String reason, boolean together) {
-    /// Whether the user replaces its `config-settings`, or decides against its libraries.
-    boolean isContradicted(PackageConfig user, InstallerSettings installer) {
+  /// One table of built-in settings.
+  ///
+  /// @param allOrNothing whether the libraries and the other settings only work in combination, so
+  ///   that a conflict with the user's settings disables the whole table
+  private record DefaultEntry(Config.PackageEntry entry, String reason, boolean allOrNothing) {
+    /// Returns true if the user overrides one of this entry's `config-settings`, negates one of its
+    /// libraries, or clears the list of libraries.
+    boolean conflictsWith(PackageConfig userConfig, InstallerSettings installer) {
       Set<String> keys = entry.settings().configSettings().keySet();
-      return !Collections.disjoint(keys, user.configSettings().keySet())
+      return !Collections.disjoint(keys, userConfig.configSettings().keySet())
           || !Collections.disjoint(keys, installer.configSettings().keySet())
-          || user.libraries()
+          || userConfig.libraries()
               .filter(libraries ->
-                  libraries.isEmpty() || libraries.stream().anyMatch(this::hasOpposite))
+                  libraries.isEmpty() || libraries.stream().anyMatch(this::containsNegationOf))
               .isPresent();
     }
 
-    private boolean hasOpposite(String library) {
-      String opposite = (library.startsWith("!") ? "" : "!") + PackageConfig.libraryName(library);
-      return entry.settings().libraries().orElse(List.of()).contains(opposite);
+    private boolean containsNegationOf(String library) {
+      String negation = (library.startsWith("!") ? "" : "!") + PackageConfig.libraryName(library);
+      return entry.settings().libraries().orElse(List.of()).contains(negation);
     }
   }
 
-  private final List<Default> defaults = new ArrayList<>();
+  private final List<DefaultEntry> defaults = new ArrayList<>();
 
-  /// @param texts TOML files, of which a later one adds to the earlier ones
-  /// @param platform the one that the wheels are for
-  public PackageDefaults(List<String> texts, String platform) {
+  /// Parses the built-in settings for one platform.
+  ///
+  /// @param tomlTexts the contents of TOML files; later files extend earlier ones
+  /// @param platform the target platform of the wheels
+  public PackageDefaults(List<String> tomlTexts, String platform) {
     ConfigReader reader = new ConfigReader(Path.of(""));
-    for (String text : texts) {
+    for (String text : tomlTexts) {
       TomlTableReader packages = TomlTableReader.parse("asaman's defaults", text, "").tableOrEmpty("packages");
       for (String key : packages.keys()) {
         TomlTableReader table = packages.table(key);
         if (!table.has("platform") || table.text("platform").equals(platform)) {
           defaults.add(
-              new Default(
-                  reader.entry(packages, key, KEYS),
+              new DefaultEntry(
+                  reader.parsePackageEntry(packages, key, ALLOWED_KEYS),
                   table.text("reason"),
                   table.isTrue("together")));
         }
@@ -56,30 +62,30 @@ public final class PackageDefaults {
     }
   }
 
-  public PackageConfig of(Release release) {
-    return joined(applying(release), release);
+  public PackageConfig forRelease(Release release) {
+    return mergeEntries(findApplicable(release), release);
   }
 
-  /// The defaults of a release, with the user's settings over them.
-  public PackageConfig under(PackageConfig user, InstallerSettings installer, Release release) {
-    Stream<Default> rows =
-        applying(release).filter(row -> !row.together() || !row.isContradicted(user, installer));
-    return joined(rows, release).without(user, installer).with(user);
+  /// Returns the built-in settings for a release, overridden by the user's settings.
+  public PackageConfig mergeWithUserConfig(PackageConfig userConfig, InstallerSettings installer, Release release) {
+    Stream<DefaultEntry> entries =
+        findApplicable(release).filter(defaultEntry -> !defaultEntry.allOrNothing() || !defaultEntry.conflictsWith(userConfig, installer));
+    return mergeEntries(entries, release).withoutOverridden(userConfig, installer).mergedWith(userConfig);
   }
 
   public List<String> reasons(Release release) {
-    return applying(release).map(Default::reason).toList();
+    return findApplicable(release).map(DefaultEntry::reason).toList();
   }
 
-  private Stream<Default> applying(Release release) {
+  private Stream<DefaultEntry> findApplicable(Release release) {
     return defaults.stream()
-        .filter(row -> row.entry().appliesTo(release.name(), release.version()));
+        .filter(defaultEntry -> defaultEntry.entry().appliesTo(release.name(), release.version()));
   }
 
-  private static PackageConfig joined(Stream<Default> rows, Release release) {
+  private static PackageConfig mergeEntries(Stream<DefaultEntry> entries, Release release) {
     String version = release.version().withoutLocal().toString();
-    return rows.map(row -> row.entry().settings())
-        .reduce(PackageConfig.NONE, PackageConfig::with)
-        .withLibraries(library -> library.replace("VERSION", version));
+    return entries.map(defaultEntry -> defaultEntry.entry().settings())
+        .reduce(PackageConfig.NONE, PackageConfig::mergedWith)
+        .mapLibraries(library -> library.replace("VERSION", version));
   }
 }

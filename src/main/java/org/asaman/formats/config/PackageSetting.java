@@ -5,10 +5,11 @@ import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// The declaration of one key of a `[packages.NAME]` table. [PackageSettings] has all of them.
+/// The declaration of one key of a `[packages.NAME]` table. [PackageSettings] holds all
+/// declarations.
 ///
-/// @param defaultValue the value if no table has the key
-/// @param merge combines an earlier value with a later one that is not the default
+/// @param defaultValue the value to use if no table sets the key
+/// @param merge combines the value from an earlier table with a non-default value from a later one
 public record PackageSetting<T>(
     String key,
     Stage stage,
@@ -29,36 +30,37 @@ public record PackageSetting<T>(
     WHEEL
   }
 
-  /// Parses and validates the value of a key that the table has.
+  /// Parses and validates a setting's value. It is only called if the table contains the key.
   @FunctionalInterface
   public interface Parser<T> {
     T parse(PackageTable table, String key);
   }
 
-  /// Whether and how locks and build records contain a setting.
+  /// Describes whether and how a setting is stored in build locks and build records.
   public sealed interface Locking<T> {}
 
-  /// A setting that can change the wheel.
+  /// Marks a setting that can affect the wheel, and is therefore stored in locks and build records.
   ///
-  /// @param lines formats a value that is not the default. The default is never recorded, so a new
-  ///   setting leaves existing locks valid
-  /// @param reorder sorts a value as a lock lists it, if its order has no meaning
+  /// @param lines formats a non-default value. The default is never stored, so adding a new setting
+  ///   leaves existing locks valid
+  /// @param reorder sorts a value into the order of the lock, if its order has no effect on the
+  ///   build
   record Locked<T>(Function<T, Stream<String>> lines, BiFunction<LockOrderSorter, T, T> reorder)
       implements Locking<T> {
-    /// For a value that is never reordered.
+    /// Creates the lock format for a setting whose value is never reordered.
     Locked(Function<T, Stream<String>> lines) {
       this(lines, (_, value) -> value);
     }
   }
 
-  /// A setting that locks and build records omit.
+  /// Marks a setting that locks and build records omit.
   ///
-  /// @param reason why it cannot change the wheel
+  /// @param reason explains why the setting cannot affect the wheel
   record NotLocked<T>(String reason) implements Locking<T> {}
 
   Stream<String> lockLines(PackageConfig config) {
-    return locking instanceof Locked<T> locked
-        ? locked.lines().apply(config.get(this))
+    return locking instanceof Locked<T> lockFormat
+        ? lockFormat.lines().apply(config.get(this))
         : Stream.empty();
   }
 }

@@ -24,53 +24,54 @@ import org.asaman.formats.wheel.BuildTag;
 ///
 /// Do not reorder them: within a [Stage], locks and cache keys list settings in this order.
 public final class PackageSettings {
-  private static final List<PackageSetting<?>> DECLARED = new ArrayList<>();
+  private static final List<PackageSetting<?>> DECLARATIONS = new ArrayList<>();
 
-  /// Replaces all build requirements of the source and its backend.
+  /// Replaces all build requirements that the source declares or its backend requests.
   public static final PackageSetting<Optional<List<String>>> BUILD_REQUIRES =
       declare(
           "build-requires",
           Stage.BUILD,
           Optional.empty(),
-          optional(PackageTable::requirements),
+          optional(PackageTable::parseRequirements),
           lastWins(),
           new Locked<>(
-              value -> value.stream().map(tools -> "build-requires " + String.join(", ", tools)),
-              (order, value) ->
-                  value.map(tools -> order.sortCommaSeparated("build-requires", tools))));
+              value -> value.stream().map(requirements -> "build-requires " + String.join(", ", requirements)),
+              (sorter, value) ->
+                  value.map(requirements -> sorter.sortCommaSeparated("build-requires", requirements))));
 
-  /// Adds build requirements.
+  /// Adds build requirements to those that the source declares.
   public static final PackageSetting<List<String>> EXTRA_BUILD_REQUIRES =
       declare(
           "extra-build-requires",
           Stage.BUILD,
           List.of(),
-          PackageTable::requirements,
+          PackageTable::parseRequirements,
           PackageSettings::append,
           new Locked<>(
-              tools -> tools.stream().map("extra-build-requires "::concat),
-              (order, tools) -> order.sortLines(tools, "extra-build-requires "::concat)));
+              requirements -> requirements.stream().map("extra-build-requires "::concat),
+              (sorter, requirements) -> sorter.sortLines(requirements, "extra-build-requires "::concat)));
 
   public static final PackageSetting<SortedMap<String, String>> ENVIRONMENT =
       declare(
           "environment",
           Stage.BUILD,
           Collections.emptySortedMap(),
-          PackageTable::environment,
-          PackageConfig::merged,
+          PackageTable::parseEnvironment,
+          PackageConfig::mergeMaps,
           new Locked<>(
-              variables -> lines(variables, (name, value) -> "environment " + name + "=" + value)));
+              variables -> formatEntries(variables, (name, value) -> "environment " + name + "=" + value)));
 
-  /// Options for the backend. Several values of one key keep their order.
+  /// The PEP 517 config settings for the build backend. Multiple values of one key keep their
+  /// order.
   public static final PackageSetting<SortedMap<String, List<String>>> CONFIG_SETTINGS =
       declare(
           "config-settings",
           Stage.BUILD,
           Collections.emptySortedMap(),
-          PackageTable::configSettings,
-          PackageConfig::merged,
+          PackageTable::parseConfigSettings,
+          PackageConfig::mergeMaps,
           new Locked<>(options ->
-              lines(
+              formatEntries(
                   options,
                   (key, values) ->
                       "config-settings " + TomlLiterals.key(key) + " = " + TomlLiterals.array(values))));
@@ -80,19 +81,19 @@ public final class PackageSettings {
           "patches",
           Stage.PREPARE,
           List.of(),
-          PackageTable::patches,
+          PackageTable::parsePatches,
           PackageSettings::append,
-          new Locked<>(patches -> patches.stream().map(Patch::fact)));
+          new Locked<>(patches -> patches.stream().map(Patch::lockLine)));
 
   public static final PackageSetting<List<ExtraSource>> SOURCES =
       declare(
           "sources",
           Stage.FETCH,
           List.of(),
-          PackageTable::sources,
+          PackageTable::parseSources,
           PackageSettings::append,
           new Locked<>(
-              sources -> sources.stream().map(ExtraSource::fact), LockOrderSorter::sortSources));
+              sources -> sources.stream().map(ExtraSource::lockLine), LockOrderSorter::sortSources));
 
   /// The subdirectory of the source that is built, '/'-separated.
   public static final PackageSetting<String> DIRECTORY =
@@ -100,7 +101,7 @@ public final class PackageSettings {
           "directory",
           Stage.PREPARE,
           "",
-          PackageTable::sourcePath,
+          PackageTable::parseSourcePath,
           lastWins(),
           new Locked<>(directory -> Stream.of("directory " + directory)));
 
@@ -109,7 +110,7 @@ public final class PackageSettings {
           "timeout",
           Stage.BUILD,
           Optional.empty(),
-          (table, _) -> ConfigReader.timeout(table.toml()),
+          (table, _) -> ConfigReader.parseTimeout(table.toml()),
           lastWins(),
           new NotLocked<>("it only decides whether a build finishes"));
 
@@ -122,37 +123,38 @@ public final class PackageSettings {
           Boolean::logicalOr,
           new Locked<>(_ -> Stream.of("allow-network")));
 
-  /// The conda-forge packages that a hermetic build gets. `!NAME` excludes one, and an empty list
-  /// excludes all that asaman detects.
+  /// The conda-forge packages to install for a hermetic build. `!NAME` excludes a package, and an
+  /// empty list excludes all automatically detected ones.
   public static final PackageSetting<Optional<List<String>>> LIBRARIES =
       declare(
           "libraries",
           Stage.BUILD,
           Optional.empty(),
-          optional(PackageTable::libraries),
+          optional(PackageTable::parseLibraries),
           PackageSettings::appendOrClear,
           lockedAsUnorderedArray("libraries"));
 
-  /// Maps files and directories of the pinned packages to their paths in the wheel.
+  /// The files and directories to copy from the pinned conda packages into the wheel, mapped to
+  /// their paths in the wheel.
   public static final PackageSetting<Optional<SortedMap<String, String>>> INCLUDE =
       declare(
           "include",
           Stage.WHEEL,
           Optional.empty(),
-          optional(PackageTable::includedPaths),
+          optional(PackageTable::parseIncludedPaths),
           lastWins(),
           new Locked<>(paths ->
-              lines(
+              formatEntries(
                   paths.orElseThrow(),
                   (from, to) -> "include " + TomlLiterals.string(from) + " = " + TomlLiterals.string(to))));
 
-  /// Libraries, or conda-forge packages, that are not bundled.
+  /// The shared libraries or conda-forge packages that must not be bundled into the wheel.
   public static final PackageSetting<Optional<List<String>>> SYSTEM_LIBRARIES =
       declare(
           "system-libraries",
           Stage.WHEEL,
           Optional.empty(),
-          optional(PackageTable::systemLibraries),
+          optional(PackageTable::parseSystemLibraries),
           lastWins(),
           lockedAsUnorderedArray("system-libraries"));
 
@@ -161,17 +163,17 @@ public final class PackageSettings {
           "build-tag",
           Stage.WHEEL,
           Optional.empty(),
-          optional(PackageTable::buildTag),
+          optional(PackageTable::parseBuildTag),
           lastWins(),
           new Locked<>(value -> value.stream().map(tag -> "build-tag " + tag)));
 
-  /// The modules that the load test imports.
+  /// The modules to import when testing that the built wheel loads.
   public static final PackageSetting<Optional<List<String>>> IMPORTS =
       declare(
           "imports",
           Stage.WHEEL,
           Optional.empty(),
-          optional(PackageTable::modules),
+          optional(PackageTable::parseModules),
           lastWins(),
           new NotLocked<>("the load test only reads the finished wheel"));
 
@@ -179,12 +181,12 @@ public final class PackageSettings {
 
   /// Returns all settings in declaration order.
   static List<PackageSetting<?>> all() {
-    return Collections.unmodifiableList(DECLARED);
+    return Collections.unmodifiableList(DECLARATIONS);
   }
 
   /// Returns the keys of the matching settings, separated by spaces.
   static String keys(Predicate<PackageSetting<?>> filter) {
-    return DECLARED.stream()
+    return DECLARATIONS.stream()
         .filter(filter)
         .map(PackageSetting::key)
         .collect(Collectors.joining(" "));
@@ -199,7 +201,7 @@ public final class PackageSettings {
       PackageSetting.Locking<T> locking) {
     PackageSetting<T> setting =
         new PackageSetting<>(key, stage, defaultValue, parser, merge, locking);
-    DECLARED.add(setting);
+    DECLARATIONS.add(setting);
     return setting;
   }
 
@@ -223,10 +225,10 @@ public final class PackageSettings {
   private static Locked<Optional<List<String>>> lockedAsUnorderedArray(String key) {
     return new Locked<>(
         value -> value.stream().map(names -> key + " " + TomlLiterals.array(names)),
-        (order, value) -> value.map(names -> order.sortArray(key, names)));
+        (sorter, value) -> value.map(names -> sorter.sortArray(key, names)));
   }
 
-  private static <V> Stream<String> lines(
+  private static <V> Stream<String> formatEntries(
       Map<String, V> entries, BiFunction<String, V, String> format) {
     return entries.entrySet().stream().map(entry -> format.apply(entry.getKey(), entry.getValue()));
   }

@@ -9,11 +9,12 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.SuggestedBuildSettings;
 import org.asaman.formats.toml.TomlEdit;
 
-/// Where the user writes the settings of one package.
+/// The file in which the user configures a package. Produces the hints and edits that add settings
+/// to that file.
 ///
-/// @param hasTable whether the file already has a table for that package
+/// @param hasTable whether the file already has a table for the package
 public record PackageSettingsFile(String path, boolean hasTable) {
-  static final PackageSettingsFile USUAL = withoutTable(ConfigReader.PYPROJECT);
+  static final PackageSettingsFile DEFAULT = withoutTable(ConfigReader.PYPROJECT_TOML);
 
   public static PackageSettingsFile withTable(String path) {
     return new PackageSettingsFile(path, /* hasTable= */ true);
@@ -23,49 +24,51 @@ public record PackageSettingsFile(String path, boolean hasTable) {
     return new PackageSettingsFile(path, /* hasTable= */ false);
   }
 
-  /// The name of the package's table in this file.
-  public String table(String project) {
-    return String.join(".", keys("packages", project));
+  /// Returns the dotted name of a package's table, such as `tool.asaman.packages.lxml`.
+  public String tableName(String project) {
+    return String.join(".", keyPath("packages", project));
   }
 
-  /// The change to this file that follows a piece of advice.
-  public TomlEdit edit(SuggestedBuildSettings advice) {
+  /// Returns the TOML edit that adds the suggested settings to this file.
+  public TomlEdit toEdit(SuggestedBuildSettings suggestion) {
     String comment =
-        advice.reason().substring(0, 1).toUpperCase(Locale.ROOT)
-            + advice.reason().substring(1)
+        suggestion.reason().substring(0, 1).toUpperCase(Locale.ROOT)
+            + suggestion.reason().substring(1)
             + ".";
     Map<String, Object> changes = new TreeMap<>();
-    advice
+    suggestion
         .lists()
-        .forEach((setting, added) ->
-            changes.put(setting.key(), new TomlEdit.Change.Elements(added, comment)));
-    if (!advice.environment().isEmpty()) {
-      changes.put("environment", new TomlEdit.Change.Keys(advice.environment(), comment));
+        .forEach((setting, newValues) ->
+            changes.put(setting.key(), new TomlEdit.Change.Elements(newValues, comment)));
+    if (!suggestion.environment().isEmpty()) {
+      changes.put("environment", new TomlEdit.Change.Keys(suggestion.environment(), comment));
     }
-    return new TomlEdit(keys("packages", advice.packages()), changes);
+    return new TomlEdit(keyPath("packages", suggestion.packages()), changes);
   }
 
-  /// The keys that lead to one of asaman's tables in this file.
-  public List<String> keys(String... keys) {
+  /// Returns the full key path of an asaman table. Except in `asaman.toml`, it starts with
+  /// `tool.asaman`.
+  public List<String> keyPath(String... keys) {
     return Stream.concat(
-            path.endsWith(ConfigReader.FILE) ? Stream.empty() : Stream.of("tool", "asaman"),
+            path.endsWith(ConfigReader.ASAMAN_TOML) ? Stream.empty() : Stream.of("tool", "asaman"),
             Stream.of(keys))
         .toList();
   }
 
-  /// The lines that follow a hint, and show a setting in its table.
-  public String advice(String project, String setting) {
-    return shown("[" + table(project) + "]\n" + setting);
+  /// Returns the text to append to a hint: "add to FILE:", followed by `setting` under the
+  /// package's table header.
+  public String formatHint(String project, String setting) {
+    return formatSnippet("[" + tableName(project) + "]\n" + setting);
   }
 
-  public String advice(SuggestedBuildSettings advice) {
-    return shown(
-        edit(advice).lines().stream()
+  public String formatHint(SuggestedBuildSettings suggestion) {
+    return formatSnippet(
+        toEdit(suggestion).lines().stream()
             .filter(line -> !line.startsWith("#"))
             .collect(Collectors.joining("\n")));
   }
 
-  private String shown(String lines) {
+  private String formatSnippet(String lines) {
     return "\nadd to "
         + path
         + (hasTable ? ", merged with what this table already has:" : ":")

@@ -36,17 +36,17 @@ public record PackageTable(TomlTableReader toml, ConfigReader reader) {
   }
 
   /// Validates requirements, and returns them as they are written.
-  List<String> requirements(String key) {
+  List<String> parseRequirements(String key) {
     List<Requirement> _ = toml.parsedAll(key, Requirement::parse);
     return toml.texts(key);
   }
 
-  SortedMap<String, String> environment(String key) {
+  SortedMap<String, String> parseEnvironment(String key) {
     TomlTableReader variables = toml.tableOrEmpty(key);
     SortedMap<String, String> environment = new TreeMap<>(variables.pairs());
     environment.forEach((name, value) -> {
       try {
-        ConfigReader.checkVariable(name, value);
+        ConfigReader.validateVariable(name, value);
       } catch (IllegalArgumentException e) {
         throw variables.refuse(name, String.valueOf(e.getMessage()), "leave it out");
       }
@@ -54,19 +54,19 @@ public record PackageTable(TomlTableReader toml, ConfigReader reader) {
     return environment;
   }
 
-  SortedMap<String, List<String>> configSettings(String key) {
+  SortedMap<String, List<String>> parseConfigSettings(String key) {
     TomlTableReader values = toml.tableOrEmpty(key);
     SortedMap<String, List<String>> settings = new TreeMap<>();
     values.keys().forEach(name -> settings.put(name, values.textOrTexts(name)));
     return settings;
   }
 
-  List<PackageConfig.Patch> patches(String key) {
-    return toml.parsedAll(key, this::patch);
+  List<PackageConfig.Patch> parsePatches(String key) {
+    return toml.parsedAll(key, this::readPatch);
   }
 
-  private PackageConfig.Patch patch(String name) {
-    Path file = reader.path(name);
+  private PackageConfig.Patch readPatch(String name) {
+    Path file = reader.resolvePath(name);
     try {
       if (!Files.isRegularFile(file) || Files.size(file) > MAX_PATCH_BYTES) {
         throw toml.refuse("patches", "'" + name + "' is not a file that can be a patch", "");
@@ -77,42 +77,43 @@ public record PackageTable(TomlTableReader toml, ConfigReader reader) {
     }
   }
 
-  List<PackageConfig.ExtraSource> sources(String key) {
-    return toml.tables(key).stream().map(this::source).toList();
+  List<PackageConfig.ExtraSource> parseSources(String key) {
+    return toml.tables(key).stream().map(this::parseSource).toList();
   }
 
-  private PackageConfig.ExtraSource source(TomlTableReader table) {
+  private PackageConfig.ExtraSource parseSource(TomlTableReader table) {
     table.allowOnly("to url path hashes unpack", "");
     if (table.has("url") == table.has("path")) {
       throw table.refuse("url", "a source has either a 'url' or a 'path'", "");
     }
-    URI url = table.has("url") ? table.address("url") : table.parsed("path", reader::path).toUri();
+    URI url = table.has("url") ? table.address("url") : table.parsed("path", reader::resolvePath).toUri();
     List<Hash> hashes = table.hashes();
     if (hashes.stream().noneMatch(hash -> hash.algorithm().equals("sha256"))) {
       throw table.refuse("hashes", "a source without a sha256 is not taken", "add it");
     }
     return new PackageConfig.ExtraSource(
-        sourcePath(table, "to"), url, hashes, table.isTrue("unpack"));
+        parseSourcePath(table, "to"), url, hashes, table.isTrue("unpack"));
   }
 
-  String sourcePath(String key) {
-    return sourcePath(toml, key);
+  String parseSourcePath(String key) {
+    return parseSourcePath(toml, key);
   }
 
-  private static String sourcePath(TomlTableReader table, String key) {
+  private static String parseSourcePath(TomlTableReader table, String key) {
     String text = table.text(key);
-    if (!ConfigReader.isPlainPath(text)) {
+    if (!ConfigReader.isSafeRelativePath(text)) {
       throw table.refuse(key, "'" + text + "' is not a plain path inside the source", "");
     }
     return text;
   }
 
-  List<String> libraries(String key) {
-    return toml.parsedAll(key, PackageTable::library);
+  List<String> parseLibraries(String key) {
+    return toml.parsedAll(key, PackageTable::validateLibrary);
   }
 
-  /// A name with versions, and no more: conda's syntax could also name a channel or an address.
-  private static String library(String text) {
+  /// Accepts only a package name with an optional version constraint, because conda's full syntax
+  /// could also select a channel or a URL.
+  private static String validateLibrary(String text) {
     if (text.length() > 200 || !text.matches("!?[a-z0-9][a-z0-9_.+-]*( ?[<>=!][\\w.*,<>=!]+)?")) {
       throw new IllegalArgumentException(
           "'"
@@ -122,11 +123,11 @@ public record PackageTable(TomlTableReader toml, ConfigReader reader) {
     return text;
   }
 
-  SortedMap<String, String> includedPaths(String key) {
+  SortedMap<String, String> parseIncludedPaths(String key) {
     TomlTableReader table = toml.tableOrEmpty(key);
     SortedMap<String, String> paths = new TreeMap<>(table.pairs());
     paths.forEach((from, to) -> {
-      if (!ConfigReader.isPlainPath(from) || !ConfigReader.isPlainPath(to)) {
+      if (!ConfigReader.isSafeRelativePath(from) || !ConfigReader.isSafeRelativePath(to)) {
         throw table.refuse(
             from, "'include' takes plain relative paths", "write \"share/proj\" = \"pyproj/data\"");
       }
@@ -134,17 +135,17 @@ public record PackageTable(TomlTableReader toml, ConfigReader reader) {
     return paths;
   }
 
-  List<String> systemLibraries(String key) {
+  List<String> parseSystemLibraries(String key) {
     return toml.parsedAll(
-        key, text -> matching(text, "\\w[\\w.+*-]{0,100}", "a library such as \"libodbc\""));
+        key, text -> requireMatch(text, "\\w[\\w.+*-]{0,100}", "a library such as \"libodbc\""));
   }
 
-  BuildTag buildTag(String key) {
+  BuildTag parseBuildTag(String key) {
     return toml.parsed(
         key,
         text ->
             BuildTag.parse(
-                matching(
+                requireMatch(
                     text,
                     "(0|[1-9][0-9]{0,17})([a-z_][a-z0-9_]{0,40})?",
                     "a build tag such as \"1\" or \"2_openssl\""
@@ -153,17 +154,17 @@ public record PackageTable(TomlTableReader toml, ConfigReader reader) {
                             : ""))));
   }
 
-  List<String> modules(String key) {
+  List<String> parseModules(String key) {
     return toml.parsedAll(
         key,
         text ->
-            matching(
+            requireMatch(
                 text, "(?U)\\w{1,100}(\\.\\w{1,100}){0,20}", "a module such as \"lxml.etree\""));
   }
 
-  private static String matching(String text, String regex, String expected) {
+  private static String requireMatch(String text, String regex, String description) {
     if (!text.matches(regex)) {
-      throw new IllegalArgumentException("'" + PrintableText.cut(text, 100) + "' is not " + expected);
+      throw new IllegalArgumentException("'" + PrintableText.cut(text, 100) + "' is not " + description);
     }
     return text;
   }

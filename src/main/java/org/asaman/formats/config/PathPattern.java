@@ -4,7 +4,8 @@ import java.util.BitSet;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// A path in a release. `*` stands for any part of one name, and `**` for any part of a path.
+/// A glob pattern for paths inside a release. `*` matches within one path segment, and `**` matches
+/// across segments.
 public record PathPattern(String text) {
   public PathPattern {
     if (Stream.of(text.split("/", -1)).anyMatch(Set.of("", ".", "..")::contains)) {
@@ -16,38 +17,40 @@ public record PathPattern(String text) {
     }
   }
 
-  /// Does not backtrack, as a stranger chooses the path.
+  /// Returns true if the pattern matches the whole path. The path is untrusted, so the algorithm
+  /// avoids backtracking.
   public boolean matches(String path) {
     BitSet ends = new BitSet();
     ends.set(0);
-    int at = 0;
-    while (at < text.length() && !ends.isEmpty()) {
+    int position = 0;
+    while (position < text.length() && !ends.isEmpty()) {
       String token =
-          text.startsWith("**/", at)
+          text.startsWith("**/", position)
               ? "**/"
-              : text.startsWith("**", at) ? "**" : text.substring(at, at + 1);
+              : text.startsWith("**", position) ? "**" : text.substring(position, position + 1);
       ends = advance(ends, token, path);
-      at += token.length();
+      position += token.length();
     }
     return ends.get(path.length());
   }
 
-  /// Where in the path a token can end, given where it can start.
+  /// Returns the offsets in `path` at which a match of `token` can end, given the offsets at which
+  /// it can start.
   private static BitSet advance(BitSet starts, String token, String path) {
     BitSet ends = new BitSet();
     if (token.startsWith("*")) {
       ends.or(starts);
     }
     for (int i = starts.nextSetBit(0); i < path.length(); i++) {
-      char next = path.charAt(i);
-      boolean fits =
+      char character = path.charAt(i);
+      boolean canEndHere =
           switch (token) {
             case "**" -> true;
-            case "**/" -> next == '/';
-            case "*" -> ends.get(i) && next != '/';
-            default -> starts.get(i) && next == token.charAt(0);
+            case "**/" -> character == '/';
+            case "*" -> ends.get(i) && character != '/';
+            default -> starts.get(i) && character == token.charAt(0);
           };
-      if (fits) {
+      if (canEndHere) {
         ends.set(i + 1);
       }
     }

@@ -6,45 +6,49 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.formats.requirements.Version;
 
-/// A Python as uv names it: `3.14`, `3.14.2`, or `3.14t` for the free-threaded build.
+/// A Python version in uv's notation: `3.14`, `3.14.2`, or `3.14t` for the free-threaded build.
 ///
-/// @param version the name without its `t`
+/// @param version the version without the `t` suffix
 public record PythonName(String version, boolean freeThreaded) {
-  /// Sorts names by age. A standard Python comes before the free-threaded one of its version.
+  /// Sorts names by ascending version. The standard build comes before the free-threaded build of
+  /// the same version.
   public static final Comparator<String> OLDEST_FIRST =
       Comparator.comparing((String name) -> Version.parse(of(name).version))
           .thenComparing(name -> of(name).freeThreaded);
 
-  private static final Pattern PROGRAM = Pattern.compile("(?:python)?(3\\.\\d{1,2}(?:\\.\\d+)?t?)");
+  private static final Pattern EXECUTABLE_NAME_PATTERN = Pattern.compile("(?:python)?(3\\.\\d{1,2}(?:\\.\\d+)?t?)");
 
   public static PythonName of(String name) {
     boolean freeThreaded = name.endsWith("t");
     return new PythonName(freeThreaded ? name.substring(0, name.length() - 1) : name, freeThreaded);
   }
 
-  /// Whether the settings accept this name.
+  /// Returns true if `name` is a valid Python version for a settings file, such as `3.12`,
+  /// `3.14.0rc1` or `3.14t`.
   public static boolean isValid(String name) {
     return name.matches("3\\.[1-9]\\d?(\\.\\d{1,2}((a|b|rc)\\d)?)?t?");
   }
 
-  /// Returns `3.13` for an option such as `python3.13` or `3.13.1`, and empty for a path.
-  public static Optional<String> minorIn(String program) {
-    return Optional.of(PROGRAM.matcher(program))
+  /// Returns `3.13` for a `--python` value such as `python3.13` or `3.13.1`, and empty for a path.
+  public static Optional<String> parseMinorVersion(String executable) {
+    return Optional.of(EXECUTABLE_NAME_PATTERN.matcher(executable))
         .filter(Matcher::matches)
         .map(match -> of(match.group(1)).minor());
   }
 
-  /// The value of the marker `python_version`, which is the same for both builds.
+  /// Returns the value of the `python_version` marker, such as `3.14` for both `3.14.2` and
+  /// `3.14t`.
   public String languageVersion() {
     return version.replaceFirst("^([^.]*\\.[^.]*)\\..*", "$1");
   }
 
-  /// The name without a patch release, such as `3.14t`. A lock has one target for each.
+  /// Returns the name without its patch version, such as `3.14t`. A build lock has a separate
+  /// target for each such name.
   public String minor() {
     return new PythonName(languageVersion(), freeThreaded).toString();
   }
 
-  /// The ABI tag of its extension modules, such as `cp314t`.
+  /// Returns the ABI tag of this Python's extension modules, such as `cp314t`.
   public String abi() {
     return "cp" + minor().replace(".", "");
   }

@@ -6,11 +6,15 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 
-/// What a settings file says of a remote execution server: the table `[remote]`.
+/// The connection settings for a remote execution server, as in the `[remote]` table. The component
+/// names are part of the last-run cache key.
 ///
-/// @param cache the address of one that only shares results
-/// @param authorities the certificates that its own is checked against
-/// @param certificate the client's, and `key` its private key
+/// @param place the location that defines these settings, such as `FILE:LINE`, for messages
+/// @param address the URL of a server that executes builds
+/// @param cache the URL of a server that is only used as a remote cache
+/// @param authorities the CA certificates that verify the server's certificate
+/// @param certificate the TLS client certificate
+/// @param key the private key of the client certificate
 public record RemoteConfig(
     String place,
     Optional<String> address,
@@ -22,7 +26,7 @@ public record RemoteConfig(
     Optional<Path> key,
     OptionalLong jobs) {
 
-  /// Says nothing.
+  /// The configuration in which no remote setting is present.
   public static final RemoteConfig NONE =
       new RemoteConfig(
           "",

@@ -4,10 +4,11 @@ import java.util.List;
 import java.util.Map;
 import org.asaman.formats.requirements.ProjectName;
 
-/// The settings for comparing releases with their repositories.
+/// The settings for comparing releases with their source repositories.
 ///
-/// @param repositories the URL or absolute folder that the user gives for a project
-/// @param hosts code hosts that packages may name, besides the known ones; in lower case
+/// @param repositories the configured repository of each project, as a URL or an absolute path
+/// @param hosts the git hosts that packages may refer to in addition to the built-in ones, in lower
+///   case
 public record RepositoryConfig(Map<ProjectName, String> repositories, List<String> hosts) {
   public static final RepositoryConfig NONE = new RepositoryConfig(Map.of(), List.of());
 }

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The words for results, as settings and reports spell them.
+/// The names of verification results, as they appear in settings and reports.
 public enum ResultLabel {
   MATCH,
   REPACKED,
@@ -18,22 +18,23 @@ public enum ResultLabel {
   UNEXPLAINED,
   REPOSITORY_DIFFERS,
   REPOSITORY_UNKNOWN,
-  /// Only in an exception for paths, which holds for every version.
+  /// Used only in an `allow` entry that lists generated paths. Such an entry applies to every
+  /// version of the package.
   GENERATED,
   REPOSITORY_VERIFIED;
 
-  /// What `require` may name.
-  public static List<ResultLabel> requirable() {
+  /// Returns the labels that the `require` setting accepts.
+  public static List<ResultLabel> validForRequire() {
     return List.copyOf(EnumSet.range(MATCH, COMPILED));
   }
 
-  /// What an exception may name.
-  static List<ResultLabel> allowable() {
+  /// Returns the labels that are valid as the `result` of an `allow` entry.
+  static List<ResultLabel> validForAllow() {
     return List.copyOf(EnumSet.range(MATCH, GENERATED));
   }
 
-  /// The one that a person should see first.
-  public static ResultLabel worst(Set<ResultLabel> words) {
+  /// Returns the most severe of the labels, which a report should show first.
+  public static ResultLabel mostSevere(Set<ResultLabel> labels) {
     return Stream.of(
             DIFFERS,
             REPOSITORY_DIFFERS,
@@ -44,7 +45,7 @@ public enum ResultLabel {
             EQUIVALENT,
             REPACKED,
             MATCH)
-        .filter(words::contains)
+        .filter(labels::contains)
         .findFirst()
         .orElse(TRACED);
   }

@@ -10,14 +10,16 @@ import java.util.function.Function;
 import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// What a project has chosen for one lock or requirements file, in `[tool.asaman.sync."FILE"]`.
+/// The settings of `asaman sync` for one lock or requirements file, from
+/// `[tool.asaman.sync."FILE"]`.
 ///
-/// @param name the file as the table's header spells it
-/// @param pythons a full version decides markers on the patch release
-/// @param inBuildOrder whether `pythons` are sorted as they build, and no longer as the file has
-///   them
-/// @param keys all that the table has. They hide the keys of `[tool.asaman]`
-/// @param options those of its keys that are defaults for options, as the command line words them
+/// @param name the file name as written in the table header
+/// @param pythons the Python versions to build for. A full version such as `3.12.4` also determines
+///   markers that test the patch version
+/// @param inBuildOrder whether `pythons` is sorted in build order rather than in the order of the
+///   file
+/// @param keys all keys of the table; they override the same keys in `[tool.asaman]`
+/// @param options the table's defaults for command-line options, in command-line syntax
 
 public record SyncTable(
     String name,
@@ -32,15 +34,15 @@ public record SyncTable(
     List<String> keys,
     List<String> options) {
 
-  /// The revision of a table that names none. It never changes, or such a table would give other
-  /// wheels.
-  private static final long USUAL_RULES = 2;
+  /// The revision of the build rules for a table without `build-rules`. Never change it, or such
+  /// tables would produce different wheels.
+  private static final long DEFAULT_BUILD_RULES = 2;
 
   static SyncTable read(
-      Path folder, TomlTableReader all, String name, Function<TomlTableReader, List<String>> options) {
-    TomlTableReader table = all.table(name);
-    if (!ConfigReader.isPlainPath(name)) {
-      throw all.refuse(
+      Path folder, TomlTableReader syncTables, String name, Function<TomlTableReader, List<String>> optionParser) {
+    TomlTableReader table = syncTables.table(name);
+    if (!ConfigReader.isSafeRelativePath(name)) {
+      throw syncTables.refuse(
           name,
           "'" + name + "' is no file of this project",
           "write a path such as \"requirements/prod.txt\"");
@@ -60,23 +62,24 @@ public record SyncTable(
             table.isTrue("all-extras")),
         new TreeSet<>(table.parsedAll("only-binary", OnlyBinary::parse)),
         table.textOrTexts("python").stream()
-            .map(text -> table.parse("python", text, SyncTable::python))
+            .map(text -> table.parse("python", text, SyncTable::validatePython))
             .distinct()
             .toList(),
         /* inBuildOrder= */ false,
         table.textOrTexts("platform"),
         !table.has("hermetic") || table.isTrue("hermetic"),
-        table.numberIfAny("build-rules").orElse(USUAL_RULES),
+        table.numberIfAny("build-rules").orElse(DEFAULT_BUILD_RULES),
         table.keys(),
-        options.apply(table));
+        optionParser.apply(table));
   }
 
-  /// Returns a copy whose Pythons build in the order of these minor versions. Any others come last.
-  SyncTable withBuildOrder(List<String> minors) {
+  /// Returns a copy with `pythons` sorted in the order of `minorVersions`. Unlisted versions come
+  /// last.
+  SyncTable withBuildOrder(List<String> minorVersions) {
     Comparator<String> order =
         Comparator.comparingInt(python -> {
-          int position = minors.indexOf(PythonName.of(python).minor());
-          return position < 0 ? minors.size() : position;
+          int position = minorVersions.indexOf(PythonName.of(python).minor());
+          return position < 0 ? minorVersions.size() : position;
         });
     return new SyncTable(
         name,
@@ -92,16 +95,16 @@ public record SyncTable(
         options);
   }
 
-  private static String python(String text) {
+  private static String validatePython(String text) {
     if (!PythonName.isValid(text)) {
       throw new IllegalArgumentException("'" + text + "' is no version such as \"3.12\"");
     }
     return text;
   }
 
-  /// Whether it overrides an option of `[tool.asaman]`. Unless it is hermetic, `python` there still
-  /// names the program.
-  boolean hides(String option) {
+  /// Returns true if this table overrides an option from `[tool.asaman]`. A non-hermetic table does
+  /// not override `python`, which still selects the interpreter executable.
+  boolean overrides(String option) {
     String key = option.replaceAll("(?s)^--|=.*", "");
     return keys.contains(key) && (hermetic || !key.equals("python"));
   }

@@ -8,48 +8,50 @@ import java.util.stream.Collectors;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.requirements.ProjectName;
 
-/// Whose signed results count for a project.
+/// The `[tool.asaman.trust]` table, which lists the builders whose signed rebuild results a project
+/// accepts.
 ///
-/// @param quorum so many builders must agree on a wheel
-public record TrustConfig(int quorum, List<Builder> builders) {
-  /// The builder that this machine is.
-  public static final String HERE = "this machine";
+/// @param quorum the number of builders that must agree on a wheel
+public record TrustConfig(int quorum, List<TrustedBuilder> builders) {
+  /// The reserved builder name for rebuilds on the local machine.
+  public static final String LOCAL_BUILDER_NAME = "this machine";
 
-  /// Somebody who rebuilds wheels.
+  /// A trusted party that rebuilds wheels and signs the results.
   ///
-  /// @param keys any of them signs for the builder
-  /// @param evidence the address or folder where the signed results are
-  /// @param ossRebuild whether they are in the form of OSS Rebuild
-  /// @param from what was signed before does not count
-  /// @param until what was signed then or later does not count
-  /// @param projects the builder counts for these only; for all if there are none
-  public record Builder(
+  /// @param keys the builder's public keys; a signature from any of them is accepted
+  /// @param evidenceLocation the URL or folder that holds the signed results
+  /// @param ossRebuild whether the results use the format of OSS Rebuild
+  /// @param validFrom the earliest accepted signing time, inclusive
+  /// @param validUntil the end of the accepted signing times, exclusive
+  /// @param projects the projects for which the builder is trusted; empty means all projects
+  public record TrustedBuilder(
       String name,
       List<VerifyingKey> keys,
-      String evidence,
+      String evidenceLocation,
       boolean ossRebuild,
-      Optional<Instant> from,
-      Optional<Instant> until,
+      Optional<Instant> validFrom,
+      Optional<Instant> validUntil,
       Set<ProjectName> projects) {
 
-    public boolean isFor(ProjectName project) {
+    public boolean isTrustedFor(ProjectName project) {
       return projects.isEmpty() || projects.contains(project);
     }
 
     public boolean isTrustedAt(Instant time) {
-      return from.filter(time::isBefore).isEmpty()
-          && until.filter(end -> !time.isBefore(end)).isEmpty();
+      return validFrom.filter(time::isBefore).isEmpty()
+          && validUntil.filter(end -> !time.isBefore(end)).isEmpty();
     }
   }
 
-  /// Without the builder who has this key, and counts anyway.
-  public TrustConfig without(VerifyingKey own) {
+  /// Returns a copy without the builder that owns this machine's key, because a local rebuild
+  /// already counts toward the quorum.
+  public TrustConfig withoutLocalBuilder(VerifyingKey localKey) {
     return new TrustConfig(
-        quorum, builders.stream().filter(builder -> !builder.keys().contains(own)).toList());
+        quorum, builders.stream().filter(builder -> !builder.keys().contains(localKey)).toList());
   }
 
-  /// Returns the settings in a form that is equal for any order of the builders and their keys.
-  List<?> unordered() {
+  /// Returns a value for equality checks that ignores the order of the builders and their keys.
+  List<?> comparisonKey() {
     return List.of(
         quorum,
         builders.stream()
@@ -57,15 +59,15 @@ public record TrustConfig(int quorum, List<Builder> builders) {
                 List.of(
                     builder.name,
                     Set.copyOf(builder.keys),
-                    builder.evidence,
+                    builder.evidenceLocation,
                     builder.ossRebuild,
-                    builder.from,
-                    builder.until,
+                    builder.validFrom,
+                    builder.validUntil,
                     builder.projects))
             .collect(Collectors.toSet()));
   }
 
-  public TrustConfig withQuorum(int other) {
-    return new TrustConfig(other, builders);
+  public TrustConfig withQuorum(int newQuorum) {
+    return new TrustConfig(newQuorum, builders);
   }
 }

@@ -9,27 +9,27 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
-/// What a project asks of the wheels that it installs.
+/// A project's verification policy for the wheels that it installs, from `[tool.asaman.verify]`.
 ///
-/// @param require the weakest result that is good enough, if that is said
-/// @param switches those that are on
-/// @param accepted the decisions of [AcceptedFindingsFile]
+/// @param require the weakest result that passes, if configured
+/// @param flags the enabled boolean settings
+/// @param acceptedFindings the entries of the [AcceptedFindingsFile]
 public record VerifyConfig(
     Optional<ResultLabel> require,
-    Set<VerifyFlag> switches,
-    List<Allowed> allow,
+    Set<VerifyFlag> flags,
+    List<AllowEntry> allow,
     RepositoryConfig repository,
-    List<AcceptedFinding> accepted) {
+    List<AcceptedFinding> acceptedFindings) {
   public static final VerifyConfig NONE =
       new VerifyConfig(Optional.empty(), Set.of(), List.of(), RepositoryConfig.NONE, List.of());
 
-  /// A result that is known and accepted.
+  /// An `allow` entry, which lets a package pass verification with a known result.
   ///
-  /// @param version if empty, the exception covers only paths, or a dependency that is not from an
-  ///   index
-  /// @param sha256 of the one wheel that it is accepted of, if it is said
+  /// @param version if empty, the entry covers only generated paths, or a dependency that is not
+  ///   from an index
+  /// @param sha256 if present, limits the entry to the wheel with this hash
   /// @param paths generated files that need not be in the repository
-  public record Allowed(
+  public record AllowEntry(
       ProjectName name,
       Optional<Version> version,
       ResultLabel result,
@@ -37,50 +37,50 @@ public record VerifyConfig(
       String reason,
       List<PathPattern> paths) {
 
-    /// Such as `six==1.16.0`.
+    /// Returns the package and version as a requirement, such as `six==1.16.0`.
     public String requirement() {
-      return name + version.map(one -> "==" + one).orElse("");
+      return name + version.map(exactVersion -> "==" + exactVersion).orElse("");
     }
   }
 
-  /// The exception that accepts the result of a wheel.
-  public Optional<Allowed> exception(Release release, ResultLabel result, String sha256) {
-    return exception(release.name(), Optional.of(release.version()), result, sha256);
+  /// Returns the `allow` entry that accepts this result for the wheel with the given hash, if any.
+  public Optional<AllowEntry> findAllowEntry(Release release, ResultLabel result, String sha256) {
+    return findAllowEntry(release.name(), Optional.of(release.version()), result, sha256);
   }
 
-  private Optional<Allowed> exception(
+  private Optional<AllowEntry> findAllowEntry(
       ProjectName name, Optional<Version> version, ResultLabel result, String sha256) {
     return allow.stream()
-        .filter(one -> one.name.equals(name) && one.version.equals(version) && one.result == result)
-        .filter(one -> one.sha256.map(sha256::equals).orElse(true))
+        .filter(entry -> entry.name.equals(name) && entry.version.equals(version) && entry.result == result)
+        .filter(entry -> entry.sha256.map(sha256::equals).orElse(true))
         .findFirst();
   }
 
-  /// The exception that accepts any version of a dependency from a repository, a URL or a path.
-  public Optional<Allowed> exceptionWithoutVersion(ProjectName name) {
-    return exception(name, Optional.empty(), ResultLabel.UNKNOWN, "");
+  /// Returns the `allow` entry that accepts every version of a git, URL or path dependency, if any.
+  public Optional<AllowEntry> findUnversionedAllowEntry(ProjectName name) {
+    return findAllowEntry(name, Optional.empty(), ResultLabel.UNKNOWN, "");
   }
 
-  /// These settings, with what the command line turns on.
-  public VerifyConfig with(VerifyFlag option, boolean given) {
-    return given
+  /// Returns a copy with `flag` enabled if `condition` is true. The command line can thus enable a
+  /// flag, but never disable one.
+  public VerifyConfig withFlagIf(VerifyFlag flag, boolean condition) {
+    return condition
         ? new VerifyConfig(
             require,
-            Stream.concat(switches.stream(), Stream.of(option)).collect(Collectors.toSet()),
+            Stream.concat(flags.stream(), Stream.of(flag)).collect(Collectors.toSet()),
             allow,
             repository,
-            accepted)
+            acceptedFindings)
         : this;
   }
 
-  public VerifyConfig with(List<AcceptedFinding> decisions) {
-    return new VerifyConfig(require, switches, allow, repository, decisions);
+  public VerifyConfig withAcceptedFindings(List<AcceptedFinding> findings) {
+    return new VerifyConfig(require, flags, allow, repository, findings);
   }
 
-  /// Returns the settings without `accepted`, in a form that is equal for any order of their
-  /// arrays.
-  List<?> unordered() {
-    Set<List<?>> exceptions =
+  /// Returns a value for equality checks that ignores `acceptedFindings` and the order of arrays.
+  List<?> comparisonKey() {
+    Set<List<?>> allowEntries =
         allow.stream()
             .map(entry ->
                 List.of(
@@ -92,15 +92,15 @@ public record VerifyConfig(
                     Set.copyOf(entry.paths)))
             .collect(Collectors.toSet());
     return List.of(
-        require, switches, exceptions, repository.repositories(), Set.copyOf(repository.hosts()));
+        require, flags, allowEntries, repository.repositories(), Set.copyOf(repository.hosts()));
   }
 
-  public boolean isOn(VerifyFlag option) {
-    return switches.contains(option);
+  public boolean isEnabled(VerifyFlag flag) {
+    return flags.contains(flag);
   }
 
-  /// Whether a text says more than a placeholder does.
-  public static boolean isReason(String text) {
+  /// Returns true if `text` is neither blank nor the placeholder `...`.
+  public static boolean isValidReason(String text) {
     return !text.isBlank() && !text.equals("...");
   }
 }

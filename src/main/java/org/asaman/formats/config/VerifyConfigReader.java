@@ -12,9 +12,9 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Reads `[tool.asaman.verify]`.
+/// Parses and validates the `[tool.asaman.verify]` table.
 ///
-/// @param folder where relative paths start
+/// @param folder the folder against which relative paths are resolved
 record VerifyConfigReader(Path folder) {
   VerifyConfig read(TomlTableReader table) {
     table.allowOnly(
@@ -23,36 +23,36 @@ record VerifyConfigReader(Path folder) {
             .collect(Collectors.joining(" ", "require allow ", " repositories repository-hosts")),
         "");
     return new VerifyConfig(
-        table.parsedIfAny("require", text -> ConfigReader.oneOf(text, ResultLabel.requirable())),
+        table.parsedIfAny("require", text -> ConfigReader.parseChoice(text, ResultLabel.validForRequire())),
         Stream.of(VerifyFlag.values())
-            .filter(one -> table.isTrue(one.toString()))
+            .filter(flag -> table.isTrue(flag.toString()))
             .collect(Collectors.toSet()),
-        table.tables("allow").stream().map(VerifyConfigReader::exception).toList(),
+        table.tables("allow").stream().map(VerifyConfigReader::parseAllowEntry).toList(),
         new RepositoryConfig(
-            repositories(table.tableOrEmpty("repositories")),
-            table.parsedAll("repository-hosts", VerifyConfigReader::host)),
+            parseRepositories(table.tableOrEmpty("repositories")),
+            table.parsedAll("repository-hosts", VerifyConfigReader::parseHost)),
         List.of());
   }
 
-  private static VerifyConfig.Allowed exception(TomlTableReader table) {
+  private static VerifyConfig.AllowEntry parseAllowEntry(TomlTableReader table) {
     if (table.textIfAny("result").equals(Optional.of(ResultLabel.GENERATED.toString()))) {
-      return generated(table);
+      return parseGeneratedPathsEntry(table);
     }
     table.allowOnly("package result sha256 reason", "");
     Optional<Release> release =
         table.text("package").contains("=") || !table.text("result").equals("unknown")
             ? Optional.of(table.parsed("package", Release::parse))
             : Optional.empty();
-    return new VerifyConfig.Allowed(
+    return new VerifyConfig.AllowEntry(
         release.map(Release::name).orElseGet(() -> table.parsed("package", ProjectName::of)),
         release.map(Release::version),
-        table.parsed("result", text -> ConfigReader.oneOf(text, ResultLabel.allowable())),
+        table.parsed("result", text -> ConfigReader.parseChoice(text, ResultLabel.validForAllow())),
         table.textIfAny("sha256"),
-        table.parsed("reason", VerifyConfigReader::reason),
+        table.parsed("reason", VerifyConfigReader::validateReason),
         List.of());
   }
 
-  private static VerifyConfig.Allowed generated(TomlTableReader table) {
+  private static VerifyConfig.AllowEntry parseGeneratedPathsEntry(TomlTableReader table) {
     table.allowOnly("package result paths reason", "");
     if (table.text("package").contains("=")) {
       throw table.refuse(
@@ -62,28 +62,29 @@ record VerifyConfigReader(Path folder) {
     if (paths.isEmpty()) {
       throw table.refuse("result", "the exception has no 'paths'", "list the generated files");
     }
-    return new VerifyConfig.Allowed(
+    return new VerifyConfig.AllowEntry(
         table.parsed("package", ProjectName::of),
         Optional.empty(),
         ResultLabel.GENERATED,
         Optional.empty(),
-        table.parsed("reason", VerifyConfigReader::reason),
+        table.parsed("reason", VerifyConfigReader::validateReason),
         paths);
   }
 
-  private Map<ProjectName, String> repositories(TomlTableReader table) {
+  private Map<ProjectName, String> parseRepositories(TomlTableReader table) {
     Map<ProjectName, String> repositories = new TreeMap<>();
     for (String key : table.keys()) {
       ProjectName name = table.parsed(key, _ -> ProjectName.of(key));
-      if (repositories.put(name, table.parsed(key, this::address)) != null) {
+      if (repositories.put(name, table.parsed(key, this::parseRepositoryLocation)) != null) {
         throw table.refuse(key, name + " has two repositories", "keep one");
       }
     }
     return repositories;
   }
 
-  /// The settings may be a stranger's, so they cannot name one of git's remote helpers.
-  private String address(String text) {
+  /// Returns a repository URL unchanged, or a folder as an absolute path. Rejects git remote
+  /// helpers such as `ext::`, because the settings may be untrusted.
+  private String parseRepositoryLocation(String text) {
     if (text.matches("(https?|ssh|file)://[^-\\s]\\S*|\\w[\\w.-]*@\\w[\\w.-]*:[^-:\\s]\\S*")) {
       return text;
     }
@@ -93,15 +94,15 @@ record VerifyConfigReader(Path folder) {
     return folder.resolve(text).toAbsolutePath().normalize().toString();
   }
 
-  private static String host(String text) {
+  private static String parseHost(String text) {
     if (!text.matches("[A-Za-z0-9][A-Za-z0-9.-]*(:[0-9]{1,5})?")) {
       throw new IllegalArgumentException("write a host name such as git.example.org");
     }
     return text.toLowerCase(Locale.ROOT);
   }
 
-  static String reason(String text) {
-    if (!VerifyConfig.isReason(text)) {
+  static String validateReason(String text) {
+    if (!VerifyConfig.isValidReason(text)) {
       throw new IllegalArgumentException("say why you accept it");
     }
     return text;

@@ -132,14 +132,14 @@ public record Witnesses(
         trust.quorum(),
         require,
         trust.builders().stream()
-            .filter(builder -> builder.isFor(question.wheel().name()))
+            .filter(builder -> builder.isTrustedFor(question.wheel().name()))
             .filter(builder -> !builder.ossRebuild() || question.kind() == Provenance.Kind.REBUILD)
             .map(builder -> vote(builder, question))
             .toList());
   }
 
   /// The latest statement that counts, of any key of the builder; else what is wrong with the last.
-  private Vote vote(TrustConfig.Builder builder, Question question) {
+  private Vote vote(TrustConfig.TrustedBuilder builder, Question question) {
     String name = builder.name();
     Optional<RejectedStatementException> refusal = Optional.empty();
     Optional<Vote> latest = Optional.empty();
@@ -155,7 +155,7 @@ public record Witnesses(
                   question.wheel(), question.kind().word, key.name(), InTotoStatement.SUFFIX);
       try {
         Optional<byte[]> content =
-            index.read(IndexOptions.below(builder.evidence(), path), InTotoStatement.LIMIT);
+            index.read(IndexOptions.below(builder.evidenceLocation(), path), InTotoStatement.LIMIT);
         if (content.isPresent()) {
           useful.add(name);
           Votes.File statement = new Votes.File(path, Digest.of(content.get()).hash());
@@ -206,19 +206,19 @@ public record Witnesses(
                 .flatMap(builder -> fetch(builder, wheel, store)));
   }
 
-  private Optional<Digest> fetch(TrustConfig.Builder builder, Votes.File wheel, CacheStore store) {
+  private Optional<Digest> fetch(TrustConfig.TrustedBuilder builder, Votes.File wheel, CacheStore store) {
     Hash hash = Hash.sha256(wheel.sha256());
     DistributionFile file =
         new DistributionFile(
             wheel.sha256() + ".whl",
-            IndexOptions.below(builder.evidence(), wheel.path()),
+            IndexOptions.below(builder.evidenceLocation(), wheel.path()),
             List.of(hash));
     return ExceptionTranslator.get(() -> index.download(file, List.of(hash), store));
   }
 
   /// What a statement says of the wheel, once every field is found to be about it.
   private Vote judged(
-      TrustConfig.Builder builder, Provenance said, Question asked, Votes.File statement)
+      TrustConfig.TrustedBuilder builder, Provenance said, Question asked, Votes.File statement)
       throws RejectedStatementException {
     unless(builder.isTrustedAt(said.time()), StatementRejection.NOT_VALID_THEN);
     unless(said.source().orElse(asked.source()).equals(asked.source()), StatementRejection.SOURCE);

@@ -36,7 +36,7 @@ import org.asaman.formats.toml.TomlTableReader;
 public record Baseline(String reference, Map<String, String> environment) {
   private static final List<String> SETTINGS =
       Stream.of(
-              List.of("asaman.toml", AcceptedFindingsFile.NAME, "pyproject.toml"),
+              List.of("asaman.toml", AcceptedFindingsFile.FILE_NAME, "pyproject.toml"),
               PackageManager.formats().flatMap(format -> format.settingsFiles().stream()).toList(),
               List.of(".python-version"))
           .flatMap(List::stream)

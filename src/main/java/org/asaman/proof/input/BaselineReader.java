@@ -76,7 +76,7 @@ public final class BaselineReader {
     List<Dependency> known = new ArrayList<>();
     Set<Release> renewed = new HashSet<>();
     Map<Path, Set<List<?>>> byProject = new HashMap<>();
-    ProgressListener withoutRepeats = BuildService.once(listener);
+    ProgressListener withoutRepeats = BuildService.deduplicateMessages(listener);
     for (RequirementsInput input : inputs) {
       try (ScratchFolder scratch = store.scratchFolder("since")) {
         Path absolute = input.path().toAbsolutePath();
@@ -115,7 +115,7 @@ public final class BaselineReader {
   }
 
   private static Path project(RequirementsInput input) {
-    return AcceptedFindingsFile.beside(ProjectFiles.settingsLookupPath(input.path()))
+    return AcceptedFindingsFile.pathFor(ProjectFiles.settingsLookupPath(input.path()))
         .toAbsolutePath()
         .normalize();
   }
@@ -197,7 +197,7 @@ public final class BaselineReader {
             now.file().isEmpty()
                 ? earlier.relocate(
                     before.file().isEmpty()
-                        ? AcceptedFindingsFile.beside(earlier.file()).toString()
+                        ? AcceptedFindingsFile.pathFor(earlier.file()).toString()
                         : before.file())
                 : now.file());
     SettingsDiff settings =
@@ -213,7 +213,7 @@ public final class BaselineReader {
   private RequirementsInput read(Path file, VerifyConfig settings) {
     DependencySelection chosen =
         selection.withAll(
-            settings.isOn(VerifyFlag.ALL_GROUPS), settings.isOn(VerifyFlag.ALL_EXTRAS));
+            settings.isEnabled(VerifyFlag.ALL_GROUPS), settings.isEnabled(VerifyFlag.ALL_EXTRAS));
     RequirementsInput input =
         new InputFileCache(baseline.environment(), chosen)
             .selectAllowingUnhashed(file, python.markers());
@@ -267,7 +267,7 @@ public final class BaselineReader {
     // A comparison need not recognize the public index, so a place that is no index stands for it.
     return Stream.concat(
         options,
-        PackageManagerSettings.indexes(
+        PackageManagerSettings.readIndexes(
                 file, baseline.environment(), python.markers(), () -> IndexUrl.of(file.toString()))
             .stream()
             .flatMap(source ->

@@ -65,8 +65,8 @@ final class SettingsDiff {
   /// Whether any wheel that passed before may fail now.
   boolean affectsAll() {
     return require(after).compareTo(require(before)) < 0
-        || after.verify().switches().stream()
-            .anyMatch(one -> !one.selectsPackages() && !before.verify().isOn(one))
+        || after.verify().flags().stream()
+            .anyMatch(one -> !one.selectsPackages() && !before.verify().isEnabled(one))
         || quorum(after) > quorum(before)
         || !after.verify().repository().hosts().containsAll(before.verify().repository().hosts())
         || !builders(after).containsAll(earlierBuilders())
@@ -80,9 +80,9 @@ final class SettingsDiff {
             .apply(repository(before, release.name()))
             .equals(repository(after, release.name()))
         || !before
-            .of(release.name(), release.version())
-            .facts()
-            .equals(after.of(release.name(), release.version()).facts());
+            .forPackage(release.name(), release.version())
+            .lockLines()
+            .equals(after.forPackage(release.name(), release.version()).lockLines());
   }
 
   /// Whether something was accepted of a package that no longer is.
@@ -95,8 +95,8 @@ final class SettingsDiff {
   private static Stream<AcceptedFinding> onlyIn(VerifyConfig settings, VerifyConfig others) {
     Function<AcceptedFinding, List<?>> effect =
         one -> List.of(one.name(), one.check(), one.subject(), one.seenIn());
-    Set<List<?>> known = others.accepted().stream().map(effect).collect(Collectors.toSet());
-    return settings.accepted().stream().filter(one -> !known.contains(effect.apply(one)));
+    Set<List<?>> known = others.acceptedFindings().stream().map(effect).collect(Collectors.toSet());
+    return settings.acceptedFindings().stream().filter(one -> !known.contains(effect.apply(one)));
   }
 
   static String withoutLogin(String text) {
@@ -117,13 +117,13 @@ final class SettingsDiff {
                             .map(hash -> "sha256 " + hash)
                             .orElse(one.paths().isEmpty() ? "any file" : one.paths().toString()),
                         one.reason())));
-    String decisions = AcceptedFindingsFile.beside(Path.of(file)).toString();
+    String decisions = AcceptedFindingsFile.pathFor(Path.of(file)).toString();
     onlyIn(now, old)
         .collect(
             Collectors.groupingBy(
                 one -> List.of(one.name().value(), one.reason()),
                 LinkedHashMap::new,
-                Collectors.mapping(AcceptedFinding::what, Collectors.toList())))
+                Collectors.mapping(AcceptedFinding::describeSubject, Collectors.toList())))
         .forEach((key, all) ->
             loosened.add(
                 new SettingChange(
@@ -139,26 +139,26 @@ final class SettingsDiff {
     if (require(after).compareTo(require(before)) > 0) {
       add(Kind.REQUIRE, "", require(before), require(after));
     }
-    old.switches().stream()
-        .filter(one -> !now.isOn(one))
+    old.flags().stream()
+        .filter(one -> !now.isEnabled(one))
         .sorted()
         .forEach(one -> add(Kind.turnedOff(one), "", "", ""));
   }
 
   /// The exceptions that accept something which the other settings do not.
-  private static Stream<VerifyConfig.Allowed> uncovered(
+  private static Stream<VerifyConfig.AllowEntry> uncovered(
       VerifyConfig settings, VerifyConfig others) {
     return settings.allow().stream()
         .filter(one ->
             one.version()
                     .map(version ->
-                        others.exception(
+                        others.findAllowEntry(
                             new Release(one.name(), version),
                             one.result(),
                             one.sha256().orElse("any")))
                     .orElseGet(() ->
                         one.paths().isEmpty()
-                            ? others.exceptionWithoutVersion(one.name())
+                            ? others.findUnversionedAllowEntry(one.name())
                             : others.allow().stream()
                                 .filter(other ->
                                     other.name().equals(one.name())
@@ -199,10 +199,10 @@ final class SettingsDiff {
     if (quorum(after) < quorum(before)) {
       add(Kind.QUORUM, "", quorum(before), quorum(after));
     }
-    Map<String, TrustConfig.Builder> earlier = new TreeMap<>();
+    Map<String, TrustConfig.TrustedBuilder> earlier = new TreeMap<>();
     earlierBuilders().forEach(builder -> earlier.put(builder.name(), builder));
-    for (TrustConfig.Builder now : builders(after)) {
-      TrustConfig.Builder old = earlier.remove(now.name());
+    for (TrustConfig.TrustedBuilder now : builders(after)) {
+      TrustConfig.TrustedBuilder old = earlier.remove(now.name());
       if (old == null) {
         add(Kind.BUILDER, now.name(), "", evidence(now));
       } else {
@@ -213,15 +213,15 @@ final class SettingsDiff {
     earlier.keySet().forEach(name -> add(Kind.BUILDER_REMOVED, name, "", ""));
   }
 
-  private void compareBuilder(TrustConfig.Builder old, TrustConfig.Builder now) {
+  private void compareBuilder(TrustConfig.TrustedBuilder old, TrustConfig.TrustedBuilder now) {
     now.keys().stream()
         .filter(key -> !old.keys().contains(key))
         .forEach(key -> add(Kind.BUILDER_KEY, now.name(), "", key.id()));
-    if (!old.evidence().equals(now.evidence()) || old.ossRebuild() != now.ossRebuild()) {
+    if (!old.evidenceLocation().equals(now.evidenceLocation()) || old.ossRebuild() != now.ossRebuild()) {
       add(Kind.BUILDER_EVIDENCE, now.name(), evidence(old), evidence(now));
     }
-    if (now.from().orElse(Instant.MIN).isBefore(old.from().orElse(Instant.MIN))
-        || now.until().orElse(Instant.MAX).isAfter(old.until().orElse(Instant.MAX))) {
+    if (now.validFrom().orElse(Instant.MIN).isBefore(old.validFrom().orElse(Instant.MIN))
+        || now.validUntil().orElse(Instant.MAX).isAfter(old.validUntil().orElse(Instant.MAX))) {
       add(Kind.BUILDER_PERIOD, now.name(), period(old), period(now));
     }
     if (!old.projects().isEmpty()
@@ -230,13 +230,13 @@ final class SettingsDiff {
     }
   }
 
-  private void compareBuild(Config.Entry now) {
+  private void compareBuild(Config.PackageEntry now) {
     List<String> known =
         before.entries().stream()
             .filter(old -> old.name().equals(now.name()) && old.versions().equals(now.versions()))
-            .flatMap(old -> old.settings().facts().stream())
+            .flatMap(old -> old.settings().lockLines().stream())
             .toList();
-    now.settings().facts().stream()
+    now.settings().lockLines().stream()
         .filter(fact -> !known.contains(fact))
         .forEach(
             fact -> add(Kind.BUILD, now.name().value() + now.versions(), "", withoutLogin(fact)));
@@ -246,21 +246,21 @@ final class SettingsDiff {
     loosened.add(new SettingChange(kind, file, subject, old.toString(), now.toString()));
   }
 
-  private List<TrustConfig.Builder> earlierBuilders() {
+  private List<TrustConfig.TrustedBuilder> earlierBuilders() {
     return builders(before).stream()
         .map(old ->
-            new TrustConfig.Builder(
+            new TrustConfig.TrustedBuilder(
                 old.name(),
                 old.keys(),
-                relocate.apply(old.evidence()),
+                relocate.apply(old.evidenceLocation()),
                 old.ossRebuild(),
-                old.from(),
-                old.until(),
+                old.validFrom(),
+                old.validUntil(),
                 old.projects()))
         .toList();
   }
 
-  private static List<TrustConfig.Builder> builders(Config config) {
+  private static List<TrustConfig.TrustedBuilder> builders(Config config) {
     return config.trust().map(TrustConfig::builders).orElse(List.of());
   }
 
@@ -276,17 +276,17 @@ final class SettingsDiff {
     return config.options().stream().filter(option -> SELECTS_FILES.matcher(option).lookingAt());
   }
 
-  private static String evidence(TrustConfig.Builder builder) {
-    return withoutLogin(builder.evidence()) + (builder.ossRebuild() ? " as oss-rebuild" : "");
+  private static String evidence(TrustConfig.TrustedBuilder builder) {
+    return withoutLogin(builder.evidenceLocation()) + (builder.ossRebuild() ? " as oss-rebuild" : "");
   }
 
-  private static String period(TrustConfig.Builder builder) {
-    return builder.from().map(Instant::toString).orElse("no start")
+  private static String period(TrustConfig.TrustedBuilder builder) {
+    return builder.validFrom().map(Instant::toString).orElse("no start")
         + " to "
-        + builder.until().map(Instant::toString).orElse("no end");
+        + builder.validUntil().map(Instant::toString).orElse("no end");
   }
 
-  private static String projects(TrustConfig.Builder builder) {
+  private static String projects(TrustConfig.TrustedBuilder builder) {
     return builder.projects().isEmpty()
         ? "all"
         : builder.projects().stream()

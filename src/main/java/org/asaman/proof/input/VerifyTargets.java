@@ -115,7 +115,7 @@ public final class VerifyTargets {
 
   /// Call it after [#resolve].
   public void leaveOutUnchanged(
-      BuildService.HostedBuilds builds, DependencySelection selection, CacheStore store, ProgressListener listener) {
+      BuildService.RebuildSession builds, DependencySelection selection, CacheStore store, ProgressListener listener) {
     diff =
         baseline.map(earlier ->
             new BaselineReader(earlier, builds.python(), selection, behindMarkers, listener)
@@ -319,14 +319,14 @@ public final class VerifyTargets {
   }
 
   /// Adds what the files list, and the newest release of each project that was named alone.
-  public void resolve(BuildService.HostedBuilds builds, ProgressListener listener) {
+  public void resolve(BuildService.RebuildSession builds, ProgressListener listener) {
     for (ProjectName name : newest) {
       Release release = NewestRelease.of(name, builds.index(), builds.python());
       listener.note("verifying " + release.subject() + ", the newest release for this Python");
       dependencies.add(Dependency.of(release));
     }
     UnpublishedReleases unpublished =
-        new UnpublishedReleases(builds.index(), builds.builds().getFirst().store());
+        new UnpublishedReleases(builds.index(), builds.rebuilders().getFirst().store());
     originals.replaceAll(original ->
         original instanceof Original.OnDisk wheel
                 && isReleaseFolder(wheel.path().resolveSibling(""))
@@ -339,7 +339,7 @@ public final class VerifyTargets {
     if (Stream.of(dependencies, originals, recorded, environments).allMatch(List::isEmpty)) {
       InputCoverage.requireContent(inputs);
     }
-    findNoBinary(inputs, builds.builds().getFirst());
+    findNoBinary(inputs, builds.rebuilders().getFirst());
     inputs.forEach(input -> addLines(input, input.lines()));
     dropRepeated();
     warnOfUnreadFiles(inputs, listener);

@@ -43,7 +43,7 @@ public record Votes(int quorum, Result require, List<Vote> votes) {
   public Votes with(Result own, String what) {
     Vote here =
         new Vote(
-            TrustConfig.HERE,
+            TrustConfig.LOCAL_BUILDER_NAME,
             Optional.of(own),
             own == Result.MATCH ? "" : own + ": " + what,
             Optional.empty(),
@@ -67,7 +67,7 @@ public record Votes(int quorum, Result require, List<Vote> votes) {
 
   /// Whether a rebuild on this machine is among them.
   public boolean fromHere() {
-    return votes.stream().anyMatch(vote -> vote.builder().equals(TrustConfig.HERE));
+    return votes.stream().anyMatch(vote -> vote.builder().equals(TrustConfig.LOCAL_BUILDER_NAME));
   }
 
   /// How many agree, and what the others say. What came of a rebuild here is shown anyway.
@@ -95,7 +95,7 @@ public record Votes(int quorum, Result require, List<Vote> votes) {
         .filter(vote ->
             !agrees(vote)
                 && (vote.result().isPresent() || vote.refused())
-                && !vote.builder().equals(TrustConfig.HERE))
+                && !vote.builder().equals(TrustConfig.LOCAL_BUILDER_NAME))
         .collect(
             Collectors.toMap(
                 Vote::what, Vote::builder, (some, one) -> some + ", " + one, TreeMap::new));

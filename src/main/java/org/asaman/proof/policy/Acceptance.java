@@ -46,7 +46,7 @@ public record Acceptance(Policy policy, Verification run) {
         .filter(one ->
             seen.add(
                 List.of(
-                    one.subject(), one.check().holdsFor(Check.QUICK) ? Check.QUICK : one.check())))
+                    one.subject(), one.check().appliesTo(Check.QUICK) ? Check.QUICK : one.check())))
         .toList();
   }
 
@@ -61,7 +61,7 @@ public record Acceptance(Policy policy, Verification run) {
             .map(Coverage.LeftOut::project)
             .collect(Collectors.toSet());
     Set<AcceptedFinding> used = run.results().stream().flatMap(this::used).collect(Collectors.toSet());
-    return policy.config().accepted().stream()
+    return policy.config().acceptedFindings().stream()
         .filter(one ->
             !used.contains(one)
                 && !leftOut.contains(one.name().value())
@@ -81,7 +81,7 @@ public record Acceptance(Policy policy, Verification run) {
       atEachDepth(wheel)
           .forEach(one -> all.addAll(Objection.ofWheel(one, require, Strictness.STRICT)));
     }
-    return Review.of(wheel, all, policy.config().accepted()).accepted().values().stream();
+    return Review.of(wheel, all, policy.config().acceptedFindings()).accepted().values().stream();
   }
 
   private static Stream<VerificationResult> atEachDepth(VerificationResult wheel) {

@@ -9,7 +9,7 @@ import org.asaman.proof.model.LinkOutcome;
 /// @param open the link's outcome without the findings that the project allows or has accepted
 /// @param exceptions those that allow the outcome or a part of it
 public record Decision<O extends LinkOutcome>(
-    Ruling ruling, O open, List<VerifyConfig.Allowed> exceptions, Review review) {
+    Ruling ruling, O open, List<VerifyConfig.AllowEntry> exceptions, Review review) {
   public boolean fails() {
     return ruling == Ruling.FAILS || ruling == Ruling.UNCONFIRMED;
   }

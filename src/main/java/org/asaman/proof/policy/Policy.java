@@ -42,13 +42,13 @@ public record Policy(Result require, VerifyConfig config) {
   }
 
   public Strictness strictness() {
-    return config.isOn(VerifyFlag.STRICT)
+    return config.isEnabled(VerifyFlag.STRICT)
         ? Strictness.STRICT
         : require != Result.COMPILED ? Strictness.NOTES_FAIL : Strictness.DEFAULT;
   }
 
   public boolean requiresRepository() {
-    return config.isOn(VerifyFlag.REPOSITORY);
+    return config.isEnabled(VerifyFlag.REPOSITORY);
   }
 
   public Verification decide(List<VerificationResult> results, Coverage coverage) {
@@ -76,7 +76,7 @@ public record Policy(Result require, VerifyConfig config) {
   private Decision<WheelOutcome> decideWheel(VerificationResult wheel, boolean sourceVerified) {
     Ruling ruling = byOutcome(wheel, sourceVerified);
     WheelOutcome found = wheel.deepestCheck();
-    List<VerifyConfig.Allowed> exceptions = List.of();
+    List<VerifyConfig.AllowEntry> exceptions = List.of();
     List<Objection> objections = new ArrayList<>();
     if (ruling == Ruling.FAILS || ruling == Ruling.UNCONFIRMED) {
       exceptions =
@@ -104,7 +104,7 @@ public record Policy(Result require, VerifyConfig config) {
     if (objections.isEmpty()) {
       return new Decision<>(ruling, found, exceptions, Review.NONE);
     }
-    Review review = Review.of(wheel, objections, config.accepted());
+    Review review = Review.of(wheel, objections, config.acceptedFindings());
     Set<Finding> accepted = review.acceptedFindings();
     WheelOutcome open =
         found.with(found.findings().stream().filter(one -> !accepted.contains(one)).toList());
@@ -146,23 +146,23 @@ public record Policy(Result require, VerifyConfig config) {
   }
 
   /// An exception names the wheel's result, or the one that it ranks as.
-  private Optional<VerifyConfig.Allowed> exception(VerificationResult wheel) {
+  private Optional<VerifyConfig.AllowEntry> exception(VerificationResult wheel) {
     List<ResultLabel> words =
         wheel.outcome() instanceof Screening screening
             ? List.of(screening.word(), rank(screening).word(), ResultLabel.DIFFERS)
             : List.of(wheel.result().word(), wheel.result().withoutProof().word());
     Artifact file = wheel.artifact();
-    Optional<VerifyConfig.Allowed> named =
+    Optional<VerifyConfig.AllowEntry> named =
         file.release().flatMap(release -> exception(release, words, file.sha256()));
     return named.isEmpty() && wheel.has(Cause.DIRECT_REFERENCE)
-        ? config.exceptionWithoutVersion(ProjectName.of(file.name()))
+        ? config.findUnversionedAllowEntry(ProjectName.of(file.name()))
         : named;
   }
 
-  private Optional<VerifyConfig.Allowed> exception(
+  private Optional<VerifyConfig.AllowEntry> exception(
       Release release, List<ResultLabel> words, String sha256) {
     return words.stream()
-        .flatMap(word -> config.exception(release, word, sha256).stream())
+        .flatMap(word -> config.findAllowEntry(release, word, sha256).stream())
         .findFirst();
   }
 
@@ -190,7 +190,7 @@ public record Policy(Result require, VerifyConfig config) {
   /// findings, then an exception for the release.
   private Decision<RepositoryOutcome> decideSource(
       VerificationResult wheel, Release release, RepositoryOutcome outcome) {
-    List<VerifyConfig.Allowed> used = new ArrayList<>(config.allow());
+    List<VerifyConfig.AllowEntry> used = new ArrayList<>(config.allow());
     used.removeIf(one ->
         !one.name().equals(release.name())
             || outcome.files().stream().noneMatch(file -> allows(one, file)));
@@ -202,7 +202,7 @@ public record Policy(Result require, VerifyConfig config) {
     Review review =
         unread || wheel.isAltered()
             ? Review.NONE
-            : Review.of(wheel, Objection.ofRepository(rest), config.accepted());
+            : Review.of(wheel, Objection.ofRepository(rest), config.acceptedFindings());
     RepositoryOutcome open =
         rest.without(
             review.acceptedFindings()::contains,
@@ -212,7 +212,7 @@ public record Policy(Result require, VerifyConfig config) {
     }
 
     if (!open.isVerified()) {
-      Optional<VerifyConfig.Allowed> exception =
+      Optional<VerifyConfig.AllowEntry> exception =
           exception(
               release, List.of(open.word(), ResultLabel.REPOSITORY_DIFFERS), open.file().sha256());
       if (exception.isEmpty()) {
@@ -224,7 +224,7 @@ public record Policy(Result require, VerifyConfig config) {
   }
 
   /// A wildcard never allows a change to a file that the commit has.
-  private static boolean allows(VerifyConfig.Allowed exception, Finding file) {
+  private static boolean allows(VerifyConfig.AllowEntry exception, Finding file) {
     return exception.paths().stream()
         .anyMatch(path ->
             file.expected() ? path.text().equals(file.member()) : path.matches(file.member()));

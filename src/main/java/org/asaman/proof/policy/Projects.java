@@ -29,7 +29,7 @@ public record Projects(Policy policy, List<Projects.Own> all) {
   public Policy shared() {
     List<AcceptedFinding> common = new ArrayList<>(all.getFirst().accepted());
     all.forEach(project -> common.retainAll(Set.copyOf(project.accepted())));
-    return new Policy(policy.require(), policy.config().with(common));
+    return new Policy(policy.require(), policy.config().withAcceptedFindings(common));
   }
 
   public Verification decide(Verification run) {
@@ -59,6 +59,6 @@ public record Projects(Policy policy, List<Projects.Own> all) {
   }
 
   private Policy policyOf(Own project) {
-    return new Policy(policy.require(), policy.config().with(project.accepted()));
+    return new Policy(policy.require(), policy.config().withAcceptedFindings(project.accepted()));
   }
 }

@@ -43,7 +43,7 @@ public record Review(List<Objection> open, Map<Objection, AcceptedFinding> accep
                   .filter(one ->
                       one.subject() instanceof AcceptedFinding.Paths(PathPattern pattern)
                           && objection.matches(pattern)))
-          .filter(one -> one.check().holdsFor(objection.check()))
+          .filter(one -> one.check().appliesTo(objection.check()))
           .findFirst()
           .ifPresentOrElse(one -> accepted.put(objection, one), () -> open.add(objection));
     }

@@ -16,7 +16,7 @@ import org.asaman.proof.model.VerificationResult;
 
 /// An exception in the settings that no longer applies. Being unused is not enough: a run may leave
 /// a wheel out, or check it in another way.
-public record StaleException(VerifyConfig.Allowed exception, Why why) {
+public record StaleException(VerifyConfig.AllowEntry exception, Why why) {
   /// What shows that the exception is out of date.
   public enum Why {
     OTHER_RESULT,
@@ -28,7 +28,7 @@ public record StaleException(VerifyConfig.Allowed exception, Why why) {
   ///
   /// @param inputs the lock and requirements files of the run
   public static List<StaleException> in(VerifyConfig config, Verification run, List<Path> inputs) {
-    List<VerifyConfig.Allowed> used = run.exceptions();
+    List<VerifyConfig.AllowEntry> used = run.exceptions();
     return config.allow().stream()
         .filter(exception -> !used.contains(exception))
         .flatMap(exception -> of(exception, run, inputs).stream())
@@ -36,7 +36,7 @@ public record StaleException(VerifyConfig.Allowed exception, Why why) {
   }
 
   static Optional<StaleException> of(
-      VerifyConfig.Allowed unused, Verification run, List<Path> inputs) {
+      VerifyConfig.AllowEntry unused, Verification run, List<Path> inputs) {
     List<VerificationResult> ofPackage =
         run.results().stream()
             .filter(wheel -> wheel.artifact().project().equals(unused.name().value()))
@@ -69,12 +69,12 @@ public record StaleException(VerifyConfig.Allowed exception, Why why) {
         : Optional.empty();
   }
 
-  private static boolean names(VerifyConfig.Allowed exception, Release release) {
+  private static boolean names(VerifyConfig.AllowEntry exception, Release release) {
     return release.name().equals(exception.name())
         && exception.version().map(release.version()::equals).orElse(true);
   }
 
-  private static boolean mayCover(VerifyConfig.Allowed exception, Coverage.LeftOut leftOut) {
+  private static boolean mayCover(VerifyConfig.AllowEntry exception, Coverage.LeftOut leftOut) {
     try {
       return names(exception, WheelName.parse(leftOut.name()).release());
     } catch (IllegalArgumentException _) {
@@ -84,7 +84,7 @@ public record StaleException(VerifyConfig.Allowed exception, Why why) {
   }
 
   /// Whether the check that the exception is for ran, and gave another result.
-  private static boolean contradicts(VerificationResult wheel, VerifyConfig.Allowed exception) {
+  private static boolean contradicts(VerificationResult wheel, VerifyConfig.AllowEntry exception) {
     // A strict run still needs the exception.
     if (!wheel.notes().isEmpty()) {
       return false;

@@ -17,7 +17,7 @@ public record Verification(List<DecidedWheel> entries, Coverage coverage) {
   }
 
   /// The exceptions that allow a result, each once.
-  public List<VerifyConfig.Allowed> exceptions() {
+  public List<VerifyConfig.AllowEntry> exceptions() {
     return entries.stream()
         .flatMap(DecidedWheel::decisions)
         .flatMap(one -> one.exceptions().stream())

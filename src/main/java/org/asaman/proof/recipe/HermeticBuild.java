@@ -29,7 +29,7 @@ public record HermeticBuild(
     Recipe.check(PinnedToolchain.parse(toolchain, packages).spec().python(), ".+");
     switches.forEach(PackagePins::requireValidSwitch);
     Recipe.check(platform, WheelRepairSettings.AUTO + "|" + Imitation.PLATFORM);
-    if (epoch < 0 || epoch > BuildSettings.LAST_EPOCH) {
+    if (epoch < 0 || epoch > BuildSettings.MAX_EPOCH) {
       throw new IllegalArgumentException("no wheel has that time");
     }
   }

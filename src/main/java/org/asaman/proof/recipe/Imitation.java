@@ -71,7 +71,7 @@ public record Imitation(
     mypyc.forEach(path -> Recipe.check(path, MODULE));
     switches.forEach(name -> Recipe.check(name, PackagePins.SWITCH_REGEX));
     options.forEach(option -> Recipe.check(option, OPTION));
-    if (canonicalTime.filter(time -> time < 0 || time > BuildSettings.LAST_EPOCH).isPresent()) {
+    if (canonicalTime.filter(time -> time < 0 || time > BuildSettings.MAX_EPOCH).isPresent()) {
       throw new IllegalArgumentException("no wheel has that time");
     }
     Recipe.check(umask, "0[0-7]{2}");

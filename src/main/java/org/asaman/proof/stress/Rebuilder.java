@@ -55,7 +55,7 @@ public record Rebuilder(
     if (sdist.isPresent()) {
       verdicts.add(new Judgement(sdist.get(), ready.release()).verdict());
     }
-    listener.on(
+    listener.onEvent(
         new ProgressEvent.Finished(
             ready.subject(),
             verdicts.stream().allMatch(Verdict::isReproducible)
@@ -314,7 +314,7 @@ public record Rebuilder(
     }
 
     private void phase(String name) {
-      listener.on(
+      listener.onEvent(
           new ProgressEvent.Phase(release.subject(), ready.source().isFolder() ? "sdist: " + name : name));
     }
   }

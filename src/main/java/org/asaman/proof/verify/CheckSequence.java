@@ -91,7 +91,7 @@ record CheckSequence(
               wheels.removeIf(screened::containsKey);
               return wheels;
             });
-    DownloadNotice.of(unscreened, index).ifPresent(listener::on);
+    DownloadNotice.of(unscreened, index).ifPresent(listener::onEvent);
     List<Integer> all = IntStream.range(0, plans.size()).boxed().toList();
     ParallelTasks.Work<Integer, ReleasePlan> screen =
         i -> {

@@ -51,7 +51,7 @@ final class PublishedRun {
 
   PublishedRun(
       VerifyTargets targets,
-      BuildService.HostedBuilds builds,
+      BuildService.RebuildSession builds,
       CheckSequence checks,
       VerifyOptions options,
       ProgressListener listener) {
@@ -84,7 +84,7 @@ final class PublishedRun {
         targets.dependencies.size()
             + targets.originals.size()
             + targets.environments.stream().mapToInt(one -> one.fromIndex().size()).sum();
-    listener.on(new ProgressEvent.Planned(releases));
+    listener.onEvent(new ProgressEvent.WorkPlanned(releases));
     // The comparison with the repository also reads earlier releases.
     if (options.quick() && checks.sources().isEmpty()) {
       hosted
@@ -111,7 +111,7 @@ final class PublishedRun {
     plans.stream()
         .filter(ReleasePlan::isEmpty)
         .forEach(plan ->
-            listener.on(
+            listener.onEvent(
                 new ProgressEvent.Finished(plan.release().subject(), ProgressEvent.Outcome.CACHED, "unchanged")));
     plans.removeIf(ReleasePlan::isEmpty);
     List<VerificationResult> results =
@@ -123,7 +123,7 @@ final class PublishedRun {
       seeds
           .keySet()
           .forEach(seed ->
-              listener.on(
+              listener.onEvent(
                   new ProgressEvent.Finished(
                       seed.subject(), ProgressEvent.Outcome.CACHED, "came with your Python")));
       List<ReleasePlan> own =
@@ -137,7 +137,7 @@ final class PublishedRun {
           installed.check(checks.run(own, this::depth, rebuilding(listener)), seeds, leftOut::add));
     }
     checks.rebuilds().witnesses().filter(_ -> releases > 0).ifPresent(Witnesses::warnOfUseless);
-    selections.warning().ifPresent(listener::on);
+    selections.warning().ifPresent(listener::onEvent);
     return results.stream().map(new SinceAccepted(hosted, options.policy())::applyTo).toList();
   }
 
@@ -202,7 +202,7 @@ final class PublishedRun {
   /// Does not call a package of an environment good before its files are compared.
   private ProgressListener rebuilding(ProgressListener shown) {
     return event ->
-        shown.on(
+        shown.onEvent(
             event instanceof ProgressEvent.Finished(String subject, ProgressEvent.Outcome outcome, _)
                     && outcome == ProgressEvent.Outcome.REPRODUCIBLE
                 ? new ProgressEvent.Finished(subject, outcome, options.quick() ? "read" : "rebuilt")
@@ -211,8 +211,8 @@ final class PublishedRun {
 
   /// The one that wheels are installed for: that of the virtual environment, if one is named.
   static Interpreter interpreter(
-      BuildService.HostedBuilds builds, List<VirtualEnvironment> environments) {
-    List<Interpreter> all = builds.builds().stream().map(RecipeRebuilder::interpreter).toList();
+      BuildService.RebuildSession builds, List<VirtualEnvironment> environments) {
+    List<Interpreter> all = builds.rebuilders().stream().map(RecipeRebuilder::interpreter).toList();
     if (environments.isEmpty()) {
       return all.getFirst();
     }

@@ -34,19 +34,19 @@ record RebuildCheck(
     RebuildMode rebuild,
     Map<Original, Lazy<Votes>> asked) {
   static RebuildCheck of(
-      BuildService.HostedBuilds builds,
+      BuildService.RebuildSession builds,
       HostedWheels hosted,
       VerifyOptions options,
       Optional<Witnesses> witnesses,
       ProgressListener listener) {
-    RecipeRebuilder first = builds.builds().getFirst();
+    RecipeRebuilder first = builds.rebuilders().getFirst();
     String places =
         builds.index().places()
             + options.request().settings().toolchain().mirror().map(" with "::concat).orElse("");
     String conditions =
         List.of(
                     options.program(),
-                    builds.builds().stream().map(one -> one.interpreter().fingerprint()).toList(),
+                    builds.rebuilders().stream().map(one -> one.interpreter().fingerprint()).toList(),
                     options.tries(),
                     first.root().map(RootfsDirectory::digest),
                     places)
@@ -56,7 +56,7 @@ record RebuildCheck(
         new Reproducer(
             hosted.store(),
             hosted,
-            new Pythons(builds.builds()),
+            new Pythons(builds.rebuilders()),
             options.tries(),
             options.machineCode(),
             listener),

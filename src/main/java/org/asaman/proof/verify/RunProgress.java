@@ -25,7 +25,7 @@ record RunProgress(ProgressListener listener, Policy policy) {
         .findFirst()
         .map(
             wheel -> new ProgressEvent.Note(wheel.subject() + " is unexplained so far: " + wheel.summary()))
-        .ifPresent(listener::on);
+        .ifPresent(listener::onEvent);
   }
 
   /// Reports the worst result of a release, and returns all. The rebuild of a build record reports
@@ -36,7 +36,7 @@ record RunProgress(ProgressListener listener, Policy policy) {
       results.forEach(wheel -> words.add(wheel.outcome().word()));
       results.forEach(
           wheel -> wheel.repository().map(RepositoryOutcome::word).ifPresent(words::add));
-      listener.on(event(plan.release(), ResultLabel.worst(words)));
+      listener.onEvent(event(plan.release(), ResultLabel.mostSevere(words)));
     }
     return results;
   }

@@ -31,10 +31,10 @@ record SinceAccepted(HostedWheels hosted, Policy policy) {
   VerificationResult applyTo(VerificationResult wheel) {
     String name = wheel.artifact().project();
     Map<String, List<AcceptedFinding>> byPath =
-        policy.config().accepted().stream()
+        policy.config().acceptedFindings().stream()
             .filter(
                 one -> one.name().value().equals(name) && one.subject() instanceof AcceptedFinding.File)
-            .collect(Collectors.groupingBy(AcceptedFinding::what));
+            .collect(Collectors.groupingBy(AcceptedFinding::describeSubject));
     if (byPath.isEmpty()) {
       return wheel;
     }
@@ -51,7 +51,7 @@ record SinceAccepted(HostedWheels hosted, Policy policy) {
           Finding finding = objection.finding().orElseThrow();
           byPath.getOrDefault(now.path(), List.of()).stream()
               .filter(old ->
-                  old.check().holdsFor(objection.check()) && old.check() != AcceptedFinding.Check.UPDATE)
+                  old.check().appliesTo(objection.check()) && old.check() != AcceptedFinding.Check.UPDATE)
               .flatMap(old ->
                   compare(
                       finding,

@@ -62,7 +62,7 @@ final class SourceCheck {
 
   SourceCheck(
       BuildService service,
-      BuildService.HostedBuilds builds,
+      BuildService.RebuildSession builds,
       VerifyOptions options,
       ProgressListener listener) {
     hosted = new HostedWheels(service.store(), builds.index());
@@ -76,7 +76,7 @@ final class SourceCheck {
     config =
         builds.inputs().stream().map(RequirementsInput::config).findFirst().orElse(Config.NONE);
     pythons =
-        options.quick() || options.rebuild() == RebuildMode.NEVER ? List.of() : builds.builds();
+        options.quick() || options.rebuild() == RebuildMode.NEVER ? List.of() : builds.rebuilders();
   }
 
   /// Compares the source distribution that the wheel must come from, or else the wheel.

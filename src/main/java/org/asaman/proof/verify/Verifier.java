@@ -79,7 +79,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
         "leave out --all-platforms, or name a lock file");
     List<VerificationResult> results = new ArrayList<>();
     Coverage coverage = synced.coverage();
-    Lazy<UserLockFinder> locks = new Lazy<>(() -> service.userLocks(request, listener));
+    Lazy<UserLockFinder> locks = new Lazy<>(() -> service.newUserLockFinder(request, listener));
     List<UnrecordedWheel> unrecorded = unrecorded(targets, locks);
     unrecorded.forEach(one ->
         one.refusal()
@@ -92,7 +92,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
           && (options.rebuild() == RebuildMode.ALWAYS || options.trust().isEmpty())) {
         service.requireSandbox(request);
       }
-      try (BuildService.HostedBuilds builds =
+      try (BuildService.RebuildSession builds =
           builds(VerificationInterpreters.Scope.allIf(!options.quick() || !targets.environments.isEmpty()))) {
         targets.resolve(builds, listener);
         if (options.allPlatforms()) {
@@ -116,12 +116,12 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
     results.addAll(0, synced.faults());
     if (!targets.recorded.isEmpty()) {
       results.addAll(
-          new Verifier(service, options, BuildService.once(listener))
+          new Verifier(service, options, BuildService.deduplicateMessages(listener))
               .verifyRecorded(targets.recorded, locks.get()));
     }
     for (SyncedWheels wheels : synced.wheels()) {
       results.addAll(
-          new Verifier(service, options, BuildService.once(listener)).verifySynced(wheels));
+          new Verifier(service, options, BuildService.deduplicateMessages(listener)).verifySynced(wheels));
     }
     return options.policy().decide(onceEach(results), coverage);
   }
@@ -132,8 +132,8 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
     VerificationInterpreters.Scope pythonScope =
         VerificationInterpreters.Scope.allIf(
             options.policy().requiresRepository() || onlyBinary.rebuildsAny());
-    try (BuildService.HostedBuilds builds =
-        service.hosted(wheels.request(), wheels.input(), pythonScope, listener)) {
+    try (BuildService.RebuildSession builds =
+        service.openRebuildSession(wheels.request(), wheels.input(), pythonScope, listener)) {
       WheelSelector selector = selector(builds);
       List<ReleasePlan> plans = new ArrayList<>();
       IdentityHashMap<RecordedWheelRebuild, SyncedWheels.Own> own = new IdentityHashMap<>();
@@ -164,8 +164,8 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
   /// Compares the published wheels of a synced project with their source distributions, as
   /// `--quick` does.
   public List<DecidedWheel> screen(SyncedWheels wheels) throws InterruptedException {
-    try (BuildService.HostedBuilds builds =
-        service.hosted(wheels.request(), wheels.input(), VerificationInterpreters.Scope.TARGET, listener)) {
+    try (BuildService.RebuildSession builds =
+        service.openRebuildSession(wheels.request(), wheels.input(), VerificationInterpreters.Scope.TARGET, listener)) {
       WheelSelector selector = selector(builds);
       List<ReleasePlan> plans =
           ParallelTasks.fetch(wheels.published(), wheel -> new TakenWheel(wheel).plan(selector, false));
@@ -173,7 +173,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
     }
   }
 
-  private WheelSelector selector(BuildService.HostedBuilds builds) {
+  private WheelSelector selector(BuildService.RebuildSession builds) {
     return new WheelSelector(
         service.store(), builds.index(), builds.python(), HostedWheels.Kind.BEST, true);
   }
@@ -194,7 +194,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
 
   private List<VerificationResult> verifyRecorded(List<WheelWithBuildRecord> wheels, UserLockFinder locks)
       throws InterruptedException {
-    try (BuildService.HostedBuilds builds =
+    try (BuildService.RebuildSession builds =
         builds(VerificationInterpreters.Scope.allIf(options.policy().requiresRepository()))) {
       return checks(builds)
           .run(
@@ -207,7 +207,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
   /// Compares an environment with the user's own wheels.
   public Verification compare(VirtualEnvironment environment, WheelFolder wheels)
       throws InterruptedException {
-    try (BuildService.HostedBuilds builds = builds()) {
+    try (BuildService.RebuildSession builds = builds()) {
       HostedWheels hosted = new HostedWheels(service.store(), builds.index());
       Interpreter python = PublishedRun.interpreter(builds, List.of(environment));
       return new OwnWheelsCheck(
@@ -219,9 +219,9 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
   }
 
   /// The default interpreter does not count as named: an activated environment chooses it.
-  private BasePython basePython(VirtualEnvironment environment, BuildService.HostedBuilds builds) {
+  private BasePython basePython(VirtualEnvironment environment, BuildService.RebuildSession builds) {
     Stream<Interpreter> named =
-        builds.builds().stream()
+        builds.rebuilders().stream()
             .map(RecipeRebuilder::interpreter)
             .filter(python -> python.site().isHost() && !options.request().pythons().isEmpty());
     return new BasePython(
@@ -253,7 +253,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
   public VerificationResult verify(WheelName name, String sha256, boolean again)
       throws InterruptedException {
 
-    try (BuildService.HostedBuilds builds = builds()) {
+    try (BuildService.RebuildSession builds = builds()) {
       CheckSequence checks = checks(builds);
       Digest content =
           checks.index().fetch(new Original.Published(name.fileName(), sha256, Optional.empty()));
@@ -264,7 +264,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
               : again ? Depth.REBUILD_AGAIN : Depth.REBUILD;
       VerificationResult result = checks.run(List.of(plan), _ -> depth, _ -> {}).getFirst();
       if (depth != Depth.OTHER_SYSTEM) {
-        listener.on(RunProgress.event(name.release(), result.outcome().word()));
+        listener.onEvent(RunProgress.event(name.release(), result.outcome().word()));
       }
       return result;
     }
@@ -273,7 +273,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
   /// Compares one source distribution with its repository, which the policy must ask for.
   public RepositoryOutcome compareSource(Release release, String sha256)
       throws InterruptedException {
-    try (BuildService.HostedBuilds builds = builds()) {
+    try (BuildService.RebuildSession builds = builds()) {
       List<ReleasePlan> plan = List.of(ReleasePlan.ofSdist(Dependency.of(release, sha256)));
       return checks(builds)
           .run(plan, _ -> Depth.REBUILD, _ -> {})
@@ -285,28 +285,28 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
 
   /// Reads the input files and finds the interpreters. Index pages are remembered until it is
   /// closed.
-  public BuildService.HostedBuilds builds() throws InterruptedException {
+  public BuildService.RebuildSession builds() throws InterruptedException {
     return builds(VerificationInterpreters.Scope.ALL);
   }
 
-  private BuildService.HostedBuilds builds(VerificationInterpreters.Scope pythonScope)
+  private BuildService.RebuildSession builds(VerificationInterpreters.Scope pythonScope)
       throws InterruptedException {
-    return service.hosted(options.request(), selection(), pythonScope, listener);
+    return service.openRebuildSession(options.request(), selection(), pythonScope, listener);
   }
 
   private DependencySelection selection() {
     VerifyConfig settings = options.policy().config();
     return options
         .selection()
-        .withAll(settings.isOn(VerifyFlag.ALL_GROUPS), settings.isOn(VerifyFlag.ALL_EXTRAS));
+        .withAll(settings.isEnabled(VerifyFlag.ALL_GROUPS), settings.isEnabled(VerifyFlag.ALL_EXTRAS));
   }
 
-  private CheckSequence checks(BuildService.HostedBuilds builds) {
+  private CheckSequence checks(BuildService.RebuildSession builds) {
     return checks(builds, new IdentityHashMap<>());
   }
 
   private CheckSequence checks(
-      BuildService.HostedBuilds builds, IdentityHashMap<RecordedWheelRebuild, SyncedWheels.Own> own) {
+      BuildService.RebuildSession builds, IdentityHashMap<RecordedWheelRebuild, SyncedWheels.Own> own) {
     HostedWheels hosted = new HostedWheels(service.store(), builds.index());
     return new CheckSequence(
         hosted,
@@ -318,7 +318,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
             ? Optional.of(new SourceCheck(service, builds, options, listener))
             : Optional.empty(),
         options,
-        BuildService.once(listener));
+        BuildService.deduplicateMessages(listener));
   }
 
   private Optional<Witnesses> witnesses(IndexClient index) {

@@ -86,7 +86,7 @@ final class BuildAnnouncer implements ProgressListener {
             .filter(planned ->
                 !planned.isMissing() && planned.chosenWheel().origin() != WheelFile.Origin.KEPT)
             .count();
-    listener.on(
+    listener.onEvent(
         new ProgressEvent.Overview(
             "%s: keeping %d%s, building %d (%d compiled)%s"
                 .formatted(
@@ -125,7 +125,7 @@ final class BuildAnnouncer implements ProgressListener {
 
   /// Warns the user when a build starts that is expected to take long.
   @Override
-  public void on(ProgressEvent event) {
+  public void onEvent(ProgressEvent event) {
     if (event instanceof ProgressEvent.LongBuild(Release release)) {
       announceLong(List.of(release.name()));
     }
@@ -138,7 +138,7 @@ final class BuildAnnouncer implements ProgressListener {
     }
     // Do not suggest --only-binary under --locked, as it would have to change the settings.
     List<String> option =
-        OnlyBinary.options(
+        OnlyBinary.formatOptions(
             names.stream()
                 .map(OnlyBinary::of)
                 .filter(name -> !plan.request().locked() && publishedWheels.fits(name))
@@ -152,7 +152,7 @@ final class BuildAnnouncer implements ProgressListener {
             + (option.isEmpty()
                 ? ""
                 : "; to take published wheels instead, press Ctrl-C and add:"));
-    option.forEach(part -> listener.on(new ProgressEvent.Detail(part)));
+    option.forEach(part -> listener.onEvent(new ProgressEvent.WarningDetail(part)));
   }
 
   /// Goes by the last builds here, or else by the known processor time.

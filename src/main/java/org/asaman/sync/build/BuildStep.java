@@ -67,7 +67,7 @@ public record BuildStep(BuildService engine, BuildPlanner planner, BuildPurpose 
         published.add(planned.toDownload());
       }
     }
-    planner.listener().on(new ProgressEvent.Stage("building for Python " + target.key()));
+    planner.listener().onEvent(new ProgressEvent.Stage("building for Python " + target.key()));
     BuildPlan wheels =
         planner.toSync(
             purpose.request(plan, target),

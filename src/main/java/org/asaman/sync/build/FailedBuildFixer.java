@@ -155,6 +155,6 @@ final class FailedBuildFixer {
   }
 
   private List<TomlEdit> edits() {
-    return advice().stream().map(PackageSettingsFile.withTable(file.toString())::edit).toList();
+    return advice().stream().map(PackageSettingsFile.withTable(file.toString())::toEdit).toList();
   }
 }

@@ -66,7 +66,7 @@ record FailureSummary(
     if (fix || !published.isEmpty()) {
       command.removeAll(List.of("--locked", FIX));
       List<String> added = new ArrayList<>(fix ? List.of(FIX) : List.of());
-      added.addAll(OnlyBinary.options(List.copyOf(published)));
+      added.addAll(OnlyBinary.formatOptions(List.copyOf(published)));
       command.addAll(command.contains("--") ? command.indexOf("--") : command.size(), added);
     }
 

@@ -77,7 +77,7 @@ public final class FetchStep {
     plan.wheels()
         .forEach(
             planned -> plan.fetchable(planned).forEach(file -> wanted.putIfAbsent(file, planned)));
-    listener.on(new ProgressEvent.Stage("fetching wheels"));
+    listener.onEvent(new ProgressEvent.Stage("fetching wheels"));
     List<Download> downloads =
         ParallelTasks.fetch(
             List.copyOf(wanted.entrySet()),

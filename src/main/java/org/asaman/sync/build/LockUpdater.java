@@ -52,7 +52,7 @@ public record LockUpdater(BuildService engine, BuildPlanner planner) {
     LockUpdateOptions upgrade = before.plan().upgrade();
     ProgressListener log = planner.listener();
     PythonFinder pythons = new PythonFinder(project.request(), planner);
-    log.on(new ProgressEvent.Stage("getting Python"));
+    log.onEvent(new ProgressEvent.Stage("getting Python"));
     List<LockPlan> plans =
         planner.toLock(
             pythons.buildRequest(project.targets().stream().map(SyncTarget::python).toList()),
@@ -66,12 +66,12 @@ public record LockUpdater(BuildService engine, BuildPlanner planner) {
     List<BuildLock> locks = new ArrayList<>();
     for (LockPlan plan : plans) {
       LockedInterpreter python = LockedInterpreter.of(plan.unlocked().python());
-      log.on(new ProgressEvent.Stage("building for Python " + python.target()));
+      log.onEvent(new ProgressEvent.Stage("building for Python " + python.target()));
       TargetBuildResult result =
           engine.build(
               buildsWheels
                   ? target(plan, python, results)
-                  : TargetPlan.toLock(plan, _ -> false, Map.of()),
+                  : TargetPlan.forLock(plan, _ -> false, Map.of()),
               planner);
       result.lock().ifPresent(locks::add);
       results = results.with(python.target(), result.outcomes(), engine.store());
@@ -110,7 +110,7 @@ public record LockUpdater(BuildService engine, BuildPlanner planner) {
             existing.put(name.release(), file);
           }
         });
-    return TargetPlan.toLock(
+    return TargetPlan.forLock(
         lock,
         line ->
             !results.hasFailed(line)

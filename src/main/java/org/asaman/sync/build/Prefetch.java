@@ -131,7 +131,7 @@ final class Prefetch implements AutoCloseable {
     }
 
     private boolean isOnIndex(ProjectName tool) {
-      return !target.input().installer().elsewhere().containsKey(tool);
+      return !target.input().installer().nonIndexSources().containsKey(tool);
     }
 
     void resolve() {
@@ -194,7 +194,7 @@ final class Prefetch implements AutoCloseable {
       SourcePackage source =
           sources
               .get(new SdistRequest.Line(line, installer.config(), Optional.empty()))
-              .with(installer.of(name));
+              .with(installer.forPackage(name));
       submit(fromChannel, () -> layOutRoot(choosePins(source)));
       source.requires().stream()
           .map(Requirement::parse)

@@ -31,7 +31,7 @@ public record SyncBuilder(BuildService engine, SyncLog log, List<String> command
   /// @throws AsamanException with every failure, and a command that helps
   public SyncPlan build(SyncPlan plan, Replanner replanner) throws InterruptedException {
     SyncRequest request = plan.request();
-    BuildPlanner planner = engine.planner(plan.project().files(), log);
+    BuildPlanner planner = engine.newPlanner(plan.project().files(), log);
     PublishedWheelFinder published = new PublishedWheelFinder(plan, planner);
     BuildAnnouncer announcer = new BuildAnnouncer(plan, published, engine.store(), log.console());
     log.setObserver(announcer);
@@ -52,7 +52,7 @@ public record SyncBuilder(BuildService engine, SyncLog log, List<String> command
     List<PackageOutcome.Failed> unloadable =
         project.needsNewLock()
             ? List.of()
-            : new SharedWheelCheck(engine, engine.planner(project.files(), log)).run(results);
+            : new SharedWheelCheck(engine, engine.newPlanner(project.files(), log)).run(results);
     if (unloadable.isEmpty()) {
       new WriteStep(engine, log).writeLock(results.plan());
     } else if (!request.locked() && !request.kind().equals(request.kind().oldestFirst())) {
@@ -77,7 +77,7 @@ public record SyncBuilder(BuildService engine, SyncLog log, List<String> command
   }
 
   private BuildResults retry(BuildResults start) throws InterruptedException {
-    BuildPlanner planner = engine.planner(start.plan().project().files(), log);
+    BuildPlanner planner = engine.newPlanner(start.plan().project().files(), log);
     return new BuildStep(engine, planner, new BuildForSync(planner, log, Optional.empty()))
         .run(start);
   }

@@ -42,7 +42,7 @@ record WheelSdistComparison(BuildService engine, ProgressListener log) {
     if (added.isEmpty()) {
       return;
     }
-    log.on(new ProgressEvent.Stage("comparing published wheels with their sdists"));
+    log.onEvent(new ProgressEvent.Stage("comparing published wheels with their sdists"));
     BuildRequest build = plan.request().build().withPythons(List.of());
     Policy policy =
         Policy.of(

@@ -83,7 +83,7 @@ public final class WheelProvenanceCheck {
     String name = String.valueOf(wheel.getFileName());
     // If a package is listed twice, prefer the line whose marker matches this Python.
     List<RequirementLine> lines =
-        Stream.concat(installer.get().lines().stream(), input.lines().stream()).toList();
+        Stream.concat(installer.get().requirements().stream(), input.lines().stream()).toList();
     List<Optional<BuildLock>> targets =
         lock.get()
             .map(found -> found.all().stream().map(Optional::of).toList())

@@ -211,7 +211,7 @@ record EnvironmentInstaller(BuildContext host, ProjectEnvironment environment, I
     UvConfigFiles files =
         new UvConfigFiles(ManagerSettingsReader.beside(request.input(), host.environment(), python.markers()));
     List<String> locations = new ArrayList<>();
-    files.files(files.own()).stream()
+    files.readAll(files.readProjectSettings()).stream()
         .flatMap(uv -> Stream.of(uv, uv.tableOrEmpty("pip")))
         .forEach(uv -> {
           Stream.of("find-links", "index-url", "extra-index-url")

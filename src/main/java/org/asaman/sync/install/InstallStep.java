@@ -68,7 +68,7 @@ public final class InstallStep {
   /// Selects the wheels for the environment's Python, and then creates the environment if needed.
   public InstallStep(
       BuildPlanner planner, SyncPlan plan, InstallTarget target, WheelHasher hasher, SyncLog log) {
-    log.on(new ProgressEvent.Stage("installing"));
+    log.onEvent(new ProgressEvent.Stage("installing"));
     this.planner = planner;
     this.request = plan.request();
     this.target = target;
@@ -124,7 +124,7 @@ public final class InstallStep {
       if (!log.isQuiet()) {
         new UvReinstallHint(uv, planned, wanted)
             .showOnce(parsed, python.markers(), manifest)
-            .ifPresent(log::on);
+            .ifPresent(log::onEvent);
       }
       // The installed files are hard links into uv's cache, so deleting that changes their ctime.
       planner.host().store().awaitDiscards();
@@ -181,7 +181,7 @@ public final class InstallStep {
       requireClean(
           drift, wheels, strays.stream().filter(stray -> !drift.data().contains(stray)).toList());
       manifest.finish(environment, this::isOurs);
-      unplanned.warnings(environment, others).forEach(planner.listener()::on);
+      unplanned.warnings(environment, others).forEach(planner.listener()::onEvent);
       return report(drift, legacy.links(), strays);
     }
   }

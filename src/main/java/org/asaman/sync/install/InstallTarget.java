@@ -41,7 +41,7 @@ public record InstallTarget(
   public static Optional<InstallTarget> of(SyncPlan plan, BuildService engine, ProgressListener listener) {
     return plan.request()
         .install()
-        .map(_ -> of(plan, engine.planner(plan.project().files(), listener)));
+        .map(_ -> of(plan, engine.newPlanner(plan.project().files(), listener)));
   }
 
   private static InstallTarget of(SyncPlan plan, BuildPlanner planner) {

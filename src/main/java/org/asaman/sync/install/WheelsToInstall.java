@@ -109,7 +109,7 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
         ? "they need a newer system, so take the published wheels with "
             + String.join(
                 " ",
-                OnlyBinary.options(
+                OnlyBinary.formatOptions(
                     missing.stream()
                         .flatMap(line -> line.project().stream())
                         .map(OnlyBinary::of)

@@ -16,7 +16,7 @@ public final class SyncLog implements ProgressListener {
   private final ProgressListener console;
   private final Consumer<SyncChange> changes;
   private final boolean quiet;
-  private final ProgressListener withoutRepeats = BuildService.once(this::show);
+  private final ProgressListener withoutRepeats = BuildService.deduplicateMessages(this::show);
   private final Set<String> built = ConcurrentHashMap.newKeySet();
   private volatile ProgressListener observer = _ -> {};
   private volatile boolean worked;
@@ -65,15 +65,15 @@ public final class SyncLog implements ProgressListener {
   }
 
   @Override
-  public void on(ProgressEvent event) {
-    withoutRepeats.on(event);
+  public void onEvent(ProgressEvent event) {
+    withoutRepeats.onEvent(event);
   }
 
   private void show(ProgressEvent event) {
-    observer.on(event);
-    if (event instanceof ProgressEvent.Warning || event instanceof ProgressEvent.Detail) {
+    observer.onEvent(event);
+    if (event instanceof ProgressEvent.Warning || event instanceof ProgressEvent.WarningDetail) {
       warned = true;
-      memory.on(event);
+      memory.onEvent(event);
       return;
     }
     if (event instanceof ProgressEvent.Finished(String subject, ProgressEvent.Outcome outcome, _)) {
@@ -82,7 +82,7 @@ public final class SyncLog implements ProgressListener {
         built.add(subject);
       }
     }
-    console.on(event);
+    console.onEvent(event);
   }
 
   /// Caches the output, so that the next run can replay it if nothing has changed. A run that

@@ -146,7 +146,7 @@ public record PlannedWheel(
         .flatMap(release -> Stream.ofNullable(lock.packages().get(release)))
         .allMatch(entry ->
             LockedSettingsCheck.outdated(
-                    lockFile(false), entry, target.input().installer().of(entry.release().name()))
+                    lockFile(false), entry, target.input().installer().forPackage(entry.release().name()))
                 .isEmpty());
   }
 
@@ -160,7 +160,7 @@ public record PlannedWheel(
     return entry().stream()
         .flatMap(entry -> entry.buildRequirements().stream())
         .anyMatch(tool ->
-            target.input().installer().elsewhere().containsKey(tool.name())
+            target.input().installer().nonIndexSources().containsKey(tool.name())
                 && target.lock().requirement(tool).isSource());
   }
 

@@ -211,7 +211,7 @@ public final class SyncPlan {
     return BuildLockDiff.between(
         project.committedLock(),
         project.newLock().or(project::committedLock).orElseThrow(),
-        upgrade().bundled());
+        upgrade().bundledLibraries());
   }
 
   /// Maps each Python and platform to the hash of its wheel for this release.

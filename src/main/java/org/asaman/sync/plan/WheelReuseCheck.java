@@ -179,6 +179,6 @@ public final class WheelReuseCheck {
             .repair()
             .map(repair -> new WheelRepairSettings(repair.asked(), repair.strip()).equals(request.repair()))
             .orElse(record.wheel().pure() || settings.repair().isNone())
-        && (!settings.fromSource() || wheel.buildDeps(expected) == BuildDepsMode.SOURCE);
+        && (!settings.buildsToolsFromSource() || wheel.buildDeps(expected) == BuildDepsMode.SOURCE);
   }
 }

@@ -98,7 +98,7 @@ public record CommandLineOptions(
     boolean staysInLock =
         layout.source() == ProjectLayout.ChoiceSource.LOCK
             && request.mode() != SyncRequest.Mode.FIX
-            && layout.rootSettings().sync().isEmpty()
+            && layout.rootSettings().syncTables().isEmpty()
             && kind.equals(stored)
             && layout.storedChoice().options().equals(request.build().packages().options());
     SyncRequest resolved = request.with(kind, onlyBinary(), !staysInLock);
@@ -130,7 +130,7 @@ public record CommandLineOptions(
   private Set<OnlyBinary> onlyBinary() {
     Config settings = request.layout().settings();
     Set<OnlyBinary> inTable =
-        settings.tableOf(request.input()).map(SyncTable::onlyBinary).orElse(Set.of());
+        settings.findSyncTable(request.input()).map(SyncTable::onlyBinary).orElse(Set.of());
     Set<ProjectName> known =
         planner.files().parsed(request.input()).allEntries().stream()
             .flatMap(line -> line.project().stream())

@@ -34,7 +34,7 @@ public final class ProjectFinder {
       // In a synced project, docs/requirements.txt does not make docs a project of its own.
       if (start.toString().isEmpty()
           && folders.indexOf(folder) < folders.indexOf(nearest)
-          && !FileOwnership.settingsIn(nearest).sync().isEmpty()
+          && !FileOwnership.settingsIn(nearest).syncTables().isEmpty()
           && BuildLockFile.lockedIn(folder).isEmpty()
           && DependencyFileFinder.find(folder).stream().noneMatch(DependencyFileReader::isLock)) {
         continue;
@@ -89,7 +89,7 @@ public final class ProjectFinder {
   public static List<ProjectLayout> withTables(Path folder) {
     return settingsIn(folder).stream()
         .flatMap(settings ->
-            settings.sync().stream()
+            settings.syncTables().stream()
                 .map(SyncTable::input)
                 .filter(FileSnapshot::isRegularFile)
                 .map(input -> ProjectLayout.of(input, settings)))
@@ -107,7 +107,7 @@ public final class ProjectFinder {
   /// Returns the default file for `lock` and `build`, if `[tool.asaman.sync]` names exactly one.
   public static Optional<Path> onlyInput() {
     List<Path> inputs =
-        FileOwnership.settingsIn(Path.of("")).sync().stream()
+        FileOwnership.settingsIn(Path.of("")).syncTables().stream()
             .map(SyncTable::input)
             .filter(FileSnapshot::isRegularFile)
             .toList();

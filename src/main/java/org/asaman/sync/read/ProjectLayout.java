@@ -50,9 +50,9 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
   public static ProjectLayout of(Path input, Config parsed) {
     Config root = LockOptions.withLockedOrder(parsed, input);
     ChoiceSource source =
-        root.tableOf(input).isPresent() ? ChoiceSource.TABLE : sourceWithoutTable(input);
+        root.findSyncTable(input).isPresent() ? ChoiceSource.TABLE : sourceWithoutTable(input);
     boolean besideInput =
-        (source == ChoiceSource.LOCK && root.sync().isEmpty())
+        (source == ChoiceSource.LOCK && root.syncTables().isEmpty())
             || InlineScript.readForLock(input).isPresent();
     Config settings = besideInput ? FileOwnership.settings(input) : root.orNewFile();
     return new ProjectLayout(input, settings.forInput(input), root, source);
@@ -108,13 +108,13 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
   /// Whether another revision of the project keeps its choices in the same file: the settings, or
   /// asaman's lock.
   public boolean storesChoicesLike(Path otherInput, Config otherSettings) {
-    return hasTable() == otherSettings.tableOf(otherInput).isPresent();
+    return hasTable() == otherSettings.findSyncTable(otherInput).isPresent();
   }
 
   /// Whether no sync has written files for the project yet. Its settings may have tables that were
   /// written by hand.
   boolean isNewProject() {
-    return Stream.concat(Stream.of(input), rootSettings.sync().stream().map(SyncTable::input))
+    return Stream.concat(Stream.of(input), rootSettings.syncTables().stream().map(SyncTable::input))
         .allMatch(file ->
             sourceWithoutTable(file) == ChoiceSource.NONE
                 && !FileSnapshot.exists(OutputFormat.REQUIREMENTS.beside(file)));
@@ -146,7 +146,7 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
   /// Returns the saved groups, extras and `only-binary` packages, ignoring the command line.
   public PackageSelection storedChoice() {
     return switch (source) {
-      case TABLE -> PackageSelection.of(rootSettings.tableOf(input).orElseThrow(), settings);
+      case TABLE -> PackageSelection.of(rootSettings.findSyncTable(input).orElseThrow(), settings);
       case DELETED_TABLE -> PackageSelection.DEFAULT;
       case LOCK, NONE -> choiceInLock();
     };
@@ -174,7 +174,7 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
   public void requireOwnFiles() {
     List<Path> others =
         Stream.concat(
-                rootSettings.sync().stream().map(SyncTable::input),
+                rootSettings.syncTables().stream().map(SyncTable::input),
                 BuildLockFile.lockedIn(input.resolveSibling("")).stream())
             .toList();
     for (Path other : others) {

@@ -122,12 +122,12 @@ public final class ProjectReader {
     BuildSettings settings =
         options
             .settings()
-            .with(layout.settings())
+            .withConfig(layout.settings())
             .withOutput(layout.output())
             .withEpoch(options.settings().epoch());
     LockOptions kind = LockOptions.of(lock);
     LockOptions stated = options.packages().stated().orElseThrow().kind();
-    BuildRequest build = options.with(options.requirements(), settings);
+    BuildRequest build = options.withRequirementsAndSettings(options.requirements(), settings);
     SyncRequest request =
         SyncRequest.of(layout, build, SyncRequest.Mode.DEFAULT)
             .with(kind.withPythons(stated.forMinors(kind.minors()).pythons()));

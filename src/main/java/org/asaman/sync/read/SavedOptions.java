@@ -35,8 +35,8 @@ public record SavedOptions(SyncRequest request, InputFileCache files, Supplier<I
     boolean noHash =
         !layout.hasTable() || base.noHash() || layout.settings().option("--no-hash").isPresent();
     BuildRequest build =
-        base.with(List.of(layout.input()), base.settings().with(layout.settings()))
-            .with(choice)
+        base.withRequirementsAndSettings(List.of(layout.input()), base.settings().withConfig(layout.settings()))
+            .withPackages(choice)
             .withNoHash(noHash);
     return new SavedOptions(
         SyncRequest.of(layout, build, mode), new InputFileCache(variables, choice.selection()), host);
@@ -91,7 +91,7 @@ public record SavedOptions(SyncRequest request, InputFileCache files, Supplier<I
     BuildSettings settings =
         build
             .settings()
-            .toRebuild(
+            .forRebuild(
                 request.output(),
                 recorded.getFirst().record().inputs().sourceDateEpoch(),
                 build.settings().buildDeps(),
@@ -101,6 +101,6 @@ public record SavedOptions(SyncRequest request, InputFileCache files, Supplier<I
                     .findFirst()
                     .orElse(WheelRepairSettings.NONE));
     return SyncRequest.of(
-        request.layout(), build.with(build.requirements(), settings), request.mode());
+        request.layout(), build.withRequirementsAndSettings(build.requirements(), settings), request.mode());
   }
 }

@@ -51,17 +51,17 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
   static SettingsUpdate of(SyncRequest request, Optional<MultiTargetLock> lock) {
     Config root = request.layout().rootSettings();
     Path file = Path.of(root.orNewFile().file());
-    Optional<SyncTable> stored = root.tableOf(request.input());
+    Optional<SyncTable> stored = root.findSyncTable(request.input());
     PackageSettingsFile settings = PackageSettingsFile.withoutTable(file.toString());
     SettingsUpdate update =
         new SettingsUpdate(
             file,
             new TomlEdit(
-                settings.keys(
+                settings.keyPath(
                     "sync",
                     stored.map(SyncTable::name).orElseGet(() -> relative(file, request.input()))),
                 new LinkedHashMap<>()),
-            new TomlEdit(settings.keys(), new LinkedHashMap<>()));
+            new TomlEdit(settings.keyPath(), new LinkedHashMap<>()));
     update.comparePackages(request, stored);
     update.compareOptions(request);
     if (request.addsAutoBuildTag()) {
@@ -69,7 +69,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
     }
     lock.ifPresent(pins -> {
       update.addTools("seed", root.seeds(), pins, BuildToolWheel.Origin.SEED);
-      update.addTools("allow-binary", root.binaries(), pins, BuildToolWheel.Origin.ALLOWED);
+      update.addTools("allow-binary", root.allowBinary(), pins, BuildToolWheel.Origin.ALLOWED);
     });
     return update;
   }
@@ -126,7 +126,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
   private void compareOptions(SyncRequest request) {
     Config config = request.layout().settings();
     BuildSettings wanted = request.build().settings();
-    BuildSettings stated = wanted.with(config);
+    BuildSettings stated = wanted.withConfig(config);
     // With --locked, --output and --no-hash apply to this run only, and are not saved.
     if (!request.locked() || !request.layout().hasTable()) {
       Path usual =
@@ -188,7 +188,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
                     .collect(Collectors.joining(", ")),
                 lock,
                 file));
-    lines().forEach(line -> listener.on(new ProgressEvent.Detail(line)));
+    lines().forEach(line -> listener.onEvent(new ProgressEvent.WarningDetail(line)));
   }
 
   /// The text that a settings file would have after these edits.

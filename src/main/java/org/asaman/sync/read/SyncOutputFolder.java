@@ -198,7 +198,7 @@ public record SyncOutputFolder(
   private static List<Path> outputs(Path root) {
     return ProjectFinder.settingsIn(root).stream()
         .flatMap(config ->
-            config.sync().stream()
+            config.syncTables().stream()
                 .map(table -> config.forInput(table.input()).output().normalize()))
         .distinct()
         .toList();
@@ -276,7 +276,7 @@ public record SyncOutputFolder(
 
   private static List<SyncTable> tables(Path root) {
     return ProjectFinder.settingsIn(root).stream()
-        .flatMap(config -> config.sync().stream())
+        .flatMap(config -> config.syncTables().stream())
         .toList();
   }
 

@@ -54,7 +54,7 @@ public record SyncRequest(
     return new SyncRequest(
         layout,
         build,
-        LockUpdateOptions.USUAL,
+        LockUpdateOptions.DEFAULT,
         LockOptions.PLAIN,
         mode,
         Optional.empty(),
@@ -78,10 +78,10 @@ public record SyncRequest(
     return new SyncRequest(
         layout,
         build
-            .with(packages)
-            .with(
+            .withPackages(packages)
+            .withRequirementsAndSettings(
                 List.of(input()),
-                settings.toRebuild(output(), settings.epoch(), tools, settings.repair())),
+                settings.forRebuild(output(), settings.epoch(), tools, settings.repair())),
         upgrade,
         newKind,
         mode,
@@ -102,7 +102,7 @@ public record SyncRequest(
         ? this
         : new SyncRequest(
             layout,
-            build.with(packages.with(stored, packages.onlyBinary())),
+            build.withPackages(packages.with(stored, packages.onlyBinary())),
             upgrade,
             kind,
             mode,

@@ -44,7 +44,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
   public static UvSettings of(Path input, Map<String, String> variables) {
     UvConfigFiles uv = new UvConfigFiles(ManagerSettingsReader.beside(input, variables, Map.of()));
     return new UvSettings(
-        input, variables, PackageManager.UV.isProjectLock(input) ? uv.files(uv.own()) : List.of());
+        input, variables, PackageManager.UV.isProjectLock(input) ? uv.readAll(uv.readProjectSettings()) : List.of());
   }
 
   /// Adds the variables that count like `--no-dev` and `--no-install-project`.
@@ -91,7 +91,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
       DependencyFileReader.ParsedFile lock, InstallFilter part, DependencySelection built, boolean createsEnvironment) {
     UnappliedSettings unapplied = new UnappliedSettings();
     BiConsumer<String, String> variable =
-        (name, instead) -> unapplied.add("the environment", name, instead);
+        (name, instead) -> unapplied.warn("the environment", name, instead);
     UNFOLLOWED.entrySet().stream()
         .filter(entry -> isOn(entry.getKey()))
         .forEach(entry -> variable.accept(entry.getKey(), entry.getValue()));
@@ -116,14 +116,14 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
     }
     for (TomlTableReader file : files) {
       if (createsEnvironment) {
-        unapplied.find(file, "python-preference", ownEnvironment);
+        unapplied.warnIfSet(file, "python-preference", ownEnvironment);
       }
-      unapplied.find(file, "proxy-index", "name the proxy as your index");
-      unapplied.find(file.at("audit"), "malware-check", "run uv audit");
+      unapplied.warnIfSet(file, "proxy-index", "name the proxy as your index");
+      unapplied.warnIfSet(file.at("audit"), "malware-check", "run uv audit");
       Stream.of("upgrade", "upgrade-package")
-          .forEach(key -> unapplied.find(file, key, "run uv lock first"));
+          .forEach(key -> unapplied.warnIfSet(file, key, "run uv lock first"));
       if (file.isBoolean("managed") && !file.isTrue("managed")) {
-        unapplied.add(file.file(), "managed = false", "remove uv.lock if uv no longer keeps it");
+        unapplied.warn(file.file(), "managed = false", "remove uv.lock if uv no longer keeps it");
       }
     }
     List<TomlTableReader> naming = files.stream().filter(file -> file.has("default-groups")).toList();
@@ -136,7 +136,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
     if (!missing.isEmpty()) {
       String instead =
           "to build them, add " + String.join(", ", missing) + " to 'groups' in your settings";
-      naming.forEach(file -> unapplied.add(file.file(), "default-groups", instead));
+      naming.forEach(file -> unapplied.warn(file.file(), "default-groups", instead));
     }
     return unapplied.warnings();
   }
@@ -163,7 +163,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
   /// This setting also counts for the locks of other tools.
   public boolean compilesBytecode() {
     return Stream.concat(
-            Stream.ofNullable(variables.get("UV_COMPILE_BYTECODE")).map(UvConfigFiles::isOn),
+            Stream.ofNullable(variables.get("UV_COMPILE_BYTECODE")).map(UvConfigFiles::isTruthy),
             flags("compile-bytecode"))
         .findFirst()
         .orElse(false);
@@ -174,7 +174,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
   }
 
   private boolean isOn(String variable, String key) {
-    return Stream.concat(text(variable).map(UvConfigFiles::isOn).stream(), flags(key))
+    return Stream.concat(text(variable).map(UvConfigFiles::isTruthy).stream(), flags(key))
         .findFirst()
         .orElse(false);
   }
@@ -184,7 +184,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
   }
 
   private boolean isOn(String variable) {
-    return text(variable).filter(UvConfigFiles::isOn).isPresent();
+    return text(variable).filter(UvConfigFiles::isTruthy).isPresent();
   }
 
   /// Returns the value of a variable, if uv wrote the input.

@@ -143,7 +143,7 @@ record GeneratedFileComparer(
               (Files.isSymbolicLink(file) ? "is a link" : "is not among the wheels of your lock")
                   + ", and an installer could take it; find out who put it there, and move or delete it"));
     } else if (!strays.isEmpty()) {
-      listener.on(StrayFiles.warning(strays));
+      listener.onEvent(StrayFiles.warning(strays));
     }
   }
 }

@@ -57,7 +57,7 @@ public final class ProjectVerifier {
     this.engine = engine;
     this.options = options;
     this.since = since;
-    this.listener = BuildService.once(listener);
+    this.listener = BuildService.deduplicateMessages(listener);
   }
 
   /// Rebuilds the wheels of one lock or requirements file, and renders its generated files.
@@ -66,7 +66,7 @@ public final class ProjectVerifier {
     SyncPlan committed =
         SyncPlan.of(project.withWheels(wheel -> !storage.outdated().contains(wheel.file())));
     committed.warnOfSharedHashes(listener);
-    BuildPlanner planner = engine.planner(project.files(), listener);
+    BuildPlanner planner = engine.newPlanner(project.files(), listener);
     TrustedRevision trusted = TrustedRevision.read(since, project, engine.store(), listener);
     WheelVerifier verifier = new WheelVerifier(committed, storage, trusted, planner, errors);
 
@@ -111,11 +111,11 @@ public final class ProjectVerifier {
     SavedOptions saved =
         SavedOptions.of(
             layout,
-            base.with(List.of(), base.settings().withOutput(folder.outputOf(layout)))
+            base.withRequirementsAndSettings(List.of(), base.settings().withOutput(folder.outputOf(layout)))
                 .withNoHash(false),
             SyncRequest.Mode.VERIFY,
             engine.environment(),
-            new Lazy<>(() -> engine.planner(base, listener).pythonsToVerify(base).getFirst()));
+            new Lazy<>(() -> engine.newPlanner(base, listener).pythonsToVerify(base).getFirst()));
     try {
       SyncProject project = ProjectReader.read(saved);
       SettingsUpdate.warnOfMissingTable(project, listener);

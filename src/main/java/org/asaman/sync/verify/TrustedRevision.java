@@ -83,8 +83,8 @@ record TrustedRevision(
               .forInput(request.input());
       BuildSettings options = request.build().settings();
       if (!request.layout().storesChoicesLike(input, before)
-          || !options.with(before).equals(options.with(now))
-          || !before.judgesLike(now)) {
+          || !options.withConfig(before).equals(options.withConfig(now))
+          || !before.hasSameVerifyPolicy(now)) {
         return Optional.empty();
       }
       DependencyFileReader reader = new DependencyFileReader(Map.of(), Map::of, DependencySelection.BUILD_DEFAULTS);

@@ -192,7 +192,7 @@ final class WheelVerifier {
           "was built with other options than your settings have",
           "run asaman sync");
     }
-    BuildRequest build = request.build().with(List.of(), request.build().settings());
+    BuildRequest build = request.build().withRequirementsAndSettings(List.of(), request.build().settings());
     return Optional.of(
         new SyncedWheels.Own(
             RecordedWheelRebuild.of(

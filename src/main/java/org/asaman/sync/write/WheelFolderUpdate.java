@@ -120,7 +120,7 @@ record WheelFolderUpdate(
     }
     List<Path> strays = StrayFiles.in(new OutputFolderGuard(output(), project.buildableLines()), names);
     if (!strays.isEmpty()) {
-      log.on(StrayFiles.warning(strays));
+      log.onEvent(StrayFiles.warning(strays));
     }
   }
 

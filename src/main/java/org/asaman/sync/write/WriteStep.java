@@ -56,7 +56,7 @@ public record WriteStep(BuildService engine, SyncLog log) {
     SyncRequest request = plan.request();
     VerifiedFileIndex listed = plan.project().listed();
     List<WheelFile> wheels = plan.files();
-    log.on(new ProgressEvent.Stage("writing " + request.output()));
+    log.onEvent(new ProgressEvent.Stage("writing " + request.output()));
     requireUniqueNames(wheels);
     boolean rewrites = needsRewrite(plan, verified, log);
     WheelOwnership ownership = new WheelOwnership(plan.project(), engine);

@@ -80,8 +80,8 @@ final class AcceptTest {
   }
 
   private List<String> decisions() {
-    return AcceptedFindingsFile.read(AcceptedFindingsFile.beside(pins)).decisions().stream()
-        .map(AcceptedFinding::what)
+    return AcceptedFindingsFile.read(AcceptedFindingsFile.pathFor(pins)).findings().stream()
+        .map(AcceptedFinding::describeSubject)
         .toList();
   }
 
@@ -258,7 +258,7 @@ final class AcceptTest {
     verify(1, "--quick", "--since", "HEAD", "--strict");
     verify(0, "--quick", "--since", "HEAD", "--strict", "--accept", "--reason", "read");
     commit();
-    Files.delete(AcceptedFindingsFile.beside(pins));
+    Files.delete(AcceptedFindingsFile.pathFor(pins));
     verify(1, "--quick", "--since", "HEAD");
   }
 
@@ -312,7 +312,7 @@ final class AcceptTest {
     release("1.1", Map.of("other.py", EXTRA));
     verify(0, worker.toString(), "--quick", "--accept", "--reason", "read");
     assertThat(decisions()).containsExactly("other.py");
-    assertThat(AcceptedFindingsFile.beside(worker))
+    assertThat(AcceptedFindingsFile.pathFor(worker))
         .content()
         .contains("extra.py")
         .doesNotContain("other.py");
@@ -325,20 +325,20 @@ final class AcceptTest {
   void aLinkedFileStaysLinkedAndKeepsWhatOthersNeed() throws IOException {
     release("1.0", Map.of("extra.py", EXTRA));
     Path shared = folder.resolve("shared.toml");
-    Files.createSymbolicLink(AcceptedFindingsFile.beside(pins), shared);
+    Files.createSymbolicLink(AcceptedFindingsFile.pathFor(pins), shared);
     verify(2, "--quick", "--accept", "--reason", "read");
     assertThat(shared).doesNotExist();
     Files.writeString(shared, "version = 1\n");
     accept();
     release("1.1", Map.of());
     accept();
-    assertThat(AcceptedFindingsFile.beside(pins)).isSymbolicLink();
+    assertThat(AcceptedFindingsFile.pathFor(pins)).isSymbolicLink();
     assertThat(shared).content().contains("extra.py");
   }
 
   private void commitDecision(String name) throws Exception {
     AcceptedFiles.write(
-        AcceptedFindingsFile.beside(pins),
+        AcceptedFindingsFile.pathFor(pins),
         List.of(
             new AcceptedFinding(
                 ProjectName.of(name),
@@ -364,7 +364,7 @@ final class AcceptTest {
     commitDecision("psi");
     assertThatThrownBy(() -> git("merge", "--no-edit", "main")).isNotNull();
     assertThatThrownBy(this::decisions).hasMessageContaining("merge conflict");
-    Path file = AcceptedFindingsFile.beside(pins);
+    Path file = AcceptedFindingsFile.pathFor(pins);
     Files.writeString(file, Files.readString(file).replaceAll("(?m)^[<=>]{7}.*\n", ""));
     assertThat(decisions()).hasSize(5);
   }

@@ -40,10 +40,10 @@ class ConsoleTest {
     console.note("error: " + hostile);
     console.problem(new Problem.BadFile(hostile, hostile, hostile));
     try (Progress progress = Progress.plain(console, true)) {
-      progress.on(new ProgressEvent.Note(hostile));
-      progress.on(new ProgressEvent.Warning(hostile));
-      progress.on(new ProgressEvent.Phase(hostile, "build"));
-      progress.on(new ProgressEvent.Finished(hostile, ProgressEvent.Outcome.BUILT, hostile));
+      progress.onEvent(new ProgressEvent.Note(hostile));
+      progress.onEvent(new ProgressEvent.Warning(hostile));
+      progress.onEvent(new ProgressEvent.Phase(hostile, "build"));
+      progress.onEvent(new ProgressEvent.Finished(hostile, ProgressEvent.Outcome.BUILT, hostile));
     }
     String shown = "a" + String.format("\\u%04x", character) + "b";
     assertThat(out.toString(UTF_8).lines())

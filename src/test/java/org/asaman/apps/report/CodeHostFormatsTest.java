@@ -136,8 +136,8 @@ class CodeHostFormatsTest {
                 Finding.of(Rule.ADDED_FILE, i + wide + ".pth").naming(new Fact.AddedLine(wide)))
             .toList();
     List<DecidedWheel> entries = new ArrayList<>();
-    VerifyConfig.Allowed exception =
-        new VerifyConfig.Allowed(
+    VerifyConfig.AllowEntry exception =
+        new VerifyConfig.AllowEntry(
             ProjectName.of("a"),
             Optional.empty(),
             ResultLabel.DIFFERS,

@@ -39,9 +39,9 @@ final class WayForwardTest {
     return new Policy(
             Result.COMPILED,
             VerifyConfig.NONE
-                .with(VerifyFlag.REPOSITORY, true)
-                .with(VerifyFlag.STRICT, true)
-                .with(accepted))
+                .withFlagIf(VerifyFlag.REPOSITORY, true)
+                .withFlagIf(VerifyFlag.STRICT, true)
+                .withAcceptedFindings(accepted))
         .decide(List.of(result), Coverage.NONE);
   }
 

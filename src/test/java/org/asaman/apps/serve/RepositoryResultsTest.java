@@ -43,7 +43,7 @@ final class RepositoryResultsTest {
             known.isSource() ? Wheels.Built.PLACE : URI.create("file:/tool"),
             List.of(new Hash("sha256", SHA256)));
     return new UnprovenFiles(
-            new Policy(Result.MATCH, VerifyConfig.NONE.with(VerifyFlag.REPOSITORY, required)),
+            new Policy(Result.MATCH, VerifyConfig.NONE.withFlagIf(VerifyFlag.REPOSITORY, required)),
             _ -> Optional.empty())
         .objections(
             new IndexProjectListing(ProjectName.of("tool"), "here", List.of(file), Optional.empty()),

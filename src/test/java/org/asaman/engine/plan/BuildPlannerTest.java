@@ -84,7 +84,7 @@ final class BuildPlannerTest {
 
   private BuildRequest request(ToolchainOptions options, Path... files) {
     return BuildRequest.of(files[0], folder)
-        .with(
+        .withRequirementsAndSettings(
             List.of(files),
             new BuildSettings(
                 BuildSettings.DEFAULT_EPOCH,
@@ -166,7 +166,7 @@ final class BuildPlannerTest {
     BuildRequest request =
         request(locked("host", TINY + "more==1 --hash=sha256:" + "0".repeat(64)));
     assertThatThrownBy(() -> planner.toBuild(request)).hasMessageContaining("more");
-    LockPlan plan = planner.toLock(request, LockUpdateOptions.USUAL).getFirst();
+    LockPlan plan = planner.toLock(request, LockUpdateOptions.DEFAULT).getFirst();
     assertThat(plan.requested())
         .extracting(one -> one.wanted().project().orElseThrow().value())
         .containsExactly("tiny");
@@ -205,7 +205,7 @@ final class BuildPlannerTest {
   void theSharedPinsStayUntilAnUpgradeNamesPython() throws IOException {
     Path file = locked("hermetic", TINY);
     ToolchainPlanner toolchains = toolchains(request(file));
-    assertThat(toolchains.toLock(LockUpdateOptions.USUAL)).contains(Wanted.exactly(toolchain(file)));
+    assertThat(toolchains.toLock(LockUpdateOptions.DEFAULT)).contains(Wanted.exactly(toolchain(file)));
     assertThat(toolchains.toLock(upgrade("tiny"))).contains(Wanted.exactly(toolchain(file)));
     assertThat(toolchains.toLock(upgrade("openssl"))).contains(Wanted.exactly(toolchain(file)));
     assertThat(toolchains.toLock(upgrade("python"))).contains(Wanted.of(toolchain(file).spec()));
@@ -216,6 +216,6 @@ final class BuildPlannerTest {
     Path file = locked("hermetic", TINY);
     ToolchainSpec spec = toolchain(file).spec();
     Files.writeString(BuildLockFile.of(file), "<<<<<<< ours\n", StandardOpenOption.APPEND);
-    assertThat(toolchains(request(file)).toLock(LockUpdateOptions.USUAL)).contains(Wanted.of(spec));
+    assertThat(toolchains(request(file)).toLock(LockUpdateOptions.DEFAULT)).contains(Wanted.of(spec));
   }
 }

@@ -35,168 +35,169 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Programs that use the engine without the command line.
+/// Tests the build engine through its Java API, without the command line.
 final class BuildServiceTest {
-  private static final ProgressListener QUIET = _ -> {};
+  private static final ProgressListener NO_OP_LISTENER = _ -> {};
 
   @TempDir Path folder;
 
   private BuildService service;
 
   @BeforeEach
-  void open() {
+  void openService() {
     service = new BuildService(folder.resolve("store"), "a test", Needed.uv(), System.getenv());
   }
 
   @AfterEach
-  void close() {
+  void closeService() {
     service.close();
   }
 
   @Test
-  void buildsARequirementsFile() throws Exception {
-    Path requirements = requirements("one", "");
+  void buildsRequirementsFile() throws Exception {
+    Path requirements = writeRequirements("one", "");
     BuildResult result =
-        service.run(BuildRequest.of(requirements, folder.resolve("wheels")), QUIET);
-    assertThat(wheel(result)).exists().hasFileName("demo-1.0-py3-none-any.whl");
+        service.run(BuildRequest.of(requirements, folder.resolve("wheels")), NO_OP_LISTENER);
+    assertThat(firstWheel(result)).exists().hasFileName("demo-1.0-py3-none-any.whl");
   }
 
   @Test
-  void aRunInWhichNothingChangedOnlyLooksAtItsWheels() throws Exception {
+  void restoresWheelFromCacheWhenInputsAreUnchanged() throws Exception {
     Path sdist = new SdistBuilder("demo", "1.0").backend("").write(folder);
     String hash = Digest.of(Files.readAllBytes(sdist)).hash();
     Path requirements =
         Files.writeString(
             folder.resolve("r.txt"), "--no-index\n%s --hash=sha256:%s\n".formatted(sdist, hash));
     BuildRequest request = BuildRequest.of(requirements, folder.resolve("wheels"));
-    List<ProgressEvent> first = Collections.synchronizedList(new ArrayList<>());
-    Path wheel = wheel(service.run(request, first::add));
-    byte[] bytes = Files.readAllBytes(wheel);
+    List<ProgressEvent> firstEvents = Collections.synchronizedList(new ArrayList<>());
+    Path wheel = firstWheel(service.run(request, firstEvents::add));
+    byte[] originalBytes = Files.readAllBytes(wheel);
     Files.writeString(wheel, "something else");
-    List<ProgressEvent> second = Collections.synchronizedList(new ArrayList<>());
+    List<ProgressEvent> secondEvents = Collections.synchronizedList(new ArrayList<>());
 
-    assertThat(wheel(service.run(request, second::add))).isEqualTo(wheel);
+    assertThat(firstWheel(service.run(request, secondEvents::add))).isEqualTo(wheel);
 
-    assertThat(wheel).hasBinaryContent(bytes);
-    assertThat(second).noneMatch(ProgressEvent.Phase.class::isInstance);
-    assertThat(second.stream().filter(ProgressEvent.Warning.class::isInstance))
-        .containsExactlyElementsOf(first.stream().filter(ProgressEvent.Warning.class::isInstance).toList());
+    assertThat(wheel).hasBinaryContent(originalBytes);
+    assertThat(secondEvents).noneMatch(ProgressEvent.Phase.class::isInstance);
+    assertThat(secondEvents.stream().filter(ProgressEvent.Warning.class::isInstance))
+        .containsExactlyElementsOf(firstEvents.stream().filter(ProgressEvent.Warning.class::isInstance).toList());
     Files.writeString(requirements, Files.readString(requirements) + "\n");
-    List<ProgressEvent> third = Collections.synchronizedList(new ArrayList<>());
-    assertThat(wheel(service.run(request, third::add))).isEqualTo(wheel);
-    assertThat(third).anyMatch(ProgressEvent.Phase.class::isInstance);
+    List<ProgressEvent> thirdEvents = Collections.synchronizedList(new ArrayList<>());
+    assertThat(firstWheel(service.run(request, thirdEvents::add))).isEqualTo(wheel);
+    assertThat(thirdEvents).anyMatch(ProgressEvent.Phase.class::isInstance);
   }
 
   @Test
-  void aNamedSdistIsRememberedByItsContent() throws Exception {
-    Path sdist = demo("first");
-    BuildRequest request = named(sdist);
-    assertThat(isRemembered(request)).isFalse();
-    assertThat(isRemembered(request)).isTrue();
+  void invalidatesCachedRunWhenSdistContentChanges() throws Exception {
+    Path sdist = writeSdist("first");
+    BuildRequest request = sdistRequest(sdist);
+    assertThat(runHitsCache(request)).isFalse();
+    assertThat(runHitsCache(request)).isTrue();
 
-    FileTime time = Files.getLastModifiedTime(sdist);
-    Files.setLastModifiedTime(demo("other"), time);
+    FileTime originalModifiedTime = Files.getLastModifiedTime(sdist);
+    Files.setLastModifiedTime(writeSdist("other"), originalModifiedTime);
     Files.writeString(folder.resolve("wheels/demo-1.0-py3-none-any.whl"), "another wheel");
-    ProgressEvent replaced = new ProgressEvent.Replaced("demo-1.0-py3-none-any.whl");
-    assertThat(events(request)).anyMatch(ProgressEvent.Phase.class::isInstance).contains(replaced);
-    assertThat(events(request)).noneMatch(ProgressEvent.Phase.class::isInstance).doesNotContain(replaced);
+    ProgressEvent replacedEvent = new ProgressEvent.WheelReplaced("demo-1.0-py3-none-any.whl");
+    assertThat(runAndCollectEvents(request)).anyMatch(ProgressEvent.Phase.class::isInstance).contains(replacedEvent);
+    assertThat(runAndCollectEvents(request)).noneMatch(ProgressEvent.Phase.class::isInstance).doesNotContain(replacedEvent);
     Files.writeString(folder.resolve("wheels/demo-1.0-py3-none-any.whl"), "another wheel");
-    assertThat(events(request)).noneMatch(ProgressEvent.Phase.class::isInstance).contains(replaced);
+    assertThat(runAndCollectEvents(request)).noneMatch(ProgressEvent.Phase.class::isInstance).contains(replacedEvent);
   }
 
   @Test
-  void aRunIsNotRememberedIfItsSdistChangesMeanwhile() throws Exception {
-    Path sdist = demo("first");
-    byte[] first = Files.readAllBytes(sdist);
-    ProgressListener changing =
+  void doesNotCacheRunIfSdistChangesDuringBuild() throws Exception {
+    Path sdist = writeSdist("first");
+    byte[] originalBytes = Files.readAllBytes(sdist);
+    ProgressListener sdistModifier =
         event -> {
-          if (event instanceof ProgressEvent.Planned) {
-            Path _ = demo("other");
+          if (event instanceof ProgressEvent.WorkPlanned) {
+            Path _ = writeSdist("other");
           }
         };
-    assertThat(wheel(service.run(named(sdist), changing))).exists();
-    Files.write(sdist, first);
-    assertThat(isRemembered(named(sdist))).isFalse();
+    assertThat(firstWheel(service.run(sdistRequest(sdist), sdistModifier))).exists();
+    Files.write(sdist, originalBytes);
+    assertThat(runHitsCache(sdistRequest(sdist))).isFalse();
   }
 
   @Test
-  void aFindLinksFolderIsRememberedUntilItsFilesChange() throws Exception {
-    Path links = Files.createDirectory(folder.resolve("links"));
-    BuildRequest request = named(demo("first"), links.toString());
-    assertThat(isRemembered(request)).isFalse();
-    assertThat(isRemembered(request)).isTrue();
+  void invalidatesCachedRunWhenFindLinksFolderChanges() throws Exception {
+    Path findLinks = Files.createDirectory(folder.resolve("links"));
+    BuildRequest request = sdistRequest(writeSdist("first"), findLinks.toString());
+    assertThat(runHitsCache(request)).isFalse();
+    assertThat(runHitsCache(request)).isTrue();
     for (String content : List.of("added", "other")) {
-      Path tool = Files.writeString(links.resolve("tool-1.0.tar.gz"), content);
+      Path tool = Files.writeString(findLinks.resolve("tool-1.0.tar.gz"), content);
       Files.setLastModifiedTime(tool, FileTime.fromMillis(0));
       while (HostFileCache.identity(tool).isEmpty()) {
         Thread.sleep(100);
       }
-      assertThat(isRemembered(request)).isFalse();
-      assertThat(isRemembered(request)).isTrue();
+      assertThat(runHitsCache(request)).isFalse();
+      assertThat(runHitsCache(request)).isTrue();
     }
   }
 
   @Test
-  void aFindLinksPageIsNeverRemembered() throws Exception {
+  void doesNotCacheRunWithFindLinksHtmlPage() throws Exception {
     Path page = Files.writeString(folder.resolve("links.html"), "<html></html>");
-    BuildRequest request = named(demo("first"), page.toString());
-    assertThat(isRemembered(request)).isFalse();
-    assertThat(isRemembered(request)).isFalse();
+    BuildRequest request = sdistRequest(writeSdist("first"), page.toString());
+    assertThat(runHitsCache(request)).isFalse();
+    assertThat(runHitsCache(request)).isFalse();
   }
 
   @Test
-  void whatSeveralRunsWantAtOnceIsBuiltOnce() throws Exception {
-    Path requirements = requirements("one", "import time; time.sleep(1)");
+  void buildsPackageOnceForConcurrentRuns() throws Exception {
+    Path requirements = writeRequirements("one", "import time; time.sleep(1)");
     List<Future<BuildResult>> runs = new ArrayList<>();
-    try (ExecutorService threads = Executors.newFixedThreadPool(3)) {
+    try (ExecutorService executor = Executors.newFixedThreadPool(3)) {
       for (int i = 0; i < 3; i++) {
         BuildRequest request = BuildRequest.of(requirements, folder.resolve("wheels" + i));
-        runs.add(threads.submit(() -> service.run(request, QUIET)));
+        runs.add(executor.submit(() -> service.run(request, NO_OP_LISTENER)));
       }
     }
-    List<Boolean> cached = new ArrayList<>();
+    List<Boolean> cacheHits = new ArrayList<>();
     for (Future<BuildResult> run : runs) {
       PackageOutcome outcome = run.get().outcomes().getFirst();
-      cached.add(outcome instanceof PackageOutcome.Wheel wheel && wheel.cached());
+      cacheHits.add(outcome instanceof PackageOutcome.Wheel wheel && wheel.cached());
     }
-    assertThat(cached).containsExactlyInAnyOrder(false, true, true);
+    assertThat(cacheHits).containsExactlyInAnyOrder(false, true, true);
   }
 
   @Test
-  void anInterruptedRunEndsAllThatItStartedAndNoOther() throws Exception {
-    Path endless = requirements("endless", "import time; time.sleep(600)");
-    Path other = requirements("other", "import time; time.sleep(2)");
-    CountDownLatch builds = new CountDownLatch(1);
-    ProgressListener watching =
+  void interruptedRunKillsOnlyItsOwnProcesses() throws Exception {
+    Path slowRequirements = writeRequirements("endless", "import time; time.sleep(600)");
+    Path fastRequirements = writeRequirements("other", "import time; time.sleep(2)");
+    CountDownLatch buildStarted = new CountDownLatch(1);
+    ProgressListener listener =
         event -> {
           if (event instanceof ProgressEvent.Phase phase && phase.phase().equals("build")) {
-            builds.countDown();
+            buildStarted.countDown();
           }
         };
-    try (ExecutorService threads = Executors.newFixedThreadPool(2)) {
-      Future<BuildResult> ended =
-          threads.submit(
-              () -> service.run(BuildRequest.of(endless, folder.resolve("wheels")), watching));
-      Future<BuildResult> goesOn =
-          threads.submit(() -> service.run(BuildRequest.of(other, folder.resolve("more")), QUIET));
-      builds.await();
-      Thread.sleep(500); // until its sandbox is there, mostly
-      assertThat(ended.cancel(true)).isTrue();
-      assertThat(wheel(goesOn.get())).exists();
+    try (ExecutorService executor = Executors.newFixedThreadPool(2)) {
+      Future<BuildResult> cancelledRun =
+          executor.submit(
+              () -> service.run(BuildRequest.of(slowRequirements, folder.resolve("wheels")), listener));
+      Future<BuildResult> survivingRun =
+          executor.submit(() -> service.run(BuildRequest.of(fastRequirements, folder.resolve("more")), NO_OP_LISTENER));
+      buildStarted.await();
+      // This is usually long enough for the build's sandbox to start.
+      Thread.sleep(500);
+      assertThat(cancelledRun.cancel(true)).isTrue();
+      assertThat(firstWheel(survivingRun.get())).exists();
     }
     assertThat(ProcessHandle.current().descendants()).isEmpty();
   }
 
   @Test
-  void twoBuildsOfOneReleaseHaveTheirOwnLogs() throws Exception {
-    for (String said : List.of("first", "second")) {
-      Path requirements = requirements(said, "print('said " + said + "')");
+  void writesSeparateLogsForBuildsOfSameRelease() throws Exception {
+    for (String label : List.of("first", "second")) {
+      Path requirements = writeRequirements(label, "print('said " + label + "')");
       assertThat(
-              wheel(service.run(BuildRequest.of(requirements, folder.resolve(said + "s")), QUIET)))
+              firstWheel(service.run(BuildRequest.of(requirements, folder.resolve(label + "s")), NO_OP_LISTENER)))
           .exists();
     }
     try (Stream<Path> logs = Files.list(folder.resolve("store/logs"))) {
-      assertThat(logs.map(BuildServiceTest::text))
+      assertThat(logs.map(BuildServiceTest::readString))
           .hasSize(2)
           .anyMatch(text -> text.contains("said first"))
           .anyMatch(text -> text.contains("said second"));
@@ -204,20 +205,20 @@ final class BuildServiceTest {
   }
 
   @Test
-  void whatCannotBeReadIsRefusedAndTheServiceGoesOn() throws Exception {
-    BuildRequest missing = BuildRequest.of(folder.resolve("none.txt"), folder.resolve("wheels"));
-    assertThatThrownBy(() -> service.run(missing, QUIET)).hasMessageContaining("none.txt");
-    buildsARequirementsFile();
+  void staysUsableAfterMissingRequirementsFile() throws Exception {
+    BuildRequest missingFileRequest = BuildRequest.of(folder.resolve("none.txt"), folder.resolve("wheels"));
+    assertThatThrownBy(() -> service.run(missingFileRequest, NO_OP_LISTENER)).hasMessageContaining("none.txt");
+    buildsRequirementsFile();
   }
 
-  private static Path wheel(BuildResult result) {
+  private static Path firstWheel(BuildResult result) {
     if (result.outcomes().getFirst() instanceof PackageOutcome.Wheel wheel) {
       return wheel.file();
     }
     throw new AssertionError(result.outcomes().toString());
   }
 
-  private static String text(Path file) {
+  private static String readString(Path file) {
     try {
       return Files.readString(file);
     } catch (IOException e) {
@@ -225,22 +226,23 @@ final class BuildServiceTest {
     }
   }
 
-  /// A requirements file with one sdist, whose backend runs some code.
-  private Path requirements(String name, String code) throws Exception {
-    Path place = Files.createDirectories(folder.resolve(name));
-    Path sdist = new SdistBuilder("demo", "1.0").backend(code).write(place);
+  /// Writes an sdist whose build backend runs `backendCode`, and returns a requirements file that
+  /// pins it.
+  private Path writeRequirements(String name, String backendCode) throws Exception {
+    Path projectFolder = Files.createDirectories(folder.resolve(name));
+    Path sdist = new SdistBuilder("demo", "1.0").backend(backendCode).write(projectFolder);
     return Files.writeString(
-        place.resolve("requirements.txt"),
+        projectFolder.resolve("requirements.txt"),
         "--no-index --find-links %s\ndemo==1.0 --hash=sha256:%s\n"
-            .formatted(place, Digest.of(Files.readAllBytes(sdist)).hash()));
+            .formatted(projectFolder, Digest.of(Files.readAllBytes(sdist)).hash()));
   }
 
-  private Path demo(String note) {
-    return new SdistBuilder("demo", "1.0").backend("").file("note.txt", note).write(folder);
+  private Path writeSdist(String content) {
+    return new SdistBuilder("demo", "1.0").backend("").file("note.txt", content).write(folder);
   }
 
-  private BuildRequest named(Path sdist, String... links) {
-    BuildRequest usual = BuildRequest.of(sdist, folder.resolve("wheels"));
+  private BuildRequest sdistRequest(Path sdist, String... findLinks) {
+    BuildRequest defaults = BuildRequest.of(sdist, folder.resolve("wheels"));
     return new BuildRequest(
         /* requirements= */ List.of(),
         List.of(sdist),
@@ -248,29 +250,29 @@ final class BuildServiceTest {
         /* noHash= */ false,
         /* lockedBy= */ Optional.empty(),
         /* bundle= */ Optional.empty(),
-        usual.settings(),
+        defaults.settings(),
         /* pythons= */ List.of(),
-        usual.sandbox(),
+        defaults.sandbox(),
         /* root= */ Optional.empty(),
         new IndexArguments(
             /* index= */ Optional.empty(),
             /* extraIndexes= */ List.of(),
             /* buildRequirements= */ Optional.empty(),
             /* trustedHosts= */ List.of(),
-            /* findLinks= */ List.of(links),
+            /* findLinks= */ List.of(findLinks),
             /* noIndex= */ true,
             /* ownPort= */ OptionalInt.empty()),
         RemoteServerOptions.NONE,
         PackageSelection.DEFAULT);
   }
 
-  private List<ProgressEvent> events(BuildRequest request) throws InterruptedException {
+  private List<ProgressEvent> runAndCollectEvents(BuildRequest request) throws InterruptedException {
     List<ProgressEvent> events = Collections.synchronizedList(new ArrayList<>());
-    assertThat(wheel(service.run(request, events::add))).exists();
+    assertThat(firstWheel(service.run(request, events::add))).exists();
     return events;
   }
 
-  private boolean isRemembered(BuildRequest request) throws InterruptedException {
-    return events(request).stream().noneMatch(ProgressEvent.Phase.class::isInstance);
+  private boolean runHitsCache(BuildRequest request) throws InterruptedException {
+    return runAndCollectEvents(request).stream().noneMatch(ProgressEvent.Phase.class::isInstance);
   }
 }

@@ -23,23 +23,23 @@ class RemoteConnectionsTest {
 
   private final List<ProgressEvent> events = new ArrayList<>();
 
-  private static BuildContext host(CacheStore store, Map<String, String> environment) {
+  private static BuildContext buildContext(CacheStore store, Map<String, String> environment) {
     return new BuildContext("asaman", Path.of("uv"), store, environment);
   }
 
-  private boolean connects(FakeServer server, Map<String, String> environment) throws Exception {
-    RemoteConnectionOptions access = FakeServer.access("grpcs://127.0.0.1:" + server.port());
-    RemoteServerOptions.Server wanted =
-        new RemoteServerOptions.Server(access, /* executes= */ false, /* jobs= */ 1, /* from= */ "");
+  private boolean canConnect(FakeServer server, Map<String, String> environment) throws Exception {
+    RemoteConnectionOptions options = FakeServer.access("grpcs://127.0.0.1:" + server.port());
+    RemoteServerOptions.Server cacheServer =
+        new RemoteServerOptions.Server(options, /* executes= */ false, /* jobs= */ 1, /* origin= */ "");
     try (CacheStore store = CacheStore.open(folder.resolve("store"));
-        RemoteConnections servers =
-            RemoteConnections.open(List.of(wanted), CachePolicy.USE, host(store, environment), events::add)) {
-      return servers.one().isPresent();
+        RemoteConnections connections =
+            RemoteConnections.open(List.of(cacheServer), CachePolicy.USE, buildContext(store, environment), events::add)) {
+      return connections.firstCluster().isPresent();
     }
   }
 
   @Test
-  void aServerIsCheckedAgainstTheAuthoritiesOfIndexesIfNoneIsNamed() throws Exception {
+  void fallsBackToCaCertificatesOfPackageIndexes() throws Exception {
     Tls tls = Tls.create(folder);
     try (FakeServer server =
         new FakeServer(
@@ -48,11 +48,11 @@ class RemoteConnectionsTest {
       String certificate = tls.certificate().toString();
 
       assertThat(
-              connects(
+              canConnect(
                   server, Map.of("SSL_CERT_FILE", certificate, "PIP_CONFIG_FILE", "/dev/null")))
           .isTrue();
-      assertThat(connects(server, Map.of("PATH", path, "PIP_CERT", certificate))).isTrue();
-      assertThat(connects(server, Map.of())).isFalse();
+      assertThat(canConnect(server, Map.of("PATH", path, "PIP_CERT", certificate))).isTrue();
+      assertThat(canConnect(server, Map.of())).isFalse();
       assertThat(events).last().asString().contains("no trusted connection", "--remote-ca");
     }
   }

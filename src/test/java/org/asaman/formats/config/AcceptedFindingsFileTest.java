@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class AcceptedFindingsFileTest {
   @TempDir Path folder;
 
-  private static AcceptedFinding decision(String name, String path) {
+  private static AcceptedFinding finding(String name, String path) {
     return new AcceptedFinding(
         ProjectName.of(name),
         AcceptedFinding.Check.QUICK,
@@ -26,31 +26,31 @@ class AcceptedFindingsFileTest {
         "read");
   }
 
-  private AcceptedFindingsFile file(String text) throws IOException {
-    return AcceptedFindingsFile.read(Files.writeString(folder.resolve(AcceptedFindingsFile.NAME), text));
+  private AcceptedFindingsFile writeAndRead(String text) throws IOException {
+    return AcceptedFindingsFile.read(Files.writeString(folder.resolve(AcceptedFindingsFile.FILE_NAME), text));
   }
 
-  private String of(AcceptedFinding... decisions) {
-    return AcceptedFindingsFile.read(folder.resolve("none")).changed(List.of(decisions), Set.of());
+  private String render(AcceptedFinding... findings) {
+    return AcceptedFindingsFile.read(folder.resolve("none")).renderWithChanges(List.of(findings), Set.of());
   }
 
   @Test
-  void isSortedWhateverTheOrderOfDecisions() {
-    AcceptedFinding first = decision("a", "z.py");
-    AcceptedFinding second = decision("b", "a.py");
-    assertThat(of(second, first))
-        .isEqualTo(of(first, second))
+  void sortsFindingsByPackageName() {
+    AcceptedFinding first = finding("a", "z.py");
+    AcceptedFinding second = finding("b", "a.py");
+    assertThat(render(second, first))
+        .isEqualTo(render(first, second))
         .containsSubsequence("version = 1", "z.py", "a.py");
   }
 
   @Test
-  void keepsCommentsAndLineEnds() throws IOException {
+  void preservesCommentsAndLineEndings() throws IOException {
     String text =
-        (of(decision("a", "a.py"), decision("c", "c.py")) + "# last\n")
+        (render(finding("a", "a.py"), finding("c", "c.py")) + "# last\n")
             .replace("[[accepted.a]]", "# apart\n\n# about a\n[[accepted.a]]")
             .replace("[[accepted.c]]", "# about c\n[[accepted.c]] # beside\n# inside")
             .replace("\n", "\r\n");
-    assertThat(file(text).changed(List.of(decision("b", "b.py")), Set.of(decision("a", "a.py"))))
+    assertThat(writeAndRead(text).renderWithChanges(List.of(finding("b", "b.py")), Set.of(finding("a", "a.py"))))
         .containsSubsequence(
             "# apart\r\n",
             "# about a",
@@ -61,10 +61,10 @@ class AcceptedFindingsFileTest {
   }
 
   @Test
-  void aPathStaysText() throws IOException {
-    AcceptedFinding odd = decision("a", "x\"\n[[accepted.b]]\u202e\\.py");
-    assertThat(of(odd)).doesNotContain("\u202e");
-    assertThat(file(of(odd)).decisions()).containsExactly(odd);
+  void escapesSpecialCharactersInPaths() throws IOException {
+    AcceptedFinding maliciousFinding = finding("a", "x\"\n[[accepted.b]]\u202e\\.py");
+    assertThat(render(maliciousFinding)).doesNotContain("\u202e");
+    assertThat(writeAndRead(render(maliciousFinding)).findings()).containsExactly(maliciousFinding);
   }
 
   @ParameterizedTest
@@ -76,9 +76,9 @@ class AcceptedFindingsFileTest {
         "source = \"nothing\"||no 'source'",
         "check =|<<<<<<< HEAD|asaman-accepted.toml:9"
       })
-  void refusesAMistakeInOneLine(String right, String wrong, String words) {
+  void rejectsInvalidFileWithHelpfulMessage(String validText, String invalidText, String expectedMessage) {
     assertThatThrownBy(
-            () -> file(of(decision("a", "a.py")).replace(right, wrong == null ? "" : wrong)))
-        .hasMessageContaining(words);
+            () -> writeAndRead(render(finding("a", "a.py")).replace(validText, invalidText == null ? "" : invalidText)))
+        .hasMessageContaining(expectedMessage);
   }
 }

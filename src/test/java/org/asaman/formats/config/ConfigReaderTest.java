@@ -15,46 +15,46 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Settings in a folder that others may write to.
+/// Tests the ownership checks for settings files in a world-writable folder.
 final class ConfigReaderTest {
   @TempDir Path folder;
   private Path requirements;
 
   @BeforeEach
-  void write() throws IOException {
+  void createWorldWritableProject() throws IOException {
     Files.setAttribute(folder, "unix:mode", 01777);
     requirements = Files.createFile(folder.resolve("requirements.txt"));
   }
 
-  private Config settings() {
-    return ConfigReader.beside(requirements, file -> FileOwnership.require(file, requirements));
+  private Config readSettings() {
+    return ConfigReader.readForInput(requirements, file -> FileOwnership.require(file, requirements));
   }
 
   @ParameterizedTest
   @CsvSource({"asaman.toml, seed", "pyproject.toml, tool.asaman.seed"})
-  void settingsOfAStrangerAreRefused(String name, String key) throws IOException {
-    Path settings = Files.writeString(folder.resolve(name), key + " = [\"setuptools\"]\n");
-    assertThat(settings().seeds()).hasSize(1);
-    OtherUser.owns(settings);
-    assertThatThrownBy(() -> settings())
+  void rejectsSettingsOwnedByAnotherUser(String fileName, String key) throws IOException {
+    Path settingsFile = Files.writeString(folder.resolve(fileName), key + " = [\"setuptools\"]\n");
+    assertThat(readSettings().seeds()).hasSize(1);
+    OtherUser.owns(settingsFile);
+    assertThatThrownBy(() -> readSettings())
         .isInstanceOf(AsamanException.class)
-        .hasMessageContaining(settings + ": belongs to ");
+        .hasMessageContaining(settingsFile + ": belongs to ");
     OtherUser.owns(requirements);
-    assertThat(settings().seeds()).hasSize(1);
+    assertThat(readSettings().seeds()).hasSize(1);
   }
 
   @Test
-  void aStrangersPyprojectWithoutSettingsIsNoMatter() throws IOException {
+  void ignoresOtherUsersPyprojectWithoutSettings() throws IOException {
     OtherUser.owns(Files.writeString(folder.resolve("pyproject.toml"), "[project]\n"));
-    assertThat(settings()).isEqualTo(Config.empty(folder.resolve("pyproject.toml").toString()));
+    assertThat(readSettings()).isEqualTo(Config.empty(folder.resolve("pyproject.toml").toString()));
   }
 
   @Test
-  void aStrangersPyprojectIsNotParsed() throws IOException {
-    Path settings = Files.writeString(folder.resolve("pyproject.toml"), "[tool.asaman\n");
-    OtherUser.owns(settings);
-    assertThatThrownBy(() -> settings())
+  void checksOwnershipBeforeParsingPyproject() throws IOException {
+    Path settingsFile = Files.writeString(folder.resolve("pyproject.toml"), "[tool.asaman\n");
+    OtherUser.owns(settingsFile);
+    assertThatThrownBy(() -> readSettings())
         .isInstanceOf(AsamanException.class)
-        .hasMessageContaining(settings + ": belongs to ");
+        .hasMessageContaining(settingsFile + ": belongs to ");
   }
 }

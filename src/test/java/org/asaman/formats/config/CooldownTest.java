@@ -18,14 +18,14 @@ class CooldownTest {
     "2025-05-01, 2025-05-02T00:00:00Z",
     "2025-05-01T02:00:00+02:00, 2025-05-01T00:00:00Z"
   })
-  void readsWhatUvReads(String text, Instant cutoff) {
+  void parsesUvDatesAndDurations(String text, Instant expectedCutoff) {
     assertThat(Cooldown.parse(text).cutoff(Instant.parse("2026-01-31T00:00:00Z")))
-        .isEqualTo(cutoff);
+        .isEqualTo(expectedCutoff);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"P1M", "2 months", "true", ""})
-  void refusesTheRest(String text) {
+  void rejectsMonthsAndInvalidValues(String text) {
     assertThatThrownBy(() -> Cooldown.parse(text)).isInstanceOf(IllegalArgumentException.class);
   }
 }

@@ -29,18 +29,18 @@ final class LockOrderSorterTest {
           patches              | "b", "a"             | "a", "b"             | false
           config-settings.args | "b", "a"             | "a", "b"             | false
           """)
-  void restoresOnlyAnOrderWithoutMeaning(String key, String locked, String current, boolean equal)
+  void restoresLockOrderOnlyForUnorderedSettings(String key, String lockedValues, String currentValues, boolean matchesLock)
       throws IOException {
     Files.writeString(folder.resolve("a"), "first");
     Files.writeString(folder.resolve("b"), "second");
-    List<String> facts = settings(key, locked).facts();
-    assertThat(new LockOrderSorter(facts).applyTo(settings(key, current)).facts().equals(facts))
-        .isEqualTo(equal);
+    List<String> lockLines = parseSetting(key, lockedValues).lockLines();
+    assertThat(new LockOrderSorter(lockLines).applyTo(parseSetting(key, currentValues)).lockLines().equals(lockLines))
+        .isEqualTo(matchesLock);
   }
 
-  private PackageConfig settings(String key, String values) {
-    String source = ", path = 'a', hashes.sha256 = '" + "0".repeat(64) + "'}";
-    String text = "packages.demo." + key + " = [" + values.replace("}", source) + "]";
+  private PackageConfig parseSetting(String key, String values) {
+    String sourceFields = ", path = 'a', hashes.sha256 = '" + "0".repeat(64) + "'}";
+    String text = "packages.demo." + key + " = [" + values.replace("}", sourceFields) + "]";
     return ConfigReader.parse(folder.resolve("asaman.toml"), text).entries().getFirst().settings();
   }
 }

@@ -38,20 +38,20 @@ final class PackageSettingsTest {
   void everySettingChangesTheLockUnlessDeclaredOtherwise() throws IOException {
     PackageConfig config = parseEverySetting();
     for (PackageSetting<?> setting : PackageSettings.all()) {
-      PackageConfig unset = config.reset(setting);
-      assertThat(unset).as("EVERY_SETTING must set %s", setting.key()).isNotEqualTo(config);
+      PackageConfig configWithoutSetting = config.reset(setting);
+      assertThat(configWithoutSetting).as("EVERY_SETTING must set %s", setting.key()).isNotEqualTo(config);
       if (setting.locking() instanceof PackageSetting.NotLocked<?>(String reason)) {
         assertThat(reason).as(setting.key()).isNotBlank();
-        assertThat(unset.facts()).as(setting.key()).isEqualTo(config.facts());
+        assertThat(configWithoutSetting.lockLines()).as(setting.key()).isEqualTo(config.lockLines());
       } else {
-        assertThat(unset.facts()).as(setting.key()).isNotEqualTo(config.facts());
+        assertThat(configWithoutSetting.lockLines()).as(setting.key()).isNotEqualTo(config.lockLines());
       }
     }
   }
 
   @Test
-  void keepsTheLinesAndOrderOfExistingLocks() throws IOException {
-    assertThat(parseEverySetting().facts())
+  void keepsLockLineFormatAndOrderStable() throws IOException {
+    assertThat(parseEverySetting().lockLines())
         .containsSubsequence(
             "source vendor from sha256:" + HASH,
             "patch fix.patch sha256:" + HASH,

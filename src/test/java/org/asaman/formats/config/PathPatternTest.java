@@ -18,7 +18,7 @@ final class PathPatternTest {
     "**/x.mo, a/b/x.mo, true",
     "**/x.mo, ax.mo, false"
   })
-  void matchesWholePaths(String pattern, String path, boolean matches) {
-    assertThat(new PathPattern(pattern).matches(path)).isEqualTo(matches);
+  void matchesWholePaths(String pattern, String path, boolean shouldMatch) {
+    assertThat(new PathPattern(pattern).matches(path)).isEqualTo(shouldMatch);
   }
 }

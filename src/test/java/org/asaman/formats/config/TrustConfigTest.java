@@ -16,60 +16,60 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// `[tool.asaman.trust]`: what cannot be read stops everything.
+/// Tests the parsing of `[tool.asaman.trust]`, in which every invalid entry must be a fatal error.
 final class TrustConfigTest {
-  private static final VerifyingKey ONE = SigningKey.generate().verifying();
-  private static final VerifyingKey TWO = SigningKey.generate().verifying();
+  private static final VerifyingKey FIRST_KEY = SigningKey.generate().verifying();
+  private static final VerifyingKey SECOND_KEY = SigningKey.generate().verifying();
 
   @TempDir Path folder;
 
   private TrustConfig read(String text) throws IOException {
     Files.writeString(
         folder.resolve("pyproject.toml"),
-        text.replace("ONE", ONE.toString()).replace("TWO", TWO.toString()));
-    return ConfigReader.beside(folder.resolve("requirements.txt"), _ -> {}).trust().orElseThrow();
+        text.replace("ONE", FIRST_KEY.toString()).replace("TWO", SECOND_KEY.toString()));
+    return ConfigReader.readForInput(folder.resolve("requirements.txt"), _ -> {}).trust().orElseThrow();
   }
 
-  private static String builder(String lines) {
+  private static String builderTable(String lines) {
     return "\n[[tool.asaman.trust.builder]]\n" + lines.replace("; ", "\n") + "\n";
   }
 
-  private static String quorum(int count) {
-    return "[tool.asaman.trust]\nquorum = " + count + "\n";
+  private static String trustTable(int quorum) {
+    return "[tool.asaman.trust]\nquorum = " + quorum + "\n";
   }
 
   @Test
-  void buildersHaveKeysTimesAndProjects() throws IOException {
+  void parsesBuildersAndSkipsRevokedOnes() throws IOException {
     TrustConfig trust =
         read(
-            quorum(2)
-                + builder("name = 'lab'; key = ['ONE', 'TWO']; evidence = 'https://lab.example/e'")
-                + builder(
+            trustTable(2)
+                + builderTable("name = 'lab'; key = ['ONE', 'TWO']; evidence = 'https://lab.example/e'")
+                + builderTable(
                     "name = 'gone'; revoked = true; key = '"
                         + SigningKey.generate().verifying()
                         + "'"));
     assertThat(trust.builders()).hasSize(1);
-    TrustConfig.Builder lab = trust.builders().getFirst();
-    assertThat(lab.keys()).containsExactly(ONE, TWO);
-    assertThat(lab.isFor(ProjectName.of("six"))).isTrue();
-    assertThat(lab.isTrustedAt(Instant.EPOCH)).isTrue();
-    assertThat(trust.without(TWO).builders()).isEmpty();
+    TrustConfig.TrustedBuilder builder = trust.builders().getFirst();
+    assertThat(builder.keys()).containsExactly(FIRST_KEY, SECOND_KEY);
+    assertThat(builder.isTrustedFor(ProjectName.of("six"))).isTrue();
+    assertThat(builder.isTrustedAt(Instant.EPOCH)).isTrue();
+    assertThat(trust.withoutLocalBuilder(SECOND_KEY).builders()).isEmpty();
   }
 
   @Test
-  void aBuilderCountsForItsProjectsAndTimeOnly() throws IOException {
-    TrustConfig.Builder lab =
-        read(quorum(1)
-                + builder(
+  void limitsTrustToListedProjectsAndDateRange() throws IOException {
+    TrustConfig.TrustedBuilder builder =
+        read(trustTable(1)
+                + builderTable(
                     "name = 'lab'; key = 'ONE'; evidence = 'e'; projects = ['Six'];"
                         + " from = 2026-01-01; until = 2027-01-01"))
             .builders()
             .getFirst();
-    assertThat(lab.isFor(ProjectName.of("six"))).isTrue();
-    assertThat(lab.isFor(ProjectName.of("idna"))).isFalse();
-    assertThat(lab.isTrustedAt(Instant.parse("2025-12-31T23:59:59Z"))).isFalse();
-    assertThat(lab.isTrustedAt(Instant.parse("2026-01-01T00:00:00Z"))).isTrue();
-    assertThat(lab.isTrustedAt(Instant.parse("2027-01-01T00:00:00Z"))).isFalse();
+    assertThat(builder.isTrustedFor(ProjectName.of("six"))).isTrue();
+    assertThat(builder.isTrustedFor(ProjectName.of("idna"))).isFalse();
+    assertThat(builder.isTrustedAt(Instant.parse("2025-12-31T23:59:59Z"))).isFalse();
+    assertThat(builder.isTrustedAt(Instant.parse("2026-01-01T00:00:00Z"))).isTrue();
+    assertThat(builder.isTrustedAt(Instant.parse("2027-01-01T00:00:00Z"))).isFalse();
   }
 
   @ParameterizedTest
@@ -86,20 +86,20 @@ final class TrustConfigTest {
         "name = 'other'; key = 'TWO'; evidence = 'e'|another builder has the same key",
         "name = 'second'; key = 'ONE'; evidence = 'e'|there are two builders 'second'"
       })
-  void aBuilderThatCannotBeReadIsRefused(String lines, String expected) {
-    String second = builder("name = 'second'; key = 'TWO'; evidence = 'e'");
-    assertThatThrownBy(() -> read(quorum(1) + second + builder(lines)))
+  void rejectsInvalidOrDuplicateBuilder(String lines, String expectedMessage) {
+    String validBuilder = builderTable("name = 'second'; key = 'TWO'; evidence = 'e'");
+    assertThatThrownBy(() -> read(trustTable(1) + validBuilder + builderTable(lines)))
         .isInstanceOf(AsamanException.class)
-        .hasMessageContaining(expected)
+        .hasMessageContaining(expectedMessage)
         .hasMessageContaining("pyproject.toml:");
   }
 
   @ParameterizedTest
   @CsvSource({"0, from 1 to 2", "3, from 1 to 2"})
-  void aQuorumThatCannotBeMetIsRefused(int quorum, String expected) {
+  void rejectsMissingOrOutOfRangeQuorum(int quorum, String expectedMessage) {
     assertThatThrownBy(
-            () -> read(quorum(quorum) + builder("name = 'lab'; key = 'ONE'; evidence = 'e'")))
-        .hasMessageContaining(expected);
+            () -> read(trustTable(quorum) + builderTable("name = 'lab'; key = 'ONE'; evidence = 'e'")))
+        .hasMessageContaining(expectedMessage);
     assertThatThrownBy(() -> read("[tool.asaman.trust]\n"))
         .hasMessageContaining("'quorum' is missing");
   }

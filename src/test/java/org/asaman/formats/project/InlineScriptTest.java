@@ -35,8 +35,8 @@ class InlineScriptTest {
     Files.writeString(folder.resolve("asaman.toml"), "[verify]\nall-groups = true\n");
     assertThat(ProjectFiles.resolveDependencyFile(script)).isEqualTo(lock);
     assertThat(DependencyFileReader.isLock(lock)).isTrue();
-    assertThat(ConfigReader.beside(lock, _ -> {}).verify())
-        .isEqualTo(VerifyConfig.NONE.with(VerifyFlag.STRICT, true));
+    assertThat(ConfigReader.readForInput(lock, _ -> {}).verify())
+        .isEqualTo(VerifyConfig.NONE.withFlagIf(VerifyFlag.STRICT, true));
   }
 
   @Test
@@ -78,7 +78,7 @@ class InlineScriptTest {
   void rejectsUtf16Settings(String name) throws IOException {
     Files.writeString(
         folder.resolve(name), "# /// script\n# [tool.asaman]\n# ///\n", StandardCharsets.UTF_16);
-    assertThatThrownBy(() -> ConfigReader.beside(folder.resolve("tool.py.lock"), _ -> {}))
+    assertThatThrownBy(() -> ConfigReader.readForInput(folder.resolve("tool.py.lock"), _ -> {}))
         .hasMessageContaining("UTF-8");
   }
 
@@ -86,7 +86,7 @@ class InlineScriptTest {
   @ValueSource(strings = {"tool.py", "pyproject.toml", "asaman.toml"})
   void rejectsDanglingSettingsSymlink(String name) throws IOException {
     Files.createSymbolicLink(folder.resolve(name), Path.of("gone"));
-    assertThatThrownBy(() -> ConfigReader.beside(folder.resolve("tool.py.lock"), _ -> {}))
+    assertThatThrownBy(() -> ConfigReader.readForInput(folder.resolve("tool.py.lock"), _ -> {}))
         .hasMessageContaining(name);
   }
 }

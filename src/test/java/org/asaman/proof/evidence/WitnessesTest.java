@@ -169,8 +169,8 @@ final class WitnessesTest {
   @Test
   void aBuilderCountsForItsOwnProjectsOnly() throws IOException {
     write(folder, key, Kind.BUILD, good(Kind.BUILD));
-    TrustConfig.Builder builder =
-        new TrustConfig.Builder(
+    TrustConfig.TrustedBuilder builder =
+        new TrustConfig.TrustedBuilder(
             "lab",
             List.of(key),
             folder.toString(),
@@ -183,8 +183,8 @@ final class WitnessesTest {
 
   @Test
   void aBuilderThatCannotBeReachedIsNamedOnce() {
-    TrustConfig.Builder gone =
-        new TrustConfig.Builder(
+    TrustConfig.TrustedBuilder gone =
+        new TrustConfig.TrustedBuilder(
             "gone",
             List.of(key),
             "http://127.0.0.1:99999/",
@@ -219,8 +219,8 @@ final class WitnessesTest {
     return ask(kind, BadBundles.SHA256, 1, builder("lab", List.of(key), folder)).votes().getFirst();
   }
 
-  private static TrustConfig.Builder builder(String name, List<VerifyingKey> keys, Path evidence) {
-    return new TrustConfig.Builder(
+  private static TrustConfig.TrustedBuilder builder(String name, List<VerifyingKey> keys, Path evidence) {
+    return new TrustConfig.TrustedBuilder(
         name,
         keys,
         evidence.toString(),
@@ -245,13 +245,13 @@ final class WitnessesTest {
                 InstallerConfig.NONE)));
   }
 
-  private Witnesses witnesses(int quorum, TrustConfig.Builder... builders) {
+  private Witnesses witnesses(int quorum, TrustConfig.TrustedBuilder... builders) {
     IndexClient index = new IndexClient(UsualIndex.OPTIONS, IndexConfiguration::of, Map.of());
     return new Witnesses(
         new TrustConfig(quorum, List.of(builders)), Result.COMPILED, index, _ -> {}, events::add);
   }
 
-  private Votes ask(Kind kind, String sha256, int quorum, TrustConfig.Builder... builders) {
+  private Votes ask(Kind kind, String sha256, int quorum, TrustConfig.TrustedBuilder... builders) {
     return witnesses(quorum, builders).ask(question(kind, sha256));
   }
 }

@@ -52,8 +52,8 @@ class StaleExceptionTest {
                 List.of(new Coverage.LeftOut(Coverage.Reason.MARKER, leftOut)),
                 List.of(),
                 false));
-    VerifyConfig.Allowed exception =
-        new VerifyConfig.Allowed(
+    VerifyConfig.AllowEntry exception =
+        new VerifyConfig.AllowEntry(
             release.name(),
             Optional.of(release.version()),
             result,
@@ -84,7 +84,7 @@ class StaleExceptionTest {
         .allSatisfy(result ->
             assertThat(
                     StaleException.of(
-                        new VerifyConfig.Allowed(
+                        new VerifyConfig.AllowEntry(
                             release.name(),
                             Optional.of(release.version()),
                             result,

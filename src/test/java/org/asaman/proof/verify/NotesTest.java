@@ -63,7 +63,7 @@ class NotesTest {
   private static boolean passes(VerificationResult wheel, Result require, boolean strict) {
     return new Policy(
             require,
-            VerifyConfig.NONE.with(VerifyFlag.REPOSITORY, true).with(VerifyFlag.STRICT, strict))
+            VerifyConfig.NONE.withFlagIf(VerifyFlag.REPOSITORY, true).withFlagIf(VerifyFlag.STRICT, strict))
         .decide(List.of(wheel), Coverage.NONE)
         .passes();
   }

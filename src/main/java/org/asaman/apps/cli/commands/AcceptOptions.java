@@ -28,7 +28,7 @@ final class AcceptOptions {
   @Option(
       names = "--accept",
       description =
-          "Accept findings, and write them to " + AcceptedFindingsFile.NAME + ". Asks about each package.")
+          "Accept findings, and write them to " + AcceptedFindingsFile.FILE_NAME + ". Asks about each package.")
   boolean enabled;
 
   @Option(
@@ -40,7 +40,7 @@ final class AcceptOptions {
   void checkUsage(List<String> targets) {
     refuseIf(reason.isPresent() && !enabled, "--reason needs --accept", "add it");
     refuseIf(
-        reason.filter(text -> !VerifyConfig.isReason(text)).isPresent(),
+        reason.filter(text -> !VerifyConfig.isValidReason(text)).isPresent(),
         "--reason is empty",
         "say why you accept the findings");
     refuseIf(
@@ -88,7 +88,7 @@ final class AcceptOptions {
             ? Set.of()
             : acceptance.obsolete(project.elsewhere().or(undecided::contains));
     dropped.stream()
-        .map(one -> "dropped, as it no longer applies: " + one.name() + ": " + one.what())
+        .map(one -> "dropped, as it no longer applies: " + one.name() + ": " + one.describeSubject())
         .sorted()
         .forEach(console::note);
     AcceptedFiles.write(project.file(), reason.isEmpty() ? List.of() : added, dropped);

@@ -37,7 +37,7 @@ public final class AcceptedFiles {
             .map(own ->
                 new Projects.Own(
                     of(own.getFirst()),
-                    AcceptedFindingsFile.read(of(own.getFirst())).decisions(),
+                    AcceptedFindingsFile.read(of(own.getFirst())).findings(),
                     wheel ->
                         inputs.size() == 1
                             || own.stream().anyMatch(input -> targets.lists(input, wheel)),
@@ -52,7 +52,7 @@ public final class AcceptedFiles {
   }
 
   private static Path of(Path input) {
-    return AcceptedFindingsFile.beside(ProjectFiles.settingsLookupPath(input));
+    return AcceptedFindingsFile.pathFor(ProjectFiles.settingsLookupPath(input));
   }
 
   /// A link stays a link. Its target was read as such a file, so no other file is overwritten.
@@ -60,7 +60,7 @@ public final class AcceptedFiles {
     if (added.isEmpty() && dropped.isEmpty()) {
       return;
     }
-    byte[] text = AcceptedFindingsFile.read(file).changed(added, dropped).getBytes(UTF_8);
+    byte[] text = AcceptedFindingsFile.read(file).renderWithChanges(added, dropped).getBytes(UTF_8);
     ExceptionTranslator.write(
         file, "check its folder's permissions", () -> AtomicFile.save(file, out -> out.write(text)));
   }

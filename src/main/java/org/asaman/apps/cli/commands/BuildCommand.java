@@ -153,7 +153,7 @@ public final class BuildCommand extends ProgramCommand {
           evidence
               .folder
               .map(Path::toString)
-              .orElse(release ? layout().records(output()).toString() : "the folder of the wheels");
+              .orElse(release ? layout().recordsFolder(output()).toString() : "the folder of the wheels");
       console.note("signed what was built, in " + place);
     }
   }
@@ -174,7 +174,7 @@ public final class BuildCommand extends ProgramCommand {
   }
 
   private Path amongRecords(PackageOutcome.Wheel wheel) {
-    return layout().records(output()).resolve(String.valueOf(wheel.file().getFileName()));
+    return layout().recordsFolder(output()).resolve(String.valueOf(wheel.file().getFileName()));
   }
 
   private BuildRecord record(PackageOutcome.Wheel wheel) {

@@ -83,7 +83,7 @@ public final class EvidenceCommand extends VerifyCommand {
       SignedResults results,
       Optional<SigningKey> key)
       throws InterruptedException {
-    IndexClient index = service.index(common.request(List.of(), RemoteServerOptions.NONE), progress);
+    IndexClient index = service.sdistIndex(common.request(List.of(), RemoteServerOptions.NONE), progress);
     Download download = new Download(index, service.store(), new TreeSet<>());
     EvidenceArchive archive =
         new EvidenceArchive(service.store(), download, EvidenceOptions.author(key));

@@ -51,7 +51,7 @@ public final class GenerateCommand extends ProgramCommand {
   private static final String CHECK = "--check";
 
   private final ProgressListener listener =
-      BuildService.once(event -> console.note(Progress.line(event, false)));
+      BuildService.deduplicateMessages(event -> console.note(Progress.line(event, false)));
 
   @Spec private CommandSpec spec = CommandSpec.create();
 

@@ -128,15 +128,15 @@ public final class LockCommand extends ProgramCommand {
             .filter(option -> !request.packages().options().contains(option))
             .toList();
     List<SyncChange> changes = new ArrayList<>();
-    BuildService.Locked locked =
+    BuildService.LockResult locked =
         engine(
             common,
             (service, progress) -> {
-              BuildService.Locked made = service.lock(withStatedPython(request), choice, progress);
+              BuildService.LockResult made = service.lock(withStatedPython(request), choice, progress);
               if (request.packages().stated().isPresent()) {
                 SettingsUpdate update =
                     ProjectReader.settingsFor(
-                        request, made.lock(), service.planner(request, _ -> {}));
+                        request, made.lock(), service.newPlanner(request, _ -> {}));
                 if (!update.edits().isEmpty()) {
                   changes.add(SettingsWriter.save(update.file(), update.edits()));
                 }
@@ -152,7 +152,7 @@ public final class LockCommand extends ProgramCommand {
                 + String.join(" ", dropped)
                 + "; repeat such options, or use asaman sync, which keeps them");
       }
-      report(locked.lock(), file + (locked.written() ? ": " : ": did not change: "));
+      report(locked.lock(), file + (locked.fileChanged() ? ": " : ": did not change: "));
     }
     return ExitCode.OK;
   }

@@ -74,7 +74,7 @@ final class RemoteOptions {
       paramLabel = "N",
       order = Help.SERVER,
       description =
-          "Send up to N builds to the server at once (default: " + RemoteServerOptions.USUAL_JOBS + ").")
+          "Send up to N builds to the server at once (default: " + RemoteServerOptions.DEFAULT_JOBS + ").")
   Optional<Integer> jobs = Optional.empty();
 
   RemoteServerOptions choice(Map<String, String> environment) {

@@ -93,14 +93,14 @@ public final class SbomCommand extends ProgramCommand {
   public Integer call() throws InterruptedException {
 
     List<String> pythons =
-        common.pythons.stream().map(name -> PythonName.minorIn(name).orElse(name)).toList();
+        common.pythons.stream().map(name -> PythonName.parseMinorVersion(name).orElse(name)).toList();
     BillOfMaterials bill =
         engine(
             common,
             (service, progress) ->
                 new ProjectSbom(
                         service,
-                        BuildService.once(progress),
+                        BuildService.deduplicateMessages(progress),
                         noDev ? InstallFilter.WITHOUT_DEV : InstallFilter.ALL,
                         pythons,
                         platforms)
@@ -139,8 +139,8 @@ public final class SbomCommand extends ProgramCommand {
             .withPythons(List.of());
     return new SyncRequest(
         layout,
-        build.with(build.requirements(), build.settings().with(layout.settings())),
-        LockUpdateOptions.USUAL,
+        build.withRequirementsAndSettings(build.requirements(), build.settings().withConfig(layout.settings())),
+        LockUpdateOptions.DEFAULT,
         LockOptions.PLAIN,
         SyncRequest.Mode.DESCRIBE,
         Optional.empty(),

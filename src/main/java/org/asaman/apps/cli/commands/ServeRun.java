@@ -78,7 +78,7 @@ final class ServeRun implements Jobs {
   private final Set<ProgressEvent> notes = ConcurrentHashMap.newKeySet();
 
   /// What installers take; nothing is built with it.
-  private final BuildService.HostedBuilds listed;
+  private final BuildService.RebuildSession listed;
 
   private final WheelSelector selector;
 
@@ -104,8 +104,8 @@ final class ServeRun implements Jobs {
             Optional.empty(),
             FileOwnership.settingsToVerify(ProjectFiles.settingsLookupPath(options.settings()))
                 .verify()
-                .with(VerifyFlag.REPOSITORY, options.repository)
-                .with(VerifyFlag.STRICT, options.policy == ServePolicy.STRICT));
+                .withFlagIf(VerifyFlag.REPOSITORY, options.repository)
+                .withFlagIf(VerifyFlag.STRICT, options.policy == ServePolicy.STRICT));
     options.machineCode.check(policy);
     // A server builds what strangers ask for, so output earns a build no more time.
     options.common.timeout =
@@ -115,10 +115,10 @@ final class ServeRun implements Jobs {
     this.selector =
         new WheelSelector(service.store(), listed.index(), listed.python(), HostedWheels.Kind.BEST);
     BuildRequest request = options.common.request(List.of(), servers);
-    BuildPlan plan = listed.builds().getFirst().plan();
+    BuildPlan plan = listed.rebuilders().getFirst().plan();
     if (servers.equals(RemoteServerOptions.NONE)
         || servers
-            .one(request, plan.system(), plan.configs())
+            .selectServer(request, plan.system(), plan.configs())
             .filter(RemoteServerOptions.Server::executes)
             .isEmpty()) {
       service.requireSandbox(request);
@@ -141,7 +141,7 @@ final class ServeRun implements Jobs {
   private ProgressListener once() {
     return event -> {
       if (!(event instanceof ProgressEvent.Note || event instanceof ProgressEvent.Warning) || notes.add(event)) {
-        shown.on(event);
+        shown.onEvent(event);
       }
     };
   }
@@ -202,14 +202,14 @@ final class ServeRun implements Jobs {
   private int jobs() {
     return options.remote.addresses.isEmpty()
         ? options.common.jobs
-        : Math.max(options.common.jobs, options.remote.jobs.orElse(RemoteServerOptions.USUAL_JOBS));
+        : Math.max(options.common.jobs, options.remote.jobs.orElse(RemoteServerOptions.DEFAULT_JOBS));
   }
 
   /// Waits until all that the files list is verified, by whatever server, and reports it.
   private void verifyListed(IndexServer server) throws InterruptedException {
     List<RequirementLine> lines =
         listed.inputs().stream().flatMap(input -> input.lines().stream()).toList();
-    shown.on(new ProgressEvent.Planned(lines.size()));
+    shown.onEvent(new ProgressEvent.WorkPlanned(lines.size()));
     List<String> hashes =
         lines.stream().flatMap(line -> ask(server, line).stream()).distinct().toList();
     while (hashes.stream().anyMatch(wheels::isWaiting)) {
@@ -362,14 +362,14 @@ final class ServeRun implements Jobs {
               .request(
                   what, folder.resolve("wheels"), false, OutputLayout.WHEELS, WheelRepairSettings.NONE, servers)
               .withPython(listed.python().executable())
-              .asOf(
+              .withDefaultCutoff(
                   ResolutionCutoff.candidates(file.uploadTime(), Optional.empty(), listed.python(), Instant.now())
                       .getFirst());
       return switch (service.run(request, _ -> {}).outcomes().getFirst()) {
         case PackageOutcome.Published _ -> throw new IllegalStateException("only a source was asked for");
         case PackageOutcome.Wheel wheel -> {
           String subject = source.project() + " " + source.version();
-          shown.on(new ProgressEvent.Finished(subject, ProgressEvent.Outcome.BUILT, "from source"));
+          shown.onEvent(new ProgressEvent.Finished(subject, ProgressEvent.Outcome.BUILT, "from source"));
           yield wheel.file();
         }
         case PackageOutcome.Failed failed -> throw new AsamanException(failed.problem());

@@ -273,11 +273,11 @@ public final class SyncCommand extends ProgramCommand {
       case ProgressEvent.Finished done
           when (done.outcome() == ProgressEvent.Outcome.FAILED && !fix)
               || (common.verbose && done.outcome() != ProgressEvent.Outcome.LOCKED) ->
-          progress.on(new ProgressEvent.Finished(done.subject(), done.outcome(), ""));
+          progress.onEvent(new ProgressEvent.Finished(done.subject(), done.outcome(), ""));
       case ProgressEvent.Finished done -> progress.count(done);
       case ProgressEvent.Download _ when !common.verbose -> progress.count(event);
-      case ProgressEvent.Remark _ when !common.verbose -> {}
-      default -> progress.on(event);
+      case ProgressEvent.VerboseMessage _ when !common.verbose -> {}
+      default -> progress.onEvent(event);
     }
   }
 }

@@ -284,13 +284,13 @@ public class VerifyCommand extends ProgramCommand {
     files.prepare(console);
     refuseIf(tries < 1, "--tries " + tries + " is too few", "use 1 or more");
     Optional<ResultLabel> required =
-        ResultLabel.requirable().stream()
+        ResultLabel.validForRequire().stream()
             .filter(word -> require.equals(Optional.of(word.toString())))
             .findFirst();
     refuseIf(
         require.isPresent() && required.isEmpty(),
         "--require " + require.orElse("") + " is not a result",
-        ResultLabel.requirable().stream()
+        ResultLabel.validForRequire().stream()
             .map(ResultLabel::toString)
             .collect(Collectors.joining(", ", "use ", "")));
     for (String file : requirements) {
@@ -330,12 +330,12 @@ public class VerifyCommand extends ProgramCommand {
         Stream.concat(named.files.stream(), synced().map(SyncOutputFolder::settings))
             .map(ProjectFiles::settingsLookupPath)
             .map(FileOwnership::settingsToVerify)
-            .anyMatch(other -> !other.judgesLike(config)),
+            .anyMatch(other -> !other.hasSameVerifyPolicy(config)),
         "the files have different settings of what is good enough",
         "verify them one by one");
     // Who signs here counts already.
     Optional<TrustConfig> trust =
-        config.trust().map(all -> key.map(own -> all.without(own.verifying())).orElse(all));
+        config.trust().map(all -> key.map(own -> all.withoutLocalBuilder(own.verifying())).orElse(all));
     Projects projects =
         AcceptedFiles.read(
             named,
@@ -344,8 +344,8 @@ public class VerifyCommand extends ProgramCommand {
                 required,
                 config
                     .verify()
-                    .with(VerifyFlag.REPOSITORY, repository)
-                    .with(VerifyFlag.STRICT, strict)));
+                    .withFlagIf(VerifyFlag.REPOSITORY, repository)
+                    .withFlagIf(VerifyFlag.STRICT, strict)));
     VerifyOptions options =
         new VerifyOptions(
             ProgramVersion.text(),

@@ -148,7 +148,7 @@ final class LegacySurvey extends LegacyVerification {
     }
     BuildRequest request = common.request(List.of(), RemoteServerOptions.NONE);
     Plan plan =
-        engine(common, (service, progress) -> choose(names, key, service.index(request, progress)));
+        engine(common, (service, progress) -> choose(names, key, service.sdistIndex(request, progress)));
     ResultFiles.write(file, JsonMapper.shared().writeValueAsString(plan) + "\n", "--output");
     return plan;
   }

@@ -180,7 +180,7 @@ public final class AcceptDialog {
   }
 
   private Optional<String> reason() {
-    return Optional.of(read("Reason (empty to go back): ")).filter(VerifyConfig::isReason);
+    return Optional.of(read("Reason (empty to go back): ")).filter(VerifyConfig::isValidReason);
   }
 
   private String read(String question) {

@@ -78,7 +78,7 @@ final class LiveProgress implements Progress {
   }
 
   @Override
-  public void on(ProgressEvent event) {
+  public void onEvent(ProgressEvent event) {
     take(event, true);
   }
 
@@ -91,8 +91,8 @@ final class LiveProgress implements Progress {
     work.on(event);
     AttributedStyle style = AttributedStyle.DEFAULT;
     switch (event) {
-      case ProgressEvent.Planned plan -> {
-        planned = plan.subjects();
+      case ProgressEvent.WorkPlanned plan -> {
+        planned = plan.subjectCount();
         ended.clear();
       }
       case ProgressEvent.Finished(_, Outcome outcome, _) -> {
@@ -107,7 +107,7 @@ final class LiveProgress implements Progress {
           case DIFFERENT, FAILED -> style = style.bold().foreground(AttributedStyle.RED);
         }
       }
-      case ProgressEvent.Remark(ProgressEvent message) -> {
+      case ProgressEvent.VerboseMessage(ProgressEvent message) -> {
         take(message, shown);
         return;
       }
@@ -119,20 +119,20 @@ final class LiveProgress implements Progress {
       }
       case ProgressEvent.Download _,
           ProgressEvent.Phase _,
-          ProgressEvent.Step _,
-          ProgressEvent.Expected _,
+          ProgressEvent.BuildProgress _,
+          ProgressEvent.DurationEstimate _,
           ProgressEvent.Waiting _,
           ProgressEvent.Note _,
           ProgressEvent.Overview _,
           ProgressEvent.LongBuild _,
-          ProgressEvent.Detail _,
-          ProgressEvent.Provisional _,
-          ProgressEvent.Replaced _ -> {}
+          ProgressEvent.WarningDetail _,
+          ProgressEvent.UncacheableRun _,
+          ProgressEvent.WheelReplaced _ -> {}
     }
     String line = Console.printable(Progress.line(event, verbose));
     if (shown && !line.isEmpty() && !(event instanceof ProgressEvent.Download)) {
       print(
-          event instanceof ProgressEvent.Detail
+          event instanceof ProgressEvent.WarningDetail
               ? line
               : String.join(System.lineSeparator(), Wrapping.prose(line, terminal.getWidth())),
           style);

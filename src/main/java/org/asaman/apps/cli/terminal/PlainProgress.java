@@ -27,7 +27,7 @@ final class PlainProgress implements Progress {
   }
 
   @Override
-  public synchronized void on(ProgressEvent event) {
+  public synchronized void onEvent(ProgressEvent event) {
     work.on(event);
     String line = Progress.line(event, verbose);
     if (!line.isEmpty()) {
@@ -40,7 +40,7 @@ final class PlainProgress implements Progress {
     if (event instanceof ProgressEvent.Finished || event instanceof ProgressEvent.Download) {
       work.on(event);
     } else {
-      on(event);
+      onEvent(event);
     }
   }
 

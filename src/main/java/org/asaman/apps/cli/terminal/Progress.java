@@ -13,7 +13,7 @@ public interface Progress extends ProgressListener, AutoCloseable {
   /// The same without a line for each thing that is done or downloaded.
   default void count(ProgressEvent event) {
     if (!(event instanceof ProgressEvent.Finished || event instanceof ProgressEvent.Download)) {
-      on(event);
+      onEvent(event);
     }
   }
 
@@ -35,21 +35,21 @@ public interface Progress extends ProgressListener, AutoCloseable {
   /// The one-line form of an event that stays on the screen; empty for those that only move a row.
   static String line(ProgressEvent event, boolean verbose) {
     return switch (event) {
-      case ProgressEvent.Planned _,
-          ProgressEvent.Provisional _,
+      case ProgressEvent.WorkPlanned _,
+          ProgressEvent.UncacheableRun _,
           ProgressEvent.Waiting _,
           ProgressEvent.Stage _,
-          ProgressEvent.Step _,
-          ProgressEvent.Expected _,
+          ProgressEvent.BuildProgress _,
+          ProgressEvent.DurationEstimate _,
           ProgressEvent.LongBuild _ ->
           "";
       case ProgressEvent.Overview(String text) -> text;
-      case ProgressEvent.Remark(ProgressEvent message) -> line(message, verbose);
+      case ProgressEvent.VerboseMessage(ProgressEvent message) -> line(message, verbose);
       case ProgressEvent.Download(String file, long received, long size) ->
           received == 0 && (verbose || size >= 10_000_000)
               ? "note: downloading " + file + " (" + ProblemFormatter.megabytes(size) + ")"
               : "";
-      case ProgressEvent.Detail(String text) -> "  " + text;
+      case ProgressEvent.WarningDetail(String text) -> "  " + text;
       case ProgressEvent.Phase phase -> verbose ? phase.phase() + "  " + phase.subject() : "";
       case ProgressEvent.Finished finished ->
           switch (finished.outcome()) {
@@ -62,7 +62,7 @@ public interface Progress extends ProgressListener, AutoCloseable {
             case FAILED -> word(finished, "failed") + finished.subject();
           };
       case ProgressEvent.Note note -> "note: " + note.text();
-      case ProgressEvent.Replaced(String fileName) ->
+      case ProgressEvent.WheelReplaced(String fileName) ->
           "note: "
               + fileName
               + " had different content, such as from other pins or another Python; it is replaced";

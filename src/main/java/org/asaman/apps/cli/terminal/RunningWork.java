@@ -26,7 +26,7 @@ final class RunningWork {
   }
 
   /// A step of a build, and when it was first seen.
-  private record Sighting(ProgressEvent.Step step, long time) {}
+  private record Sighting(ProgressEvent.BuildProgress step, long time) {}
 
   final class Row {
     final String subject;
@@ -51,8 +51,8 @@ final class RunningWork {
               .map(Sighting::step)
               .map(step ->
                   " "
-                      + step.done()
-                      + (step.total().isPresent() ? "/" + step.total().getAsInt() : ""))
+                      + step.completedSteps()
+                      + (step.totalSteps().isPresent() ? "/" + step.totalSteps().getAsInt() : ""))
               .orElse("");
     }
 
@@ -69,16 +69,16 @@ final class RunningWork {
     }
 
     private OptionalLong endByCounts() {
-      if (first.isEmpty() || latest.isEmpty() || latest.get().step().total().isEmpty()) {
+      if (first.isEmpty() || latest.isEmpty() || latest.get().step().totalSteps().isEmpty()) {
         return OptionalLong.empty();
       }
-      ProgressEvent.Step step = latest.get().step();
-      int steps = step.done() - first.get().step().done();
+      ProgressEvent.BuildProgress step = latest.get().step();
+      int steps = step.completedSteps() - first.get().step().completedSteps();
       long spent = latest.get().time() - first.get().time();
-      return steps * LEAST_SHARE < step.total().getAsInt() || spent < LEAST_TIME.toNanos()
+      return steps * LEAST_SHARE < step.totalSteps().getAsInt() || spent < LEAST_TIME.toNanos()
           ? OptionalLong.empty()
           : OptionalLong.of(
-              latest.get().time() + spent / steps * (step.total().getAsInt() - step.done()));
+              latest.get().time() + spent / steps * (step.totalSteps().getAsInt() - step.completedSteps()));
     }
 
     private void enter(String next) {
@@ -88,13 +88,13 @@ final class RunningWork {
       expectedEnd = OptionalLong.empty();
     }
 
-    private void reach(ProgressEvent.Step step) {
-      Optional<ProgressEvent.Step> before = latest.map(Sighting::step);
+    private void reach(ProgressEvent.BuildProgress step) {
+      Optional<ProgressEvent.BuildProgress> before = latest.map(Sighting::step);
       if (!before.equals(Optional.of(step))) {
         latest = Optional.of(new Sighting(step, clock.getAsLong()));
         // A lower count or another total belongs to the next tool of the build.
         if (before
-            .filter(old -> old.done() < step.done() && old.total().equals(step.total()))
+            .filter(old -> old.completedSteps() < step.completedSteps() && old.totalSteps().equals(step.totalSteps()))
             .isEmpty()) {
           first = latest;
         }
@@ -107,8 +107,8 @@ final class RunningWork {
       case ProgressEvent.Download(String file, long received, long size) ->
           row(file).enter(received / 1_000_000 + " of " + ProblemFormatter.megabytes(size));
       case ProgressEvent.Phase(String subject, String phase) -> row(subject).enter(phase);
-      case ProgressEvent.Step step -> row(step.subject()).reach(step);
-      case ProgressEvent.Expected(String subject, Duration time) ->
+      case ProgressEvent.BuildProgress step -> row(step.subject()).reach(step);
+      case ProgressEvent.DurationEstimate(String subject, Duration time) ->
           row(subject).expectedEnd = OptionalLong.of(clock.getAsLong() + time.toNanos());
       case ProgressEvent.Waiting waiting -> rows.remove(waiting.subject());
       case ProgressEvent.Finished finished -> rows.remove(finished.subject());

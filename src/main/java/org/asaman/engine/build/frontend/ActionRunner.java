@@ -68,7 +68,7 @@ public final class ActionRunner {
   public ActionResult execute(
       SourcePackage source, String phase, Action action, Optional<PreparedEnvironment> environment)
       throws InterruptedException {
-    listener.on(new ProgressEvent.Phase(source.subject(), phase));
+    listener.onEvent(new ProgressEvent.Phase(source.subject(), phase));
     return evaluate(source, action, environment, phases(source.subject(), phase));
   }
 
@@ -76,10 +76,10 @@ public final class ActionRunner {
   ActionResult build(SourcePackage source, Action action, Optional<PreparedEnvironment> environment)
       throws InterruptedException {
     BuildDurationCache times = new BuildDurationCache(sources.store());
-    listener.on(new ProgressEvent.Phase(source.subject(), ActionExecutor.RUNS));
+    listener.onEvent(new ProgressEvent.Phase(source.subject(), ActionExecutor.RUNS));
     times
         .of(source.name())
-        .ifPresent(time -> listener.on(new ProgressEvent.Expected(source.subject(), time)));
+        .ifPresent(time -> listener.onEvent(new ProgressEvent.DurationEstimate(source.subject(), time)));
     ActionResult result =
         evaluate(source, action, environment, phases(source.subject(), ActionExecutor.RUNS));
     if (result.exitCode() == 0) {
@@ -91,7 +91,7 @@ public final class ActionRunner {
   /// Runs an action that needs neither a source nor its compilers.
   public ActionResult execute(String subject, String phase, Action action)
       throws InterruptedException {
-    listener.on(new ProgressEvent.Phase(subject, phase));
+    listener.onEvent(new ProgressEvent.Phase(subject, phase));
     return executor(PackagePins.NONE).execute(action, phases(subject, phase));
   }
 
@@ -100,12 +100,12 @@ public final class ActionRunner {
       @Override
       public void phase(String word) {
         String shown = phase.equals(ActionExecutor.RUNS) ? word : phase + ": " + word;
-        listener.on(new ProgressEvent.Phase(subject, word.equals(ActionExecutor.RUNS) ? phase : shown));
+        listener.onEvent(new ProgressEvent.Phase(subject, word.equals(ActionExecutor.RUNS) ? phase : shown));
       }
 
       @Override
       public void step(BuildStepCount count) {
-        listener.on(new ProgressEvent.Step(subject, count.done(), count.total()));
+        listener.onEvent(new ProgressEvent.BuildProgress(subject, count.done(), count.total()));
       }
     };
   }

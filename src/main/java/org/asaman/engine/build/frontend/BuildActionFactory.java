@@ -134,7 +134,7 @@ public final class BuildActionFactory {
         store.put(command.toBytes()),
         root.store(store),
         salt,
-        source.config().network()
+        source.config().allowsNetwork()
             ? conditions(source.pins(), variant).with(ExecutionProperties.NETWORK, "host")
             : conditions(source.pins(), variant),
         source.config().timeout().map(ActionTimeout::of).orElse(timeout));

@@ -48,7 +48,7 @@ record BuildFixAdvisor(
 
   /// The package's table in the settings, within a sentence.
   String table() {
-    return "[" + config.file().table(project()) + "] of " + config.file().path();
+    return "[" + config.file().tableName(project()) + "] of " + config.file().path();
   }
 
   private String project() {
@@ -323,7 +323,7 @@ record BuildFixAdvisor(
   }
 
   private Stream<Requirement> named() {
-    return config.namedTools().stream().map(Requirement::parse);
+    return config.allBuildRequires().stream().map(Requirement::parse);
   }
 
   /// Whether no version meets both. One that does lies at a limit, just above it, or at an end.
@@ -365,7 +365,7 @@ record BuildFixAdvisor(
     return advice.lists().isEmpty() && advice.environment().isEmpty()
         ? BuildFailureHint.followed(sentence + ", though it has the setting for that")
         : BuildFailureHint.of(
-            sentence + config.file().advice(advice),
+            sentence + config.file().formatHint(advice),
             Optional.of(advice).filter(_ -> known().anyMatch(release.name()::equals)));
   }
 }

@@ -103,7 +103,7 @@ public record BuildFrontend(
 
   private Attempt run(Order order) throws InterruptedException {
     if (order.from() instanceof BuildRequirementProvider.Resolved) {
-      listener.on(new ProgressEvent.Phase(order.source().subject(), "resolve"));
+      listener.onEvent(new ProgressEvent.Phase(order.source().subject(), "resolve"));
     }
     if (order.from() instanceof BuildRequirementProvider.Locked locked) {
       check(order.source(), locked, BuildVariant.NONE);
@@ -222,7 +222,7 @@ public record BuildFrontend(
                 source.name().value()));
       }
       if (!requirements.satisfiesAll(parse(source, fresh), markers)) {
-        listener.on(new ProgressEvent.Phase(source.subject(), "resolve"));
+        listener.onEvent(new ProgressEvent.Phase(source.subject(), "resolve"));
         requirements = requirements(source, dynamic, from);
       }
     }
@@ -306,7 +306,7 @@ public record BuildFrontend(
       remembered = runner.cache().get(action);
     }
     if (remembered.isEmpty() && !order.onlyAsk() && source.looksLong()) {
-      listener.on(new ProgressEvent.LongBuild(source.release()));
+      listener.onEvent(new ProgressEvent.LongBuild(source.release()));
     }
     ActionResult result =
         remembered.isPresent()
@@ -329,7 +329,7 @@ public record BuildFrontend(
 
   private PreparedEnvironment environment(Order order, ResolvedBuildRequirements requirements) {
     String subject = order.source().subject();
-    listener.on(new ProgressEvent.Phase(subject, "environment"));
+    listener.onEvent(new ProgressEvent.Phase(subject, "environment"));
     return environments.prepare(subject, order.from().wheels().fetchAll(subject, requirements.pins()));
   }
 

@@ -108,7 +108,7 @@ public final class BuildToolPinCheck {
 
   private List<String> differingIn(String python, SourcePackage source, BuildToolGraph graph) {
     Map<String, String> otherMarkers =
-        PackageConfig.merged(
+        PackageConfig.mergeMaps(
             markers, Map.of("python_full_version", python, "implementation_version", python));
     List<InstallerSettings.Constraint> applied = source.installer().constraints(markers);
     Stream<Requirement> dropped =

@@ -131,7 +131,7 @@ public final class CrateProvider {
     CrateVendorer.Order order = order(source, madeLocks, wanted);
     VendoredCrates known = vendored.get(order);
     if (known == null) {
-      listener.on(new ProgressEvent.Phase(source.subject(), "crates"));
+      listener.onEvent(new ProgressEvent.Phase(source.subject(), "crates"));
       try {
         known = crates.apply(source).vendor(order);
       } catch (AsamanException e) {

@@ -67,7 +67,7 @@ public record WheelLoadTester(
     Optional<List<String>> imports =
         HermeticBuildRules.NEWEST
             .defaults(Platform.BUILD_HOST)
-            .under(source.config(), source.installer(), source.release())
+            .mergeWithUserConfig(source.config(), source.installer(), source.release())
             .get(PackageSettings.IMPORTS);
     LoadTestAction.Wheel built = LoadTestAction.Wheel.built(wheel, system);
     Answer answer =
@@ -161,7 +161,7 @@ public record WheelLoadTester(
     }
     LoadTestAction.Wheel published = LoadTestAction.Wheel.published(release, wheel);
     Answer answer = ask(release, actions.of(published, dependencies, imports, runner.toolchains()));
-    listener.on(new ProgressEvent.Waiting(release.subject()));
+    listener.onEvent(new ProgressEvent.Waiting(release.subject()));
     answer.obstacle().ifPresent(why -> notTried(release, why, List.of(), Severity.NOTE));
     answer.findings().stream()
         .findFirst()
@@ -194,7 +194,7 @@ public record WheelLoadTester(
                 dependencies,
                 imports,
                 runner.toolchains()));
-    listener.on(new ProgressEvent.Waiting(release.subject()));
+    listener.onEvent(new ProgressEvent.Waiting(release.subject()));
     answer.obstacle().ifPresent(why -> notTried(release, why, List.of(), Severity.WARNING));
     String python = "Python " + system.python().target().python();
     Optional<LoadTestFailure> fault =
@@ -228,8 +228,8 @@ public record WheelLoadTester(
         .map(config ->
             HermeticBuildRules.NEWEST
                 .defaults(Platform.BUILD_HOST)
-                .under(
-                    config.of(release.name(), release.version()), InstallerSettings.NONE, release))
+                .mergeWithUserConfig(
+                    config.forPackage(release.name(), release.version()), InstallerSettings.NONE, release))
         .flatMap(config -> config.get(PackageSettings.IMPORTS).stream())
         .findFirst();
   }
@@ -260,7 +260,7 @@ public record WheelLoadTester(
     }
     JsonNode answer = BackendResponse.json(result, LoadTestAction.ANSWER, store).orElse(null);
     if (answer == null) {
-      listener.on(new ProgressEvent.Provisional());
+      listener.onEvent(new ProgressEvent.UncacheableRun());
       String log = logs.keep(release, result).toString();
       return Answer.none(
           "the test itself ended with the exit code " + result.exitCode() + "; see " + log, log);
@@ -273,7 +273,7 @@ public record WheelLoadTester(
         .anyMatch(one ->
             one.kind() == LoadTestFailure.Kind.TIMEOUT
                 || (system.rootfs().isEmpty() && one.kind().isOfLibrary()))) {
-      listener.on(new ProgressEvent.Provisional());
+      listener.onEvent(new ProgressEvent.UncacheableRun());
     } else if (cached.isEmpty()) {
       runner.cache().put(action, result);
     }
@@ -310,7 +310,7 @@ public record WheelLoadTester(
 
   private Tried notTried(Release release, String reason, List<String> imported, Severity severity) {
     String text = release.subject() + ": not tried, as " + reason;
-    listener.on(
+    listener.onEvent(
         severity == Severity.NOTE
             ? new ProgressEvent.Note(text)
             : new ProgressEvent.Warning(

@@ -168,8 +168,8 @@ public final class IncompleteWheelCheck {
       Optional<DistributionFile> wheel = wheel(source);
       List<String> names = wheel.flatMap(file -> sdistIndex.names(file, store)).orElse(List.of());
       if (wheel.isPresent() && names.isEmpty()) {
-        listener.on(
-            new ProgressEvent.Remark(
+        listener.onEvent(
+            new ProgressEvent.VerboseMessage(
                 source.subject()
                     + " is not compared: its published wheel is too large or cannot be read"));
       } else if (wheel.isEmpty() && sdistIndex.isOffline()) {
@@ -180,7 +180,7 @@ public final class IncompleteWheelCheck {
       return names;
     } catch (AsamanException | SetupException _) {
       unreached.set(true);
-      listener.on(new ProgressEvent.Provisional());
+      listener.onEvent(new ProgressEvent.UncacheableRun());
       notCompared("the index does not answer");
       return List.of();
     }

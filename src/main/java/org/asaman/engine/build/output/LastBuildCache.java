@@ -50,7 +50,7 @@ public record LastBuildCache(LastRunCache memory, CacheStore store, Path output)
         || !request.projects().isEmpty()
         || !settings.isolation()
         || settings.layout() != OutputLayout.WHEELS
-        || !settings.toolchain().options().isEmpty()
+        || !settings.toolchain().toCommandLine().isEmpty()
         || !settings.repair().isNone()
         || !lines.stream().allMatch(RequirementLine::isFixed)
         || folders.size() < plan.index().findLinks().size()) {
@@ -68,7 +68,7 @@ public record LastBuildCache(LastRunCache memory, CacheStore store, Path output)
             Stream.concat(
                     plan.inputs().stream().map(RequirementsInput::installer),
                     plan.packages().stream().map(PackagePlan::installer))
-                .map(InstallerConfig::state)
+                .map(InstallerConfig::fingerprint)
                 .toList());
     LastRunCache memory = new LastRunCache(host, key, listener);
     request.sources().forEach(memory::watch);
@@ -94,13 +94,13 @@ public record LastBuildCache(LastRunCache memory, CacheStore store, Path output)
                     all.stream()
                         .allMatch(one -> store.has(one.wheel()) && store.has(one.record()))))
         .map(wheels -> {
-          memory.on(new ProgressEvent.Planned(wheels.size()));
+          memory.onEvent(new ProgressEvent.WorkPlanned(wheels.size()));
           OutputFolder folder = new OutputFolder(output, store);
           List<PackageOutcome> outcomes = new ArrayList<>();
           for (Wheel wheel : wheels) {
-            folder.replacing(wheel.fileName(), wheel.wheel()).ifPresent(memory::on);
+            folder.replacing(wheel.fileName(), wheel.wheel()).ifPresent(memory::onEvent);
             Path file = folder.place(wheel.fileName(), wheel.wheel(), wheel.record());
-            memory.on(
+            memory.onEvent(
                 new ProgressEvent.Finished(
                     wheel.name() + " " + wheel.version(), ProgressEvent.Outcome.CACHED, file.toString()));
             outcomes.add(

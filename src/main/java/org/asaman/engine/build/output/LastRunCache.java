@@ -127,18 +127,18 @@ public final class LastRunCache implements ProgressListener {
   }
 
   @Override
-  public void on(ProgressEvent event) {
+  public void onEvent(ProgressEvent event) {
     remember(event);
-    listener.on(event);
+    listener.onEvent(event);
   }
 
   private void remember(ProgressEvent event) {
     switch (event) {
       case ProgressEvent.Note(String text) -> messages.add("N" + text);
-      case ProgressEvent.Remark(ProgressEvent message) -> remember(message);
+      case ProgressEvent.VerboseMessage(ProgressEvent message) -> remember(message);
       case ProgressEvent.Warning(String text) -> messages.add("W" + text);
-      case ProgressEvent.Detail(String text) -> messages.add("D" + text);
-      case ProgressEvent.Provisional _ -> provisional = true;
+      case ProgressEvent.WarningDetail(String text) -> messages.add("D" + text);
+      case ProgressEvent.UncacheableRun _ -> provisional = true;
       default -> {}
     }
   }
@@ -148,7 +148,7 @@ public final class LastRunCache implements ProgressListener {
     Optional<Entry> entry = store.cachedText(key).flatMap(Entry::parse).filter(this::isCurrent);
     Optional<T> answer = entry.map(Entry::answer).flatMap(reader);
     if (answer.isPresent()) {
-      entry.orElseThrow().messages().stream().map(LastRunCache::event).forEach(listener::on);
+      entry.orElseThrow().messages().stream().map(LastRunCache::event).forEach(listener::onEvent);
     }
     return answer;
   }
@@ -189,6 +189,6 @@ public final class LastRunCache implements ProgressListener {
     String text = line.replaceFirst("^.", "");
     return line.startsWith("W")
         ? new ProgressEvent.Warning(text)
-        : line.startsWith("D") ? new ProgressEvent.Detail(text) : new ProgressEvent.Note(text);
+        : line.startsWith("D") ? new ProgressEvent.WarningDetail(text) : new ProgressEvent.Note(text);
   }
 }

@@ -46,7 +46,7 @@ public final class OutputFolder {
   }
 
   public OutputFolder(Path folder, OutputLayout layout, CacheStore store) {
-    this.records = layout.records(folder);
+    this.records = layout.recordsFolder(folder);
     this.folder = folder;
     this.store = store;
     try {
@@ -123,7 +123,7 @@ public final class OutputFolder {
   /// The note for the user, if [#place] will replace another file.
   Optional<ProgressEvent> replacing(String fileName, Digest content) {
     return hasOther(fileName, content)
-        ? Optional.of(new ProgressEvent.Replaced(fileName))
+        ? Optional.of(new ProgressEvent.WheelReplaced(fileName))
         : Optional.empty();
   }
 

@@ -117,7 +117,7 @@ public record WheelOutputHandler(
             DistributionFile wheel = published.fetch(one);
             Digest content = wheel.content().orElseThrow();
             wheels.add(WheelName.parse(wheel.filename()).release(), content);
-            output.replacing(wheel.filename(), content).ifPresent(listener::on);
+            output.replacing(wheel.filename(), content).ifPresent(listener::onEvent);
             return new PackageOutcome.Published(
                 WheelName.parse(wheel.filename()).release(),
                 output.placeWithoutRecord(wheel.filename(), content),
@@ -144,7 +144,7 @@ public record WheelOutputHandler(
     return earlier
         .find(source, tags)
         .map(wheel -> {
-          listener.on(
+          listener.onEvent(
               new ProgressEvent.Finished(source.subject(), ProgressEvent.Outcome.CACHED, wheel.file().toString()));
           wheels.add(source.release(), wheel.digest());
           return wheel::asReused;
@@ -165,7 +165,7 @@ public record WheelOutputHandler(
     boolean tried = WheelLoadTester.covers(made, reduced.published(made.source()));
     if (tried && !wheels.of(made).absent().isEmpty()) {
       long spent = System.nanoTime() - made.began();
-      listener.on(new ProgressEvent.Waiting(made.subject()));
+      listener.onEvent(new ProgressEvent.Waiting(made.subject()));
       return () -> tryAndHandOut(made, checks, System.nanoTime() - spent);
     }
     PackageOutcome outcome =
@@ -187,7 +187,7 @@ public record WheelOutputHandler(
   }
 
   private PackageOutcome refused(BuiltWheel made, Problem problem, long began, Optional<LoadTestResult> load) {
-    listener.on(new ProgressEvent.Finished(made.subject(), ProgressEvent.Outcome.FAILED, ""));
+    listener.onEvent(new ProgressEvent.Finished(made.subject(), ProgressEvent.Outcome.FAILED, ""));
     return new PackageOutcome.Failed(
         made.subject(),
         Optional.of(made.release().name()),
@@ -199,13 +199,13 @@ public record WheelOutputHandler(
   private PackageOutcome handOut(BuiltWheel made, WheelCheckResults checks, long began) {
     SourcePackage source = made.source();
     Digest record = store.put(builder.record(made).toBytes());
-    output.replacing(made.fileName(), made.digest()).ifPresent(listener::on);
+    output.replacing(made.fileName(), made.digest()).ifPresent(listener::onEvent);
     Path file = output.place(made.fileName(), made.digest(), record);
     if (layout != OutputLayout.WHEELS) {
       placeSdist(source.sdist());
     }
     ProgressEvent.Outcome how = made.cached() ? ProgressEvent.Outcome.CACHED : ProgressEvent.Outcome.BUILT;
-    listener.on(new ProgressEvent.Finished(source.subject(), how, file.toString()));
+    listener.onEvent(new ProgressEvent.Finished(source.subject(), how, file.toString()));
     PackageOutcome.Wheel wheel =
         new PackageOutcome.Wheel(
             made.name(),

@@ -45,7 +45,7 @@ public record WheelWarnings(
     if (!locked) {
       warnings.addAll(made.attempt().requirements().cutoffWarnings(index));
     }
-    if (made.source().config().network()) {
+    if (made.source().config().allowsNetwork()) {
       warnings.add(
           "was built with network access (allow-network): nobody checked what it downloaded");
     }
@@ -82,7 +82,7 @@ public record WheelWarnings(
                 made.subject()
                     + ": lacks a licence text, as conda-forge's package has none: "
                     + names))
-        .ifPresent(warning -> listener.on(new ProgressEvent.Remark(warning)));
+        .ifPresent(warning -> listener.onEvent(new ProgressEvent.VerboseMessage(warning)));
   }
 
   private static Optional<String> bundled(BuiltWheel made, Predicate<RepairedWheel.Bundled> which) {

@@ -92,7 +92,7 @@ public record ProjectSdistBuilder(
     SourcePackage source = sources.withPins(plan, folder.source());
     PinSource.Project pins = new PinSource.Project(plan, date, source.pins());
     BuiltWheel built = maker.make(source, tools(pins, source), BuildVariant.NONE);
-    listener.on(new ProgressEvent.Waiting(source.subject()));
+    listener.onEvent(new ProgressEvent.Waiting(source.subject()));
     return new ProjectSdist(
         built,
         new SdistRequest.File(
@@ -108,7 +108,7 @@ public record ProjectSdistBuilder(
         ProjectPlan.unlocked(
             project,
             ofUser.withSourcesOf(
-                InstallerConfigReader.ofProject(project, host.environment(), python.markers())));
+                InstallerConfigReader.readForProject(project, host.environment(), python.markers())));
     Folder folder = read(project);
     SourcePackage source = sources.withPins(plan, folder.source());
     return builder.build(
@@ -159,7 +159,7 @@ public record ProjectSdistBuilder(
   private void warnOfSettings(SourcePackage source) {
     if (!source.environment().isEmpty()
         || !source.configSettings().isEmpty()
-        || !source.config().wheelFacts().isEmpty()
+        || !source.config().wheelLockLines().isEmpty()
         || !source.installer().extraRequires().isEmpty()) {
       listener.warn(
           "asaman verify does not apply your build variables, config-settings, include, system-libraries, build-tag or extra build dependencies, so this release may not match; move them into the build backend's own settings");

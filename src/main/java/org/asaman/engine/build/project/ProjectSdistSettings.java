@@ -25,7 +25,7 @@ public final class ProjectSdistSettings {
     Path file = project.resolve("pyproject.toml");
     Config config = FileOwnership.settings(file);
     PackageConfig own =
-        config.of(
+        config.forPackage(
             Optional.of(file)
                 .filter(_ -> !config.entries().isEmpty())
                 .filter(Files::isRegularFile)
@@ -41,7 +41,7 @@ public final class ProjectSdistSettings {
         .removeIf(
             name -> !BuildEnvironmentVariables.VERSION_VARIABLES.contains(name.replaceFirst("_FOR_.*", "")));
     variables.putAll(own.environment());
-    return own.only(PackageSetting.Stage.BUILD)
+    return own.filterByStage(PackageSetting.Stage.BUILD)
         .reset(PackageSettings.BUILD_REQUIRES)
         .reset(PackageSettings.EXTRA_BUILD_REQUIRES)
         .reset(PackageSettings.CONFIG_SETTINGS)

@@ -282,7 +282,7 @@ public record RecipeRebuilder(
     PackageConfig config =
         source
             .config()
-            .only(
+            .filterByStage(
                 PackageSetting.Stage.FETCH,
                 PackageSetting.Stage.PREPARE,
                 PackageSetting.Stage.BUILD);

@@ -164,7 +164,7 @@ public record VariantRebuilder(
       // The first server would repair what the others built, and decide what comes out.
       return new Rebuilt.Nothing("a repaired wheel can be compared with one server at a time only");
     }
-    if (wheel.source().config().network()) {
+    if (wheel.source().config().allowsNetwork()) {
       throw new AsamanException(
           new Problem.NoSandbox(
               wheel.subject()

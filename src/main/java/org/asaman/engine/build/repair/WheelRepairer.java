@@ -91,7 +91,7 @@ public record WheelRepairer(
       BuildVariant variant,
       CachePolicy cachePolicy)
       throws InterruptedException {
-    listener.on(new ProgressEvent.Phase(source.subject(), "repair"));
+    listener.onEvent(new ProgressEvent.Phase(source.subject(), "repair"));
     boolean grafts = repair.platform().isPresent();
     BuildEnvironmentFactory.PreparedEnvironment environment =
         environments.prepare(source.subject(), grafts ? tools.wheels() : List.of());

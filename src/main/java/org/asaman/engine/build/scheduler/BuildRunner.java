@@ -51,7 +51,7 @@ public final class BuildRunner<T> implements PackagePipeline.Steps {
     this.builder = builder;
     this.handler = handler;
     this.listener = listener;
-    this.chain = settings.fromSource() ? BuildChain.of(packages) : BuildChain.without(packages);
+    this.chain = settings.buildsToolsFromSource() ? BuildChain.of(packages) : BuildChain.without(packages);
   }
 
   /// How one task of the run ended; what is only built for others has no outcome but a failure.
@@ -77,7 +77,7 @@ public final class BuildRunner<T> implements PackagePipeline.Steps {
         .run(atOnce);
 
     List<Ended<T>> all = IntStream.range(0, tasks).mapToObj(this::end).toList();
-    if (settings.fromSource()) {
+    if (settings.buildsToolsFromSource()) {
       report(all);
     }
     return all.stream()
@@ -145,7 +145,7 @@ public final class BuildRunner<T> implements PackagePipeline.Steps {
             forBuild ? WheelRepairSettings.NONE : settings.repair());
     if (forBuild) {
       ProgressEvent.Outcome how = wheel.cached() ? ProgressEvent.Outcome.CACHED : ProgressEvent.Outcome.BUILT;
-      listener.on(new ProgressEvent.Finished(source.subject(), how, "for other builds"));
+      listener.onEvent(new ProgressEvent.Finished(source.subject(), how, "for other builds"));
     }
     ended.put(
         task,

@@ -95,7 +95,7 @@ public final class PackagePipeline {
 
   /// Returns when each package has had its work, or has failed.
   public void run(int atOnce) throws InterruptedException {
-    listener.on(new ProgressEvent.Planned(plans.size()));
+    listener.onEvent(new ProgressEvent.WorkPlanned(plans.size()));
     List<Integer> tasks = IntStream.range(0, plans.size()).boxed().toList();
     ParallelTasks.together(
         () -> ParallelTasks.each(tasks, task -> stopOnError(() -> fetch(task))),
@@ -139,7 +139,7 @@ public final class PackagePipeline {
       if (stopped) {
         return Optional.empty();
       }
-      listener.on(new ProgressEvent.Phase(plans.get(task).wanted().subject(), "fetch"));
+      listener.onEvent(new ProgressEvent.Phase(plans.get(task).wanted().subject(), "fetch"));
       SourcePackage source = sources.readFitting(plans.get(task));
       source.sdist().uploadTime().ifPresent(uploads::add);
       return Optional.of(source);
@@ -151,12 +151,12 @@ public final class PackagePipeline {
 
   private void pin(int task, SourcePackage read) {
     PackagePlan plan = plans.get(task);
-    listener.on(new ProgressEvent.Phase(plan.wanted().subject(), "pin"));
+    listener.onEvent(new ProgressEvent.Phase(plan.wanted().subject(), "pin"));
     SourcePackage source = sources.withPins(plan, read);
     boolean needsWork = steps.prepare(task, source);
     // Compilers are downloaded here, so that no job waits for them while other packages could run.
     Optional<Digest> _ = sources.system().rootfsDigest(source.pins());
-    listener.on(new ProgressEvent.Waiting(plan.wanted().subject()));
+    listener.onEvent(new ProgressEvent.Waiting(plan.wanted().subject()));
     if (needsWork) {
       pinned.put(task, source);
       schedule.release(task, effort(source), source.compilesInParallel());
@@ -197,7 +197,7 @@ public final class PackagePipeline {
     } catch (RuntimeException | OutOfMemoryError e) {
       SdistRequest wanted = plans.get(task).wanted();
       Problem problem = problem(subject, e);
-      listener.on(new ProgressEvent.Finished(subject, ProgressEvent.Outcome.FAILED, ""));
+      listener.onEvent(new ProgressEvent.Finished(subject, ProgressEvent.Outcome.FAILED, ""));
       Problem shown = located ? wanted.located(problem) : problem;
       Duration time = Duration.ofNanos(System.nanoTime() - began);
       steps.failed(task, new PackageOutcome.Failed(subject, wanted.project(), shown, time));

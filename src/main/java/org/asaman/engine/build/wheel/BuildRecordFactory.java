@@ -63,7 +63,7 @@ public record BuildRecordFactory(
                 source.requires().stream().map(text -> Requirement.parse(text).toString()).toList(),
                 made.attempt().dynamic(),
                 source.configSettings(),
-                source.config().factsWith(source.installer())),
+                source.config().lockLinesWith(source.installer())),
             requirements(made),
             crates.crates().stream().map(Object::toString).toList(),
             crates.madeLocks(),
@@ -74,7 +74,7 @@ public record BuildRecordFactory(
                 .toolchain()
                 .map(shared -> shared.with(source.pins()))
                 .map(pinned -> new BuildRecord.Compilers(pinned.spec().toString(), pinned.packageLines())),
-            source.config().network(),
+            source.config().allowsNetwork(),
             settings.epoch(),
             environment,
             made.repaired().map(BuildRecordFactory::repair),

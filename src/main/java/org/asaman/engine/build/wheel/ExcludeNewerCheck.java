@@ -50,14 +50,14 @@ public record ExcludeNewerCheck(
       return;
     }
     Instant now = Instant.now();
-    InstallerSettings settings = installer.of(user.name());
+    InstallerSettings settings = installer.forPackage(user.name());
     Cooldown current = currentLimit(pins, installer.config(), settings.cooldown(tool.name()));
     Instant fixed =
         currentLimit(
                 pins,
                 installer.config(),
-                new InstallerSettings(installer.projectDates()).cooldown(tool.name()))
-            .before();
+                new InstallerSettings(installer.projectCutoffs()).cooldown(tool.name()))
+            .fixedCutoff();
     Instant recorded = recordedCutoff(pins.entry(), tool.name(), now);
     if (current.equals(Cooldown.NONE)
         && fixed.equals(Instant.MAX)
@@ -97,8 +97,8 @@ public record ExcludeNewerCheck(
         currentLimit(
                 pins,
                 installer.config(),
-                new InstallerSettings(installer.projectDates()).cooldown())
-            .before();
+                new InstallerSettings(installer.projectCutoffs()).cooldown())
+            .fixedCutoff();
     if (cutoff.equals(Instant.MAX)) {
       return;
     }
@@ -140,7 +140,7 @@ public record ExcludeNewerCheck(
           .findFirst()
           .filter(_ -> !pins.lock().fromSource());
     }
-    return Optional.of(tool.fileName()).filter(_ -> !settings.cooldowns().containsKey(tool.name()));
+    return Optional.of(tool.fileName()).filter(_ -> !settings.cooldownsByTool().containsKey(tool.name()));
   }
 
   private Instant recordedCutoff(LockedPackage entry, ProjectName tool, Instant now) {
@@ -169,7 +169,7 @@ public record ExcludeNewerCheck(
 
   /// For asaman a date means the start of its day, where uv includes the whole day.
   private static Cooldown parse(String text) {
-    Optional<Duration> age = Cooldown.duration(text);
+    Optional<Duration> age = Cooldown.parseDuration(text);
     return new Cooldown(age.isPresent() ? Instant.MAX : ResolutionCutoff.parse(text).instant(), age);
   }
 }

@@ -118,9 +118,9 @@ public record GitDependencyArchiver(
     }
     Config config = wanted.config();
     if (config
-        .of(target.project(), actual)
-        .facts()
-        .equals(config.of(target.project(), locked).facts())) {
+        .forPackage(target.project(), actual)
+        .lockLines()
+        .equals(config.forPackage(target.project(), locked).lockLines())) {
       for (int hiddenTags = 1; hiddenTags <= MAX_LATER_TAGS; hiddenTags++) {
         int count = hiddenTags;
         // A backend may fail without a tag, which only means that it gave no such version.
@@ -168,7 +168,7 @@ public record GitDependencyArchiver(
     }
     SourcePackage source =
         system.withPins(
-            unnamed.with(plan.installer().of(target.project())),
+            unnamed.with(plan.installer().forPackage(target.project())),
             Optional.empty(),
             sources.index(),
             CachePolicy.USE,
@@ -216,6 +216,6 @@ public record GitDependencyArchiver(
         kind,
         new SdistFile(name, packed.archive(), Optional.empty(), Optional.of(packed.time())),
         release,
-        wanted.config().of(release, Optional.of(wanted.line())));
+        wanted.config().forDependency(release, Optional.of(wanted.line())));
   }
 }

@@ -84,7 +84,7 @@ public final class LockedBuildTools {
     }
     if (system.locksLibraries()
         && source.isFolder()
-        && !source.config().libraryFacts().equals(entry.settings())) {
+        && !source.config().libraryLockLines().equals(entry.settings())) {
       throw AsamanException.staleLock(file, "the project has other libraries in its settings");
     }
     return new ResolvedBuildRequirements(List.of(), lock.pins(entry), entry.asOf(), new TreeSet<>());
@@ -104,8 +104,8 @@ public final class LockedBuildTools {
             source.buildSystem().requires().stream(),
             PackagePins.impliedBuildTools(source.pins().switches(), source.name()).stream(),
             installer.config().entries().stream()
-                .map(Config.Entry::settings)
-                .flatMap(one -> one.namedTools().stream()))
+                .map(Config.PackageEntry::settings)
+                .flatMap(one -> one.allBuildRequires().stream()))
         .flatMap(Function.identity())
         .toList();
   }

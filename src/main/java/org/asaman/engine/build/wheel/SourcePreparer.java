@@ -98,7 +98,7 @@ public record SourcePreparer(
         yield locked(
             file,
             pins.entry(),
-            plan.installer().of(source.name()),
+            plan.installer().forPackage(source.name()),
             listed(file, plan.wanted(), source));
       }
     };

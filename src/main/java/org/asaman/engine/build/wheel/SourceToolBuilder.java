@@ -150,7 +150,7 @@ public final class SourceToolBuilder {
         tool ->
             elsewhere.test(tool.name())
                 || (!built.containsKey(tool.name())
-                    && installer.needsSource(tool, user.installer(), fromSource));
+                    && installer.needsSourceBuild(tool, user.installer(), fromSource));
     for (Requirement tool : asked) {
       if (from.buildsTools() && elsewhere.test(tool.name()) && tool.appliesTo(markers, Set.of())) {
         built.put(tool.name(), fromElsewhere(user, tool.name(), installer, Optional.empty()));
@@ -162,7 +162,7 @@ public final class SourceToolBuilder {
               user.installer(),
               user.installer().constraints(markers),
               List.copyOf(built.values()),
-              user.config().namedTools());
+              user.config().allBuildRequires());
       Lack lack;
       try {
         ResolvedBuildRequirements resolved =
@@ -209,7 +209,7 @@ public final class SourceToolBuilder {
     if (!(problem instanceof Problem.Unresolved unresolved) || unresolved.unreached()) {
       return Optional.empty();
     }
-    return installer.elsewhere().keySet().stream()
+    return installer.nonIndexSources().keySet().stream()
         .filter(name -> UvError.mentionsProject(unresolved, name))
         .filter(elsewhere)
         .findFirst()
@@ -235,7 +235,7 @@ public final class SourceToolBuilder {
       SourcePackage user, PinnedBuildRequirement pin, LockedTool pins, InstallerConfig installer) {
     ProjectName name = pin.name();
     LockedRequirement tool = pins.lock().requirement(pin.release());
-    if (installer.elsewhere().containsKey(name)
+    if (installer.nonIndexSources().containsKey(name)
         && !isCopy(name, installer, line -> isListed(line, pins))) {
       PinnedBuildRequirement own = fromElsewhere(user, name, installer, Optional.of(pins)).toPin();
       if (!own.version().equals(pin.version())) {
@@ -244,7 +244,7 @@ public final class SourceToolBuilder {
       return own;
     }
     if (!tool.isSource()
-        && installer.needsSource(pin.release(), user.installer(), pins.lock().fromSource())) {
+        && installer.needsSourceBuild(pin.release(), user.installer(), pins.lock().fromSource())) {
       throw pins.stale();
     }
     // With --build-deps=source, the chain builds it.
@@ -303,7 +303,7 @@ public final class SourceToolBuilder {
   }
 
   private boolean isElsewhere(ProjectName name, InstallerConfig installer) {
-    return installer.elsewhere().containsKey(name)
+    return installer.nonIndexSources().containsKey(name)
         && !isCopy(
             name,
             installer,
@@ -319,7 +319,7 @@ public final class SourceToolBuilder {
   private static boolean isCopy(
       ProjectName name, InstallerConfig installer, Predicate<RequirementLine> isListed) {
     return installer
-        .line(name)
+        .findRequirement(name)
         .filter(line -> line.target().fileName().filter(ArchiveExtensions::isSdist).isPresent())
         .filter(isListed)
         .isPresent();
@@ -327,15 +327,15 @@ public final class SourceToolBuilder {
 
   private BuildToolWheel fromElsewhere(
       SourcePackage user, ProjectName name, InstallerConfig installer, Optional<LockedTool> pins) {
-    InstallerConfig.Place place = Objects.requireNonNull(installer.elsewhere().get(name));
+    InstallerConfig.Place place = Objects.requireNonNull(installer.nonIndexSources().get(name));
     if (place.folder().isPresent()) {
       Path folder = place.folder().get();
-      listener.on(new ProgressEvent.Provisional());
+      listener.onEvent(new ProgressEvent.UncacheableRun());
       return build(user, name, folder, () -> builder.build(folder, installer));
     }
     RequirementLine line =
         installer
-            .line(name)
+            .findRequirement(name)
             .filter(one -> !(one.target() instanceof RequirementTarget.Named))
             .orElseThrow(() ->
                 BuildRequirementResolver.resolutionError(
@@ -388,7 +388,7 @@ public final class SourceToolBuilder {
     List<Hash> hashes = limits.constraintsFor(tool.name()).flatMap(one -> one.hashes().stream()).toList();
     Optional<SdistRequest> pinned =
         from.installer()
-            .line(tool.name())
+            .findRequirement(tool.name())
             .filter(line ->
                 hashes.isEmpty()
                     && line.target() instanceof RequirementTarget.Named(Requirement named)
@@ -453,9 +453,9 @@ public final class SourceToolBuilder {
       throw AsamanException.badFile(
           wheel.subject(), "is not the source of " + name, "correct [tool.uv.sources]");
     }
-    listener.on(new ProgressEvent.Waiting(wheel.subject()));
-    listener.on(
-        new ProgressEvent.Remark("the build tool " + wheel.release().subject() + " is built from source"));
+    listener.onEvent(new ProgressEvent.Waiting(wheel.subject()));
+    listener.onEvent(
+        new ProgressEvent.VerboseMessage("the build tool " + wheel.release().subject() + " is built from source"));
     BuildToolWheel tool = asTool(wheel);
     byPin.put(
         tool.toPin(),

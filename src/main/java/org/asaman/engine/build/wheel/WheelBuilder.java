@@ -75,7 +75,7 @@ public record WheelBuilder(
     Path _ = logs.keep(source, attempt.result());
 
     // 4. Check the wheel, and write its canonical form. Only a sound wheel enters the cache.
-    listener.on(new ProgressEvent.Phase(source.subject(), "check"));
+    listener.onEvent(new ProgressEvent.Phase(source.subject(), "check"));
     CanonicalWheelCache.Form form = forms.of(source, built);
     if (OperatingSystem.isWindows() && !form.pure()) {
       throw BuildLogs.nativeCode(source);

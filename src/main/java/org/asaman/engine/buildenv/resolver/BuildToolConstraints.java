@@ -68,7 +68,7 @@ public record BuildToolConstraints(
   SortedMap<ProjectName, Instant> packageCutoffs(ResolutionCutoff cutoff, Instant now) {
     SortedMap<ProjectName, Instant> cutoffs = new TreeMap<>();
     settings
-        .cooldowns()
+        .cooldownsByTool()
         .forEach((name, cooldown) -> cutoffs.put(name, cutoff.applyCooldown(cooldown, now).instant()));
     cutoffs.values().removeIf(cutoff.applyCooldown(settings.cooldown(), now).instant()::equals);
     return cutoffs;

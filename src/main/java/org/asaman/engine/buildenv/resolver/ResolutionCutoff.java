@@ -71,7 +71,7 @@ public record ResolutionCutoff(Instant instant, Reason reason) {
   /// Parses an ISO date or timestamp, or a duration such as `7 days` that counts back from the
   /// start of today (UTC).
   public static ResolutionCutoff parse(String text, Instant now) {
-    return Cooldown.duration(text)
+    return Cooldown.parseDuration(text)
         .map(age -> new ResolutionCutoff(today(now).instant.minus(age), Reason.ASKED))
         .orElseGet(() -> parse(text));
   }
@@ -122,6 +122,6 @@ public record ResolutionCutoff(Instant instant, Reason reason) {
     }
     return new ResolutionCutoff(
         cutoff,
-        reason == Reason.TODAY && cooldown.age().isPresent() ? Reason.TODAY : Reason.INSTALLER);
+        reason == Reason.TODAY && cooldown.minAge().isPresent() ? Reason.TODAY : Reason.INSTALLER);
   }
 }

@@ -22,10 +22,10 @@ public record ValueOrProblem<T>(Optional<T> value, Optional<Problem> problem) {
     try {
       return new ValueOrProblem<>(Optional.of(step.run()), Optional.empty());
     } catch (AsamanException e) {
-      listener.on(new ProgressEvent.Finished(subject, ProgressEvent.Outcome.FAILED, ""));
+      listener.onEvent(new ProgressEvent.Finished(subject, ProgressEvent.Outcome.FAILED, ""));
       return new ValueOrProblem<>(Optional.empty(), Optional.of(e.problem()));
     } catch (OutOfMemoryError _) {
-      listener.on(new ProgressEvent.Finished(subject, ProgressEvent.Outcome.FAILED, ""));
+      listener.onEvent(new ProgressEvent.Finished(subject, ProgressEvent.Outcome.FAILED, ""));
       return new ValueOrProblem<>(Optional.empty(), Optional.of(Problem.tooLarge(subject)));
     }
   }

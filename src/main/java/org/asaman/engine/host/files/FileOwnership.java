@@ -26,22 +26,22 @@ public final class FileOwnership {
 
   /// The settings beside a file that the user named, unless a stranger put them there.
   public static Config settings(Path named) {
-    return ConfigReader.beside(named, found -> require(found, named));
+    return ConfigReader.readForInput(named, found -> require(found, named));
   }
 
   /// The settings in a project's folder.
   public static Config settingsIn(Path folder) {
-    return ConfigReader.in(folder, found -> require(found, folder));
+    return ConfigReader.readFromFolder(folder, found -> require(found, folder));
   }
 
   /// The settings beside a file, with the findings that the project accepts.
   public static Config settingsToVerify(Path named) {
     Config config = settings(named);
-    Path file = AcceptedFindingsFile.beside(named);
+    Path file = AcceptedFindingsFile.pathFor(named);
     if (Files.exists(file)) {
       require(file, named);
     }
-    return config.with(config.verify().with(AcceptedFindingsFile.read(file).decisions()));
+    return config.withVerify(config.verify().withAcceptedFindings(AcceptedFindingsFile.read(file).findings()));
   }
 
   /// Refuses a file that somebody put where this user looks for it, who is neither this user, root

@@ -119,7 +119,7 @@ public record BuildLock(
         .map(release -> {
           boolean dated =
               !locked.undated().contains(release.name())
-                  && !locked.installer().cooldowns().containsKey(release.name());
+                  && !locked.installer().cooldownsByTool().containsKey(release.name());
           return requirement(release).pin(locked.asOf().filter(_ -> dated).map(ResolutionCutoff::instant));
         })
         .toList();
@@ -258,7 +258,7 @@ public record BuildLock(
                         entry.sdist().sha256().orElse(""),
                         entry.buildRequirements(),
                         entry.settings(),
-                        entry.installer().facts(),
+                        entry.installer().lockLines(),
                         entry.crates().crates(),
                         entry.pins().packages(),
                         entry.pins().switches(),

@@ -135,7 +135,7 @@ public record BuildLockDiff(Set<Release> removed, Set<Release> added, Map<Pin, U
   }
 
   private static Map<String, String> settings(LockedPackage entry) {
-    return Stream.concat(entry.settings().stream(), entry.installer().facts().stream())
+    return Stream.concat(entry.settings().stream(), entry.installer().lockLines().stream())
         .distinct()
         .collect(Collectors.toMap(fact -> fact, _ -> "(a setting)"));
   }

@@ -144,7 +144,7 @@ public final class BuildLockWriter {
           .forEach(reason -> text.append("# With asaman's defaults. " + reason + "\n"));
       lines("settings", locked.settings(), TomlLiterals::string);
     }
-    linesIfAny("installer-settings", locked.installer().all(), TomlLiterals::string);
+    linesIfAny("installer-settings", locked.installer().entries(), TomlLiterals::string);
     if (hasTargets) {
       lock.pins(locked)
           .forEach(pin ->

@@ -96,7 +96,7 @@ public record LockOptions(
   /// builds the shared wheels, and a formatter that sorts the settings must not change those.
   public static Config withLockedOrder(Config settings, Path input) {
     return settings
-        .tableOf(input)
+        .findSyncTable(input)
         .filter(table -> table.pythons().size() > 1 && !table.inBuildOrder())
         .map(_ -> settings.withBuildOrder(input, lockedMinors(BuildLockFile.of(input))))
         .orElse(settings);
@@ -118,7 +118,7 @@ public record LockOptions(
   public static List<String> usualPython(Config config) {
     return config
         .option("--python")
-        .flatMap(program -> PythonName.minorIn(program).filter(program::endsWith))
+        .flatMap(program -> PythonName.parseMinorVersion(program).filter(program::endsWith))
         .stream()
         .toList();
   }

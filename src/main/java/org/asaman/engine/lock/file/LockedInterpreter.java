@@ -78,7 +78,7 @@ public record LockedInterpreter(
   }
 
   private Map<String, String> withVersion(Map<String, String> markers) {
-    return PackageConfig.merged(
+    return PackageConfig.mergeMaps(
         markers,
         Map.of("python_version", name().languageVersion(), "python_full_version", version));
   }

@@ -29,7 +29,7 @@ import org.asaman.formats.requirements.RequirementTarget;
 /// @param requires the build requirements that its source and its settings state, as written
 /// @param dynamicRequires what its backend asked for beside these, as it worded it
 /// @param buildRequirements all that its environment holds, each among the lock's requirements
-/// @param settings the lines of its settings ([org.asaman.formats.config.PackageConfig#facts])
+/// @param settings the lines of its settings ([org.asaman.formats.config.PackageConfig#lockLines])
 /// @param pins what it gets for itself in a hermetic lock
 /// @param installer the settings of uv or pip that its build gets, whatever the project says now
 public record LockedPackage(

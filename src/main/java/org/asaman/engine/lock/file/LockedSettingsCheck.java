@@ -28,16 +28,16 @@ public record LockedSettingsCheck(CacheStore store, PinFile file) {
     AsamanException.throwIfAny(
         outdated(file, entry, now).filter(_ -> file.strict()).stream().toList());
     List<String> extra = new ArrayList<>();
-    for (InstallerSettings.Setting locked : entry.installer().additions().all()) {
+    for (InstallerSettings.Setting locked : entry.installer().additions().entries()) {
       Digest key =
           Digest.ofLines(
               "given setting 1",
               file.path().toAbsolutePath().normalize().toString(),
               entry.release().toString(),
               locked.toString());
-      if (now.all().contains(locked)) {
+      if (now.entries().contains(locked)) {
         store.cache(key, key);
-      } else if (now.all().stream().noneMatch(locked::hasNameOf) && store.cached(key).isEmpty()) {
+      } else if (now.entries().stream().noneMatch(locked::hasSameName) && store.cached(key).isEmpty()) {
         extra.add(locked.toString());
       }
     }
@@ -56,7 +56,7 @@ public record LockedSettingsCheck(CacheStore store, PinFile file) {
       PinFile file, LockedPackage entry, InstallerSettings now) {
     InstallerSettings locked = entry.installer();
     InstallerSettings limits =
-        now.only(
+        now.filterByKind(
             InstallerSettings.Kind.BUILD_CONSTRAINT_DEPENDENCIES,
             InstallerSettings.Kind.NO_BINARY_PACKAGE);
     return locked.additions().isEquivalentTo(now.additions()) && locked.containsAll(limits)
@@ -65,7 +65,7 @@ public record LockedSettingsCheck(CacheStore store, PinFile file) {
             new Problem.StaleLock(
                 file,
                 "it has extra settings, or lacks yours ("
-                    + difference(locked.facts(), now.facts())
+                    + difference(locked.lockLines(), now.lockLines())
                     + ")",
                 ""));
   }

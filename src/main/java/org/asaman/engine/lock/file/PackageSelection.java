@@ -35,7 +35,7 @@ public record PackageSelection(
   public static PackageSelection of(Path input) {
     Config settings = LockOptions.withLockedOrder(FileOwnership.settings(input), input);
     return settings
-        .tableOf(input)
+        .findSyncTable(input)
         .map(table -> of(table, settings))
         .or(() ->
             Optional.of(BuildLockFile.choice(BuildLockFile.of(input)))

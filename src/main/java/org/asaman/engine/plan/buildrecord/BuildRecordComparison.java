@@ -137,7 +137,7 @@ public final class BuildRecordComparison {
     compareLists(
         "setting",
         system.settings(),
-        Stream.concat(entry.settings().stream(), entry.installer().facts().stream()).toList());
+        Stream.concat(entry.settings().stream(), entry.installer().lockLines().stream()).toList());
   }
 
   private static Map<String, String> digests(Map<String, String> files) {
@@ -235,14 +235,14 @@ public final class BuildRecordComparison {
         "setting",
         system.settings().stream()
             .filter(fact ->
-                InstallerSettings.Kind.of(fact).map(InstallerSettings.Kind::adds).orElse(true))
+                InstallerSettings.Kind.fromLine(fact).map(InstallerSettings.Kind::addsBuildInput).orElse(true))
             .toList(),
-        config.factsWith(expected.settings().additions()));
+        config.lockLinesWith(expected.settings().additions()));
     compareMaps(
         "config setting",
         system.configSettings(),
-        PackageConfig.merged(expected.settings().configSettings(), config.configSettings()));
-    compare("allow-network", recorded.network(), config.network());
+        PackageConfig.mergeMaps(expected.settings().configSettings(), config.configSettings()));
+    compare("allow-network", recorded.network(), config.allowsNetwork());
     if (expected.line().isPresent()) {
       compare(
           "build-tag",
@@ -254,7 +254,7 @@ public final class BuildRecordComparison {
   /// No lock pins these, so only a setting takes the choice from the builder.
   List<Mismatch> overriddenSettings() {
     Config config = expected.installer().config();
-    BuildSettings.epochIn(config)
+    BuildSettings.readEpoch(config)
         .ifPresent(time -> compare("source-date-epoch", recorded.sourceDateEpoch(), time));
     if (config.option("--build-deps").equals(Optional.of(BuildDepsMode.SOURCE.toString()))
         && recorded.buildRequirements().stream()

@@ -150,14 +150,14 @@ public record ExpectedBuildInputs(
 
   /// The user's settings over asaman's defaults. Without a lock, the record names the build rules.
   PackageConfig config(BuildRecord.Inputs recorded) {
-    PackageConfig named = installer.config().of(wheel.release(), line);
+    PackageConfig named = installer.config().forDependency(wheel.release(), line);
     PackageConfig config =
         isOfProject()
             ? named
             : locked
                 .map(pins -> pins.lock().defaults())
                 .orElseGet(() -> toolchain(recorded).orElse(ToolchainSpec.DEFAULT).defaults())
-                .under(named, settings(), wheel.release());
+                .mergeWithUserConfig(named, settings(), wheel.release());
     return locked
         .filter(_ -> !isOfProject())
         .map(pins -> new LockOrderSorter(pins.entry().settings()).applyTo(config))
@@ -177,11 +177,11 @@ public record ExpectedBuildInputs(
 
   /// The installer's settings. The lock decides, if there is one.
   InstallerSettings settings() {
-    return locked.map(one -> one.entry().installer()).orElseGet(() -> installer.of(wheel.name()));
+    return locked.map(one -> one.entry().installer()).orElseGet(() -> installer.forPackage(wheel.name()));
   }
 
   SortedMap<String, String> variables(BuildRecord.Inputs recorded) {
-    return PackageConfig.merged(settings().variables(), config(recorded).environment());
+    return PackageConfig.mergeMaps(settings().variables(), config(recorded).environment());
   }
 
   /// The switches of a hermetic build. Without a lock the record names them, and its rebuild checks
@@ -200,6 +200,6 @@ public record ExpectedBuildInputs(
 
   public Optional<Problem> staleSettings() {
     return locked.flatMap(
-        one -> LockedSettingsCheck.outdated(one.pinFile(), one.entry(), installer.of(wheel.name())));
+        one -> LockedSettingsCheck.outdated(one.pinFile(), one.entry(), installer.forPackage(wheel.name())));
   }
 }

@@ -53,7 +53,7 @@ public final class UserLockFinder {
 
     this.settings =
         new Lazy<>(() ->
-            InstallerConfigReader.ofProject(Path.of(""), environment, pythons.getFirst().markers()));
+            InstallerConfigReader.readForProject(Path.of(""), environment, pythons.getFirst().markers()));
     for (Path file :
         request.requirements().isEmpty() ? filesIn(project()) : request.requirements()) {
       List<BuildLock> targets = BuildLockFile.read(file).map(MultiTargetLock::all).orElse(List.of());
@@ -136,7 +136,7 @@ public final class UserLockFinder {
     return RecordedWheelRebuild.of(
         wheel,
         expected,
-        request.with(List.of(), wheel.settings(request.settings(), expected)),
+        request.withRequirementsAndSettings(List.of(), wheel.settings(request.settings(), expected)),
         pythons,
         sources.stream()
             .map(Source::input)

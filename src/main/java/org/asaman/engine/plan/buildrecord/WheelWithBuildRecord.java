@@ -141,7 +141,7 @@ public record WheelWithBuildRecord(Path wheel, Digest digest, BuildRecord record
   /// Its rebuild. The record only fills in what the user's files leave open.
   public PackagePlan plan(ExpectedBuildInputs expected) {
     BuildRecord.Inputs inputs = record.inputs();
-    if (inputs.sourceDateEpoch() < 0 || inputs.sourceDateEpoch() > BuildSettings.LAST_EPOCH) {
+    if (inputs.sourceDateEpoch() < 0 || inputs.sourceDateEpoch() > BuildSettings.MAX_EPOCH) {
       throw new IllegalArgumentException("a time that no wheel has");
     }
     Path file = Path.of(wheel + BuildRecord.SUFFIX);
@@ -169,7 +169,7 @@ public record WheelWithBuildRecord(Path wheel, Digest digest, BuildRecord record
             && tools.stream()
                 .map(PinnedBuildRequirement::name)
                 .noneMatch(name ->
-                    installer.elsewhere().containsKey(name)
+                    installer.nonIndexSources().containsKey(name)
                         || expected.settings().isNoBinary(name));
     PinSource recorded =
         new PinSource.Recorded(
@@ -203,7 +203,7 @@ public record WheelWithBuildRecord(Path wheel, Digest digest, BuildRecord record
 
   /// A run's settings, with the options that the record names.
   public BuildSettings settings(BuildSettings run, ExpectedBuildInputs expected) {
-    return run.toRebuild(
+    return run.forRebuild(
         wheel.resolveSibling(""), record.inputs().sourceDateEpoch(), buildDeps(expected), repair());
   }
 

@@ -16,22 +16,22 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// What a project tells its installer about builds.
+/// The build-related configuration of a project's installer, such as uv or pip.
 ///
-/// @param shared the settings for all packages
-/// @param projectDates the limits of `exclude-newer` that the project's own files state, and not
-///   this machine
-/// @param lines what the project installs
-/// @param elsewhere the projects that must never come from an index
-/// @param config the project's settings for asaman, which also apply to the build tools that it
-///   builds
-/// @param warnings name each setting that asaman does not apply
+/// @param globalSettings the settings that apply to all packages
+/// @param projectCutoffs the `exclude-newer` settings from the project's own files, without those
+///   of the user, the system or the environment
+/// @param requirements the requirements that the project installs
+/// @param nonIndexSources the packages that must never be fetched from an index
+/// @param config the project's asaman settings, which also apply to build tools that are built from
+///   source
+/// @param warnings one message for each installer setting that asaman does not apply
 public record InstallerConfig(
-    List<Setting> shared,
-    List<Setting> projectDates,
-    SortedMap<ProjectName, List<Setting>> byPackage,
-    List<RequirementLine> lines,
-    SortedMap<ProjectName, Place> elsewhere,
+    List<Setting> globalSettings,
+    List<Setting> projectCutoffs,
+    SortedMap<ProjectName, List<Setting>> settingsByPackage,
+    List<RequirementLine> requirements,
+    SortedMap<ProjectName, Place> nonIndexSources,
     Config config,
     List<String> warnings) {
   public static final InstallerConfig NONE =
@@ -44,67 +44,70 @@ public record InstallerConfig(
           Config.NONE,
           List.of());
 
-  /// Where a project comes from.
+  /// The origin of a package that does not come from an index. The record and component names are
+  /// part of a cache key.
   ///
-  /// @param namedBy the setting or file that says so
-  /// @param folder its folder, if it is a project on this machine
+  /// @param namedBy the setting or file that declares the origin
+  /// @param folder the package's folder, if it is a local project
   public record Place(String namedBy, Optional<Path> folder) {}
 
-  public InstallerSettings of(ProjectName name) {
+  public InstallerSettings forPackage(ProjectName name) {
     return new InstallerSettings(
-        Stream.concat(byPackage.getOrDefault(name, List.of()).stream(), shared.stream()).toList());
+        Stream.concat(settingsByPackage.getOrDefault(name, List.of()).stream(), globalSettings.stream()).toList());
   }
 
-  public Optional<RequirementLine> line(ProjectName name) {
-    return lines.stream().filter(line -> line.project().equals(Optional.of(name))).findFirst();
+  public Optional<RequirementLine> findRequirement(ProjectName name) {
+    return requirements.stream().filter(requirement -> requirement.project().equals(Optional.of(name))).findFirst();
   }
 
-  /// Whether a build tool must be built from its sdist: `no-binary` names it, or the settings patch
-  /// it. Resolving obeys this rule, and so must every lock.
+  /// Returns true if a build tool must be built from its sdist, because `no-binary` lists it or the
+  /// settings patch it. Both the resolver and every lock must follow this rule.
   ///
-  /// A patch for one of the project's dependencies is not meant for a tool of the same name.
+  /// A patch for one of the project's dependencies does not apply to a build tool of the same name.
   ///
-  /// @param fromSource whether all tools are built from source, so that every patch applies anyway
-  public boolean needsSource(Release tool, InstallerSettings settings, boolean fromSource) {
+  /// @param fromSource whether all build tools are built from source, so that every patch applies
+  ///   anyway
+  public boolean needsSourceBuild(Release tool, InstallerSettings settings, boolean fromSource) {
     return settings.isNoBinary(tool.name())
         || (!fromSource
-            && line(tool.name()).isEmpty()
-            && !config.of(tool.name(), tool.version()).patches().isEmpty());
+            && findRequirement(tool.name()).isEmpty()
+            && !config.forPackage(tool.name(), tool.version()).patches().isEmpty());
   }
 
-  /// A text that changes whenever a setting does.
-  public String state() {
-    return List.of(shared, byPackage, elsewhere, warnings).toString();
+  /// Returns a string for cache keys that changes whenever an installer setting changes.
+  public String fingerprint() {
+    return List.of(globalSettings, settingsByPackage, nonIndexSources, warnings).toString();
   }
 
-  /// The same, where the names that a dependency takes from elsewhere never come from an index
-  /// either.
+  /// Returns a copy that adds the non-index entries of a dependency's `[tool.uv.sources]`, so that
+  /// those packages are never fetched from an index either.
   public InstallerConfig withSourcesOf(TomlTableReader pyproject) {
     TomlTableReader sources = pyproject.at("tool.uv.sources");
-    SortedMap<ProjectName, Place> more = new TreeMap<>(elsewhere);
+    SortedMap<ProjectName, Place> mergedSources = new TreeMap<>(nonIndexSources);
     sources.keys().stream()
         .filter(name ->
             ManagerSettingsReader.alternatives(sources, name).stream()
                 .anyMatch(source -> !source.has("index")))
         .forEach(name ->
-            more.putIfAbsent(
+            mergedSources.putIfAbsent(
                 sources.parse(name, name, ProjectName::of),
                 new Place("its [tool.uv.sources]", Optional.empty())));
-    return new InstallerConfig(shared, projectDates, byPackage, lines, more, config, warnings);
+    return new InstallerConfig(globalSettings, projectCutoffs, settingsByPackage, requirements, mergedSources, config, warnings);
   }
 
-  /// The same for what another file or project of the run takes from elsewhere.
+  /// Returns a copy that adds the non-index sources and the URL, git and path requirements of
+  /// another input file or project in the same run.
   public InstallerConfig withSourcesOf(InstallerConfig other) {
-    SortedMap<ProjectName, Place> more = new TreeMap<>(other.elsewhere);
-    more.putAll(elsewhere);
-    Stream<RequirementLine> direct =
-        other.lines.stream().filter(line -> !(line.target() instanceof RequirementTarget.Named));
+    SortedMap<ProjectName, Place> mergedSources = new TreeMap<>(other.nonIndexSources);
+    mergedSources.putAll(nonIndexSources);
+    Stream<RequirementLine> directRequirements =
+        other.requirements.stream().filter(requirement -> !(requirement.target() instanceof RequirementTarget.Named));
     return new InstallerConfig(
-        shared,
-        projectDates,
-        byPackage,
-        Stream.concat(lines.stream(), direct).distinct().toList(),
-        more,
+        globalSettings,
+        projectCutoffs,
+        settingsByPackage,
+        Stream.concat(requirements.stream(), directRequirements).distinct().toList(),
+        mergedSources,
         config,
         warnings);
   }

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.index.settings.PipSettings;
 import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.engine.plan.packagemanager.InstallerConfig.Place;
-import org.asaman.engine.plan.packagemanager.SettingsAdapter.BuildSettings;
+import org.asaman.engine.plan.packagemanager.SettingsAdapter.BuildSettingsKind;
 import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.InstallerSettings.Constraint;
@@ -42,258 +42,265 @@ import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Reads the settings of uv and pip for builds: from variables, then from the project's, the user's
-/// and the system's files.
+/// Reads the build settings of uv and pip. In order of precedence, they come from environment
+/// variables and from the project, user and system configuration files.
 public final class InstallerConfigReader {
-  private static final Pattern AT_URL =
+  private static final Pattern URL_REQUIREMENT_PATTERN =
       Pattern.compile("^([A-Za-z0-9](?:[\\w.-]*[A-Za-z0-9])?) *(?:\\[[^\\]]*])? *@");
 
   private final Path input;
-  private final List<RequirementLine> lines;
-  private final ManagerSettingsReader tools;
-  private final UvConfigFiles uv;
-  private final UnappliedSettings unapplied = new UnappliedSettings();
-  private final List<Setting> shared = new ArrayList<>();
-  private final List<Setting> projectDates = new ArrayList<>();
-  private final SortedMap<ProjectName, List<Setting>> byPackage = new TreeMap<>();
-  private final SortedMap<ProjectName, Place> elsewhere = new TreeMap<>();
+  private final List<RequirementLine> requirements;
+  private final ManagerSettingsReader settingsReader;
+  private final UvConfigFiles uvFiles;
+  private final UnappliedSettings unappliedSettings = new UnappliedSettings();
+  private final List<Setting> globalSettings = new ArrayList<>();
+  private final List<Setting> projectCutoffs = new ArrayList<>();
+  private final SortedMap<ProjectName, List<Setting>> settingsByPackage = new TreeMap<>();
+  private final SortedMap<ProjectName, Place> nonIndexSources = new TreeMap<>();
 
+  /// Creates a reader for the settings that apply to one input file.
+  ///
   /// @param input a lock, a requirements file, or the `pyproject.toml` of a project to build
-  /// @param lines what it installs
+  /// @param requirements the requirements that `input` installs
   public InstallerConfigReader(
       Path input,
-      List<RequirementLine> lines,
+      List<RequirementLine> requirements,
       Map<String, String> environment,
       Map<String, String> markers) {
     this.input = input;
-    this.lines = lines;
-    this.tools = ManagerSettingsReader.beside(input, environment, markers);
-    this.uv = new UvConfigFiles(tools);
+    this.requirements = requirements;
+    this.settingsReader = ManagerSettingsReader.beside(input, environment, markers);
+    this.uvFiles = new UvConfigFiles(settingsReader);
   }
 
-  /// Reads them all, once.
+  /// Reads all installer settings. Call this method only once per reader.
   ///
-  /// @param direct the projects that the input takes from no index
-  public InstallerConfig read(Config config, List<OptionLine> options, Set<ProjectName> direct) {
+  /// @param nonIndexPackages the packages that the input file takes from a URL, git or a path
+  public InstallerConfig read(Config config, List<OptionLine> options, Set<ProjectName> nonIndexPackages) {
     SettingsAdapter adapter = PackageManagerSettings.adapter(PackageManager.of(input));
-    Set<BuildSettings> kinds = adapter.buildSettings();
-    PipSettings pip = new PipSettings(Optional.empty(), tools.environment());
-    Stream.of(tools.variable("UV_BUILD_CONSTRAINT"), pip.forInstall("build-constraint"))
+    Set<BuildSettingsKind> kinds = adapter.buildSettingsKinds();
+    PipSettings pip = new PipSettings(Optional.empty(), settingsReader.environment());
+    Stream.of(settingsReader.variable("UV_BUILD_CONSTRAINT"), pip.forInstall("build-constraint"))
         .flatMap(Optional::stream)
-        .flatMap(names -> Stream.of(names.strip().split("\\s+")))
+        .flatMap(paths -> Stream.of(paths.strip().split("\\s+")))
         .distinct()
         .forEach(this::readConstraints);
-    if (kinds.contains(BuildSettings.UV)) {
-      readUv(kinds.contains(BuildSettings.UV_PIP) && !input.endsWith("pyproject.toml"));
+    if (kinds.contains(BuildSettingsKind.UV)) {
+      readUv(kinds.contains(BuildSettingsKind.UV_PIP) && !input.endsWith("pyproject.toml"));
     }
-    if (kinds.contains(BuildSettings.PIP)) {
+    if (kinds.contains(BuildSettingsKind.PIP)) {
       readPip(pip, options);
     }
-    adapter.findUnapplied(tools, unapplied);
+    adapter.reportUnapplied(settingsReader, unappliedSettings);
     readSources();
-    Optional<ProjectName> own = LocalProjects.readName(uv.nearest());
-    direct.forEach(name ->
-        elsewhere.putIfAbsent(
-            name, new Place(input.toString(), own.filter(name::equals).map(_ -> uv.nearest()))));
-    // The same name may be from an index here, and from elsewhere on another platform.
-    lines.stream()
+    Optional<ProjectName> projectName = LocalProjects.readName(uvFiles.findProjectFolder());
+    nonIndexPackages.forEach(name ->
+        nonIndexSources.putIfAbsent(
+            name, new Place(input.toString(), projectName.filter(name::equals).map(_ -> uvFiles.findProjectFolder()))));
+    // A package may come from an index on this platform even though it has a non-index source on
+    // another.
+    requirements.stream()
         .filter(line -> line.target() instanceof RequirementTarget.Named)
         .flatMap(line -> line.project().stream())
-        .filter(direct::contains)
-        .forEach(elsewhere.keySet()::remove);
+        .filter(nonIndexPackages::contains)
+        .forEach(nonIndexSources.keySet()::remove);
     return new InstallerConfig(
-        shared, projectDates, byPackage, lines, elsewhere, config, unapplied.warnings());
+        globalSettings, projectCutoffs, settingsByPackage, requirements, nonIndexSources, config, unappliedSettings.warnings());
   }
 
-  /// The settings for a project's own build, and for the sdists that are built in its folder.
-  public static InstallerConfig ofProject(
+  /// Reads the installer settings for building a local project, and for any sdists that are built
+  /// in its folder.
+  public static InstallerConfig readForProject(
       Path folder, Map<String, String> environment, Map<String, String> markers) {
     Path file = folder.resolve("pyproject.toml");
-    Set<ProjectName> direct =
+    Set<ProjectName> nonIndexPackages =
         ManagerSettingsReader.file(file).stream()
-            .flatMap(all -> all.at("project").texts("dependencies").stream())
-            .flatMap(text -> AT_URL.matcher(text).results())
-            .map(found -> ProjectName.of(found.group(1)))
+            .flatMap(pyproject -> pyproject.at("project").texts("dependencies").stream())
+            .flatMap(text -> URL_REQUIREMENT_PATTERN.matcher(text).results())
+            .map(match -> ProjectName.of(match.group(1)))
             .collect(Collectors.toSet());
     return new InstallerConfigReader(file, List.of(), environment, markers)
-        .read(FileOwnership.settings(file), List.of(), direct);
+        .read(FileOwnership.settings(file), List.of(), nonIndexPackages);
   }
 
   private void readConstraints(String file) {
     if (file.contains("://")) {
-      unapplied.add(
+      unappliedSettings.warn(
           "the environment",
           "build constraints from a URL",
           "name a file in PIP_BUILD_CONSTRAINT or UV_BUILD_CONSTRAINT");
       return;
     }
     List<Problem> problems = new ArrayList<>();
-    RequirementsFile read =
-        new RequirementsReader(tools.environment(), Path.of("")).read(Path.of(file), problems);
+    RequirementsFile constraintsFile =
+        new RequirementsReader(settingsReader.environment(), Path.of("")).read(Path.of(file), problems);
     AsamanException.throwIfAny(problems);
     for (RequirementLine line :
-        Stream.concat(read.lines().stream(), read.constraints().stream()).toList()) {
-      if (line.target() instanceof RequirementTarget.Named(Requirement named)) {
-        constrain(new Constraint(named, line.hashes()), file);
+        Stream.concat(constraintsFile.lines().stream(), constraintsFile.constraints().stream()).toList()) {
+      if (line.target() instanceof RequirementTarget.Named(Requirement requirement)) {
+        addConstraint(new Constraint(requirement, line.hashes()), file);
       } else {
-        line.project().ifPresent(name -> elsewhere.put(name, new Place(file, Optional.empty())));
+        line.project().ifPresent(name -> nonIndexSources.put(name, new Place(file, Optional.empty())));
       }
     }
   }
 
-  private void constrain(Constraint constraint, String where) {
+  private void addConstraint(Constraint constraint, String location) {
     if (constraint.requirement().url().isPresent()) {
-      elsewhere.put(constraint.requirement().name(), new Place(where, Optional.empty()));
+      nonIndexSources.put(constraint.requirement().name(), new Place(location, Optional.empty()));
     } else {
-      add(shared, where, Kind.BUILD_CONSTRAINT_DEPENDENCIES, constraint.toString());
+      addOrWarn(globalSettings, location, Kind.BUILD_CONSTRAINT_DEPENDENCIES, constraint.toString());
     }
   }
 
   private void readPip(PipSettings pip, List<OptionLine> options) {
-    String where = "pip's configuration";
-    // For pip a date means the start of its day, and a time needs no zone.
+    String location = "pip's configuration";
+    // pip interprets a date as the start of that day, and accepts a timestamp without a time zone.
     pip.forInstall("uploaded-prior-to")
         .map(text ->
             text.replaceFirst("^\\d{4}-..-..$", "$0T00:00:00")
                 .replaceFirst("[T ]\\d\\d:[\\d:.]+$", "$0Z"))
-        .ifPresent(text -> add(shared, where, Kind.EXCLUDE_NEWER, text));
+        .ifPresent(text -> addOrWarn(globalSettings, location, Kind.EXCLUDE_NEWER, text));
     pip.forInstall("config-settings")
         .ifPresent(text ->
             Stream.of(text.split("\\s+"))
-                .forEach(pair -> add(shared, where, Kind.CONFIG_SETTINGS_PACKAGE, pair)));
-    pip.forInstall("no-binary").ifPresent(names -> noBinary(names, where));
-    Predicate<String> fromSource = RequirementsFileOptions.noBinary(options);
+                .forEach(pair -> addOrWarn(globalSettings, location, Kind.CONFIG_SETTINGS_PACKAGE, pair)));
+    pip.forInstall("no-binary").ifPresent(names -> addNoBinary(names, location));
+    Predicate<String> isNoBinary = RequirementsFileOptions.noBinary(options);
     RequirementsFileOptions.values(options, RequirementsOption.NO_BINARY).stream()
         .flatMap(names -> Stream.of(names.split(",")))
-        .filter(name -> fromSource.test(ProjectName.normalise(name)))
-        .forEach(name -> noBinary(name, input.toString()));
-    unapplied.ofPip(pip, options);
+        .filter(name -> isNoBinary.test(ProjectName.normalise(name)))
+        .forEach(name -> addNoBinary(name, input.toString()));
+    unappliedSettings.checkPip(pip, options);
   }
 
-  private void noBinary(String names, String where) {
+  private void addNoBinary(String names, String location) {
     for (String name : names.strip().split("[,\\s]+")) {
       switch (name) {
         case ":all:" ->
-            unapplied.add(where, "no-binary to all build tools", "use --build-deps=source");
-        case ":none:" -> shared.removeIf(one -> one.kind() == Kind.NO_BINARY_PACKAGE);
-        default -> add(shared, where, Kind.NO_BINARY_PACKAGE, name);
+            unappliedSettings.warn(location, "no-binary to all build tools", "use --build-deps=source");
+        case ":none:" -> globalSettings.removeIf(setting -> setting.kind() == Kind.NO_BINARY_PACKAGE);
+        default -> addOrWarn(globalSettings, location, Kind.NO_BINARY_PACKAGE, name);
       }
     }
   }
 
-  /// @param pip whether the settings of `uv pip` count too
-  private void readUv(boolean pip) {
-    tools
+  /// Reads uv's build settings from environment variables and configuration files.
+  ///
+  /// @param includePipTables whether to also read the `[pip]` tables, which configure `uv pip`
+  private void readUv(boolean includePipTables) {
+    settingsReader
         .variable("UV_EXCLUDE_NEWER")
-        .ifPresent(text -> add(shared, "UV_EXCLUDE_NEWER", Kind.EXCLUDE_NEWER, text));
-    tools
+        .ifPresent(text -> addOrWarn(globalSettings, "UV_EXCLUDE_NEWER", Kind.EXCLUDE_NEWER, text));
+    settingsReader
         .variable("UV_NO_BINARY_PACKAGE")
-        .ifPresent(names -> noBinary(names, "UV_NO_BINARY_PACKAGE"));
-    Optional<TomlTableReader> script = script();
-    TomlTableReader own = uv.inherited();
-    // The project's dates bind a verification even if `UV_NO_CONFIG` hides them from uv.
-    uvTables(script, List.of(own), pip).forEach(file -> projectDates.addAll(readDates(file)));
-    List<TomlTableReader> files = uvTables(script, uv.files(own), pip);
+        .ifPresent(names -> addNoBinary(names, "UV_NO_BINARY_PACKAGE"));
+    Optional<TomlTableReader> script = readScriptSettings();
+    TomlTableReader projectTable = uvFiles.readInheritedSettings();
+    // Verification enforces the project's cutoff dates even if `UV_NO_CONFIG` hides them from uv.
+    uvTables(script, List.of(projectTable), includePipTables).forEach(file -> projectCutoffs.addAll(readCutoffs(file)));
+    List<TomlTableReader> files = uvTables(script, uvFiles.readAll(projectTable), includePipTables);
     for (TomlTableReader file : files) {
-      readUv(trusted(file));
-      if (file.file().equals(own.file()) || script.filter(file::equals).isPresent()) {
+      readUvTable(requireTrustedOwner(file));
+      if (file.file().equals(projectTable.file()) || script.filter(file::equals).isPresent()) {
         readVariables(file);
       } else if (file.has("extra-build-variables")) {
-        unapplied.add(
+        unappliedSettings.warn(
             file.file(),
             "your private extra-build-variables",
             "locks and records would show them, so move them into the project");
       }
     }
-    unapplied.ofUv(files, tools);
-    // uv takes these from the project also if a uv.toml lies beside it.
+    unappliedSettings.checkUv(files, settingsReader);
+    // uv reads build constraints from pyproject.toml even if there is a uv.toml next to it.
     TomlTableReader project =
-        trusted(script.orElseGet(() -> ManagerSettingsReader.tool(uv.projects().getFirst(), "uv")));
+        requireTrustedOwner(script.orElseGet(() -> ManagerSettingsReader.tool(uvFiles.workspaceProjects().getFirst(), "uv")));
     if (files.stream().noneMatch(file -> file.file().equals(project.file()))) {
       readUvConstraints(project);
     }
   }
 
-  /// Returns the tables of uv's settings, the one with the highest priority first.
-  private static List<TomlTableReader> uvTables(Optional<TomlTableReader> script, List<TomlTableReader> files, boolean pip) {
+  /// Returns uv's configuration tables, from highest to lowest priority.
+  private static List<TomlTableReader> uvTables(Optional<TomlTableReader> script, List<TomlTableReader> files, boolean includePipTables) {
     List<TomlTableReader> tables = new ArrayList<>(script.stream().toList());
     for (TomlTableReader file : files) {
-      file.tableIfAny("pip").filter(_ -> pip).ifPresent(tables::add);
+      file.tableIfAny("pip").filter(_ -> includePipTables).ifPresent(tables::add);
       tables.add(file);
     }
     return tables;
   }
 
-  private Optional<TomlTableReader> script() {
-    return InlineScript.readForLock(input).map(found -> found.metadata().at("tool.uv"));
+  private Optional<TomlTableReader> readScriptSettings() {
+    return InlineScript.readForLock(input).map(script -> script.metadata().at("tool.uv"));
   }
 
-  /// A project may need an earlier release of itself to be built, so its own name counts only if
-  /// something names it.
+  /// Collects the non-index packages from `[tool.uv.sources]` and the workspace members. The
+  /// project itself is included only if a setting declares a source for it, because its build may
+  /// require an earlier release of itself.
   private void readSources() {
-    List<Path> projects = uv.projects();
-    script()
+    List<Path> projects = uvFiles.workspaceProjects();
+    readScriptSettings()
         .map(Stream::of)
         .orElseGet(() -> projects.stream().map(folder -> ManagerSettingsReader.tool(folder, "uv")))
-        .map(this::trusted)
+        .map(this::requireTrustedOwner)
         .forEach(this::readSources);
     for (Path member : projects) {
       LocalProjects.readName(member)
-          .filter(name -> !member.equals(uv.nearest()) || elsewhere.containsKey(name))
-          .ifPresent(name -> elsewhere.put(name, new Place("the workspace", Optional.of(member))));
+          .filter(name -> !member.equals(uvFiles.findProjectFolder()) || nonIndexSources.containsKey(name))
+          .ifPresent(name -> nonIndexSources.put(name, new Place("the workspace", Optional.of(member))));
     }
   }
 
-  private TomlTableReader trusted(TomlTableReader file) {
+  private TomlTableReader requireTrustedOwner(TomlTableReader file) {
     if (!file.keys().isEmpty()) {
-      FileOwnership.require(Path.of(file.file()), tools.folder());
+      FileOwnership.require(Path.of(file.file()), settingsReader.folder());
     }
     return file;
   }
 
-  private List<Setting> readDates(TomlTableReader file) {
-    List<Setting> dates = new ArrayList<>();
+  private List<Setting> readCutoffs(TomlTableReader file) {
+    List<Setting> cutoffs = new ArrayList<>();
     if (file.has("exclude-newer")) {
-      add(dates, file.file(), Kind.EXCLUDE_NEWER, cooldown(file, "exclude-newer"));
+      addOrWarn(cutoffs, file.file(), Kind.EXCLUDE_NEWER, readCooldownText(file, "exclude-newer"));
     }
-    TomlTableReader byTool = file.tableOrEmpty("exclude-newer-package");
-    byTool
+    TomlTableReader cutoffsByTool = file.tableOrEmpty("exclude-newer-package");
+    cutoffsByTool
         .keys()
         .forEach(name ->
-            add(
-                dates,
+            addOrWarn(
+                cutoffs,
                 file.file(),
                 Kind.EXCLUDE_NEWER_PACKAGE,
-                name + "=" + cooldown(byTool, name)));
-    return dates;
+                name + "=" + readCooldownText(cutoffsByTool, name)));
+    return cutoffs;
   }
 
-  private void readUv(TomlTableReader file) {
-    String where = file.file();
+  private void readUvTable(TomlTableReader file) {
+    String location = file.file();
     readUvConstraints(file);
-    shared.addAll(readDates(file));
+    globalSettings.addAll(readCutoffs(file));
     readConfigSettings(file);
-    eachPackage(
+    readPerPackageSettings(
         file,
         Kind.EXTRA_BUILD_DEPENDENCIES,
-        (table, name) -> table.textsAndTables(name, text -> text, entry -> matched(entry, name)));
+        (table, name) -> table.textsAndTables(name, text -> text, entry -> resolveMatchRuntime(entry, name)));
     if (!file.isBoolean("no-binary")) {
       Stream.of("no-binary", "no-binary-package")
           .flatMap(key -> file.texts(key).stream())
-          .forEach(name -> noBinary(name, where));
+          .forEach(name -> addNoBinary(name, location));
     } else if (file.isTrue("no-binary")) {
-      noBinary(":all:", where);
+      addNoBinary(":all:", location);
     }
   }
 
   private void readConfigSettings(TomlTableReader file) {
-    pairs(file.tableOrEmpty("config-settings"))
-        .forEach(pair -> add(shared, file.file(), Kind.CONFIG_SETTINGS_PACKAGE, pair));
-    eachPackage(file, Kind.CONFIG_SETTINGS_PACKAGE, (table, name) -> pairs(table.table(name)));
+    toKeyValuePairs(file.tableOrEmpty("config-settings"))
+        .forEach(pair -> addOrWarn(globalSettings, file.file(), Kind.CONFIG_SETTINGS_PACKAGE, pair));
+    readPerPackageSettings(file, Kind.CONFIG_SETTINGS_PACKAGE, (table, name) -> toKeyValuePairs(table.table(name)));
   }
 
   private void readVariables(TomlTableReader file) {
-    eachPackage(file, Kind.EXTRA_BUILD_VARIABLES, (table, name) -> pairs(table.table(name)));
+    readPerPackageSettings(file, Kind.EXTRA_BUILD_VARIABLES, (table, name) -> toKeyValuePairs(table.table(name)));
   }
 
   private void readUvConstraints(TomlTableReader file) {
@@ -305,10 +312,10 @@ public final class InstallerConfigReader {
                 new Constraint(
                     entry.parsed("requirement", Requirement::parse),
                     entry.parsedAll("hashes", Hash::parse)))
-        .forEach(one -> constrain(one, file.file()));
+        .forEach(constraint -> addConstraint(constraint, file.file()));
   }
 
-  private static String cooldown(TomlTableReader table, String key) {
+  private static String readCooldownText(TomlTableReader table, String key) {
     return table.isText(key)
         ? table.text(key)
         : table.isBoolean(key)
@@ -316,87 +323,89 @@ public final class InstallerConfigReader {
             : table.instantIfAny(key).orElseThrow().toString();
   }
 
-  private static List<String> pairs(TomlTableReader table) {
+  private static List<String> toKeyValuePairs(TomlTableReader table) {
     return table.keys().stream()
         .flatMap(key -> table.textOrTexts(key).stream().map(value -> key + "=" + value))
         .toList();
   }
 
-  private void eachPackage(TomlTableReader file, Kind kind, BiFunction<TomlTableReader, String, List<String>> values) {
+  private void readPerPackageSettings(TomlTableReader file, Kind kind, BiFunction<TomlTableReader, String, List<String>> valueReader) {
     TomlTableReader table = file.tableOrEmpty(kind.toString());
     for (String name : table.keys()) {
-      List<Setting> own =
-          byPackage.computeIfAbsent(
+      List<Setting> packageSettings =
+          settingsByPackage.computeIfAbsent(
               table.parse(name, name, ProjectName::of), _ -> new ArrayList<>());
-      values.apply(table, name).forEach(value -> add(own, file.file(), kind, value));
+      valueReader.apply(table, name).forEach(value -> addOrWarn(packageSettings, file.file(), kind, value));
     }
   }
 
-  /// With `match-runtime`, a build gets the version that the project installs.
-  private String matched(TomlTableReader entry, String user) {
-    Requirement wanted = entry.parsed("requirement", Requirement::parse);
+  /// Returns the requirement of an `extra-build-dependencies` entry. With `match-runtime`, it is
+  /// pinned to the version that the project installs.
+  private String resolveMatchRuntime(TomlTableReader entry, String packageName) {
+    Requirement requirement = entry.parsed("requirement", Requirement::parse);
     if (!entry.isTrue("match-runtime")) {
-      return wanted.toString();
+      return requirement.toString();
     }
-    boolean folder = input.endsWith("pyproject.toml");
-    Path lock = PackageManager.UV.lockIn(uv.projects().getFirst());
-    List<RequirementLine> runtime =
-        folder && FileSnapshot.isRegularFile(lock)
-            ? new DependencyFileReader(tools.environment(), tools::markers, DependencySelection.BUILD_DEFAULTS)
+    boolean isProjectBuild = input.endsWith("pyproject.toml");
+    Path lock = PackageManager.UV.lockIn(uvFiles.workspaceProjects().getFirst());
+    List<RequirementLine> runtimeRequirements =
+        isProjectBuild && FileSnapshot.isRegularFile(lock)
+            ? new DependencyFileReader(settingsReader.environment(), settingsReader::markers, DependencySelection.BUILD_DEFAULTS)
                 .read(lock, new ArrayList<>())
                 .lines()
-            : lines;
-    for (RequirementLine line : runtime) {
-      if (line.project().equals(Optional.of(wanted.name()))) {
-        return (line.target() instanceof RequirementTarget.Named(Requirement pinned)
+            : requirements;
+    for (RequirementLine line : runtimeRequirements) {
+      if (line.project().equals(Optional.of(requirement.name()))) {
+        return (line.target() instanceof RequirementTarget.Named(Requirement runtimePin)
                 ? new Requirement(
-                    wanted.name(),
-                    wanted.extras(),
-                    pinned.specifier(),
-                    wanted.marker(),
+                    requirement.name(),
+                    requirement.extras(),
+                    runtimePin.specifier(),
+                    requirement.marker(),
                     Optional.empty())
-                : wanted)
+                : requirement)
             .toString();
       }
     }
-    if (folder
-        || lines.stream()
-            .anyMatch(line -> line.project().equals(Optional.of(ProjectName.of(user))))) {
-      unapplied.add(
+    if (isProjectBuild
+        || requirements.stream()
+            .anyMatch(line -> line.project().equals(Optional.of(ProjectName.of(packageName))))) {
+      unappliedSettings.warn(
           entry.file(),
-          "match-runtime for " + user,
-          "add " + wanted.name() + " to your dependencies, and lock them");
+          "match-runtime for " + packageName,
+          "add " + requirement.name() + " to your dependencies, and lock them");
     }
-    return wanted.toString();
+    return requirement.toString();
   }
 
   private void readSources(TomlTableReader project) {
     TomlTableReader sources = project.tableOrEmpty("sources");
     for (String name : sources.keys()) {
       for (TomlTableReader source : ManagerSettingsReader.alternatives(sources, name)) {
-        if (!source.has("index") && tools.applies(source)) {
+        if (!source.has("index") && settingsReader.applies(source)) {
           Optional<Path> folder =
               source
                   .parsedIfAny(
                       "path", path -> Path.of(source.file()).resolveSibling(path).normalize())
                   .filter(FileSnapshot::isDirectory);
-          elsewhere.put(
+          nonIndexSources.put(
               sources.parse(name, name, ProjectName::of), new Place("[tool.uv.sources]", folder));
         }
       }
     }
   }
 
-  private void add(List<Setting> settings, String where, Kind kind, String value) {
+  private void addOrWarn(List<Setting> settings, String location, Kind kind, String value) {
     try {
       settings.add(new Setting(kind, value));
     } catch (IllegalArgumentException e) {
-      unapplied.add(where, "a value of " + kind, String.valueOf(e.getMessage()));
+      unappliedSettings.warn(location, "a value of " + kind, String.valueOf(e.getMessage()));
     }
   }
 
-  /// The settings for a lock or requirements file, without reading that file.
-  public static InstallerConfig beside(
+  /// Reads the installer settings that apply to a lock or requirements file, without parsing that
+  /// file.
+  public static InstallerConfig readForInput(
       Path input, Map<String, String> environment, Map<String, String> markers) {
     return new InstallerConfigReader(input, List.of(), environment, markers)
         .read(Config.NONE, List.of(), Set.of());

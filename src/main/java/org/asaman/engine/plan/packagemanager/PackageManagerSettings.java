@@ -31,7 +31,7 @@ public final class PackageManagerSettings {
   }
 
   /// Returns the indexes for a file, in the order in which its package manager queries them.
-  public static List<ConfiguredIndex> indexes(
+  public static List<ConfiguredIndex> readIndexes(
       Path input,
       Map<String, String> environment,
       Map<String, String> markers,
@@ -39,24 +39,25 @@ public final class PackageManagerSettings {
     Path file = input.toAbsolutePath().normalize();
     ManagerSettingsReader settings = ManagerSettingsReader.beside(file, environment, markers);
     Optional<TomlTableReader> script =
-        InlineScript.readForLock(file).map(inline -> inline.metadata().at("tool.uv"));
+        InlineScript.readForLock(file).map(inlineScript -> inlineScript.metadata().at("tool.uv"));
     if (script.isPresent()) {
       return UvIndexes.forSync(settings, script).read();
     }
     PackageManager manager =
-        PackageManager.ofLockName(file).orElseGet(() -> configuredIn(settings.folder()));
-    return adapter(manager).indexes(settings, publicIndex);
+        PackageManager.ofLockName(file).orElseGet(() -> detectFromIndexSettings(settings.folder()));
+    return adapter(manager).readIndexes(settings, publicIndex);
   }
 
-  private static PackageManager configuredIn(Path project) {
+  private static PackageManager detectFromIndexSettings(Path project) {
     return Stream.of(PackageManager.values())
         .filter(manager -> adapter(manager).declaresIndexes(project))
         .findFirst()
         .orElse(PackageManager.PIP);
   }
 
-  /// Matches the packages that the manager builds from source even if they have a wheel. Only the
-  /// project's own files count, so that every machine gets the same answer.
+  /// Returns a predicate for the packages that the package manager builds from source even if they
+  /// have a wheel. Only the project's own files are read, so that the result is the same on every
+  /// machine.
   public static Predicate<ProjectName> noBinary(RequirementsFile file) {
     return adapter(PackageManager.ofLockName(file.path()).orElse(PackageManager.PIP))
         .noBinary(file);

@@ -16,63 +16,64 @@ import java.util.stream.Stream;
 import org.asaman.engine.index.settings.ConfiguredIndex.Role;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Reads PDM's sources. Its configuration files fill in what the project leaves out.
+/// Reads PDM's package indexes from `[[tool.pdm.source]]`. Missing values come from `pdm.toml` and
+/// the user's configuration file.
 public record PdmIndexes(ManagerSettingsReader settings) {
-  private static final String DEFAULT = "pypi";
+  private static final String DEFAULT_SOURCE_NAME = "pypi";
 
   public List<ConfiguredIndex> read() {
-    LinkedHashMap<String, List<TomlTableReader>> byName = new LinkedHashMap<>();
+    LinkedHashMap<String, List<TomlTableReader>> tablesByName = new LinkedHashMap<>();
     for (TomlTableReader source : ManagerSettingsReader.tool(settings.folder(), "pdm").tables("source")) {
-      byName.put(source.text("name"), new ArrayList<>(List.of(source)));
+      tablesByName.put(source.text("name"), new ArrayList<>(List.of(source)));
     }
-    Optional<Path> user =
+    Optional<Path> userConfigFile =
         settings
             .variable("PDM_CONFIG_FILE")
             .map(Path::of)
             .or(() -> settings.userFolder("pdm").map(folder -> folder.resolve("config.toml")));
-    List<TomlTableReader> files =
-        Stream.concat(Stream.of(settings.folder().resolve("pdm.toml")), user.stream())
+    List<TomlTableReader> configTables =
+        Stream.concat(Stream.of(settings.folder().resolve("pdm.toml")), userConfigFile.stream())
             .flatMap(file -> ManagerSettingsReader.file(file).stream())
-            .map(file -> file.tableOrEmpty(DEFAULT))
+            .map(file -> file.tableOrEmpty(DEFAULT_SOURCE_NAME))
             .toList();
-    boolean stored =
+    boolean useStoredIndexes =
         !settings
             .variable("PDM_IGNORE_STORED_INDEX")
             .map(value -> !value.matches("(?i)0|false|no"))
             .orElseGet(() ->
-                files.stream()
+                configTables.stream()
                     .anyMatch(file ->
                         file.textOf(Set.of("ignore_stored_index"), Set.of())
                             .matches("(?is).*true.*")));
-    if (stored && !byName.containsKey(DEFAULT)) {
-      byName.putFirst(DEFAULT, new ArrayList<>());
+    if (useStoredIndexes && !tablesByName.containsKey(DEFAULT_SOURCE_NAME)) {
+      tablesByName.putFirst(DEFAULT_SOURCE_NAME, new ArrayList<>());
     }
-    for (TomlTableReader file : files) {
+    for (TomlTableReader file : configTables) {
       for (String name : file.keys()) {
-        if (file.isTable(name) && (stored || byName.containsKey(name))) {
-          byName.computeIfAbsent(name, _ -> new ArrayList<>()).add(file.table(name));
+        if (file.isTable(name) && (useStoredIndexes || tablesByName.containsKey(name))) {
+          tablesByName.computeIfAbsent(name, _ -> new ArrayList<>()).add(file.table(name));
         }
       }
     }
-    return byName.entrySet().stream()
-        .map(entry -> source(entry.getKey(), entry.getValue(), files))
+    return tablesByName.entrySet().stream()
+        .map(entry -> parseIndex(entry.getKey(), entry.getValue(), configTables))
         .filter(source -> source.index().isPresent() || source.role() == Role.MAIN)
         .toList();
   }
 
-  private ConfiguredIndex source(String name, List<TomlTableReader> tables, List<TomlTableReader> files) {
-    boolean main = name.equals(DEFAULT);
-    Function<String, Optional<String>> value =
+  private ConfiguredIndex parseIndex(String name, List<TomlTableReader> tables, List<TomlTableReader> configTables) {
+    boolean isDefault = name.equals(DEFAULT_SOURCE_NAME);
+    Function<String, Optional<String>> lookup =
         key ->
             ManagerSettingsReader.first(tables, key)
                 .or(() ->
-                    main
+                    isDefault
                         ? settings
                             .variable("PDM_PYPI_" + key)
-                            .or(() -> ManagerSettingsReader.first(files, key))
+                            .or(() -> ManagerSettingsReader.first(configTables, key))
                         : Optional.empty());
     Optional<IndexUrl> index =
-        value
+        lookup
             .apply("url")
             .map(url ->
                 settings.expand(url.replace("/${PROJECT_ROOT}", settings.folder().toString())))
@@ -81,18 +82,18 @@ public record PdmIndexes(ManagerSettingsReader settings) {
                         url,
                         settings.folder(),
                         "PDM's source " + name,
-                        value.apply("type").equals(Optional.of("find_links")))
-                    .withLogin(value.apply("username"), value.apply("password")));
+                        lookup.apply("type").equals(Optional.of("find_links")))
+                    .withLogin(lookup.apply("username"), lookup.apply("password")));
     return new ConfiguredIndex(
         name,
         index,
-        main ? Role.MAIN : Role.EXTRA,
-        patterns(tables, "include_packages"),
-        patterns(tables, "exclude_packages"),
+        isDefault ? Role.MAIN : Role.EXTRA,
+        parsePackagePatterns(tables, "include_packages"),
+        parsePackagePatterns(tables, "exclude_packages"),
         IndexAuthPolicy.USUAL);
   }
 
-  private static Set<String> patterns(List<TomlTableReader> tables, String key) {
+  private static Set<String> parsePackagePatterns(List<TomlTableReader> tables, String key) {
     return tables.stream()
         .filter(table -> table.has(key))
         .limit(1)
@@ -101,7 +102,9 @@ public record PdmIndexes(ManagerSettingsReader settings) {
                 .parsedAll(
                     key,
                     pattern -> {
-                      var _ = ConfiguredIndex.glob(pattern); // refuses a broken pattern, with its line
+                      // Compile the pattern now, so that an invalid one is reported with its line
+                      // number.
+                      var _ = ConfiguredIndex.glob(pattern);
                       return pattern;
                     })
                 .stream())

@@ -8,11 +8,11 @@ import org.asaman.engine.index.settings.ConfiguredIndex;
 import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// The index and build settings of PDM.
+/// Reads the index and build settings of PDM.
 final class PdmSettingsAdapter implements SettingsAdapter {
 
   @Override
-  public List<ConfiguredIndex> indexes(ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
+  public List<ConfiguredIndex> readIndexes(ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
     return new PdmIndexes(settings).read();
   }
 
@@ -22,9 +22,9 @@ final class PdmSettingsAdapter implements SettingsAdapter {
   }
 
   @Override
-  public void findUnapplied(ManagerSettingsReader tools, UnappliedSettings unapplied) {
-    TomlTableReader resolution = ManagerSettingsReader.tool(tools.folder(), "pdm").at("resolution");
-    unapplied.find(resolution, "exclude-newer", UnappliedSettings.DATE);
-    unapplied.find(resolution, "only-binary", UnappliedSettings.WHEELS);
+  public void reportUnapplied(ManagerSettingsReader settings, UnappliedSettings unappliedSettings) {
+    TomlTableReader resolution = ManagerSettingsReader.tool(settings.folder(), "pdm").at("resolution");
+    unappliedSettings.warnIfSet(resolution, "exclude-newer", UnappliedSettings.EXCLUDE_NEWER_HINT);
+    unappliedSettings.warnIfSet(resolution, "only-binary", UnappliedSettings.ONLY_BINARY_HINT);
   }
 }

@@ -7,17 +7,17 @@ import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.ConfiguredIndex;
 import org.asaman.engine.index.settings.ManagerSettingsReader;
 
-/// The index and build settings of pip and `uv pip`. pip's own indexes are added later, as the
-/// fallback for every manager.
+/// Reads the index and build settings of pip and `uv pip`. pip's own indexes are added later, as
+/// the fallback for every package manager.
 final class PipSettingsAdapter implements SettingsAdapter {
 
   @Override
-  public List<ConfiguredIndex> indexes(ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
+  public List<ConfiguredIndex> readIndexes(ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
     return UvIndexes.forPip(settings).read();
   }
 
   @Override
-  public Set<BuildSettings> buildSettings() {
-    return Set.of(BuildSettings.UV, BuildSettings.UV_PIP, BuildSettings.PIP);
+  public Set<BuildSettingsKind> buildSettingsKinds() {
+    return Set.of(BuildSettingsKind.UV, BuildSettingsKind.UV_PIP, BuildSettingsKind.PIP);
   }
 }

@@ -10,14 +10,15 @@ import java.util.function.Supplier;
 import org.asaman.engine.index.settings.ConfiguredIndex.Role;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Reads the sources of a Pipfile. The first one serves every package that names no other.
+/// Reads the package indexes from a Pipfile's `[[source]]` tables. The first one is the default for
+/// packages that do not specify an index.
 public record PipenvIndexes(ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
   public List<ConfiguredIndex> read() {
     List<ConfiguredIndex> sources = new ArrayList<>();
     ManagerSettingsReader.file(settings.folder().resolve("Pipfile"))
         .ifPresent(file -> {
           List<TomlTableReader> groups = file.keys().stream().filter(file::isTable).map(file::table).toList();
-          Role further =
+          Role secondaryRole =
               file.tableOrEmpty("pipenv").isTrue("install_search_all_sources")
                   ? Role.EXTRA
                   : Role.EXPLICIT;
@@ -27,9 +28,9 @@ public record PipenvIndexes(ManagerSettingsReader settings, Supplier<IndexUrl> p
             Optional<IndexUrl> index =
                 Optional.of(ManagerSettingsReader.index(url, settings.folder(), file.file()))
                     .flatMap(
-                        own -> own.isSamePlace(publicIndex.get()) ? mirror() : Optional.of(own));
+                        indexUrl -> indexUrl.isSamePlace(publicIndex.get()) ? mirror() : Optional.of(indexUrl));
             sources.add(
-                new ConfiguredIndex(name, index, sources.isEmpty() ? Role.MAIN : further)
+                new ConfiguredIndex(name, index, sources.isEmpty() ? Role.MAIN : secondaryRole)
                     .pinning(settings.pinned(groups, "index", name)));
           }
         });

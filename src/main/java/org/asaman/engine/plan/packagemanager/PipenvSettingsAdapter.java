@@ -9,11 +9,11 @@ import org.asaman.engine.index.settings.ConfiguredIndex;
 import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.formats.snapshot.FileSnapshot;
 
-/// The index and build settings of Pipenv.
+/// Reads the index and build settings of Pipenv.
 final class PipenvSettingsAdapter implements SettingsAdapter {
 
   @Override
-  public List<ConfiguredIndex> indexes(ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
+  public List<ConfiguredIndex> readIndexes(ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
     return new PipenvIndexes(settings, publicIndex).read();
   }
 
@@ -23,14 +23,14 @@ final class PipenvSettingsAdapter implements SettingsAdapter {
   }
 
   @Override
-  public Set<BuildSettings> buildSettings() {
-    return Set.of(BuildSettings.PIP);
+  public Set<BuildSettingsKind> buildSettingsKinds() {
+    return Set.of(BuildSettingsKind.PIP);
   }
 
   @Override
-  public void findUnapplied(ManagerSettingsReader tools, UnappliedSettings unapplied) {
-    ManagerSettingsReader.file(tools.folder().resolve("Pipfile"))
+  public void reportUnapplied(ManagerSettingsReader settings, UnappliedSettings unappliedSettings) {
+    ManagerSettingsReader.file(settings.folder().resolve("Pipfile"))
         .ifPresent(
-            file -> unapplied.find(file.at("pipenv"), "cool-down-period", UnappliedSettings.DATE));
+            file -> unappliedSettings.warnIfSet(file.at("pipenv"), "cool-down-period", UnappliedSettings.EXCLUDE_NEWER_HINT));
   }
 }

@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.asaman.engine.index.settings.ConfiguredIndex.Role;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Reads Poetry's sources and their logins.
+/// Reads Poetry's package indexes (`[[tool.poetry.source]]`) and their credentials.
 public record PoetryIndexes(ManagerSettingsReader settings) {
   private static final List<String> PRIORITIES =
       List.of("default", "primary", "secondary", "supplemental", "explicit");
@@ -22,8 +22,8 @@ public record PoetryIndexes(ManagerSettingsReader settings) {
     List<TomlTableReader> groups =
         new ArrayList<>(
             List.of(poetry.tableOrEmpty("dependencies"), poetry.tableOrEmpty("dev-dependencies")));
-    TomlTableReader named = poetry.tableOrEmpty("group");
-    named.keys().forEach(name -> groups.add(named.table(name).tableOrEmpty("dependencies")));
+    TomlTableReader namedGroups = poetry.tableOrEmpty("group");
+    namedGroups.keys().forEach(name -> groups.add(namedGroups.table(name).tableOrEmpty("dependencies")));
     List<ConfiguredIndex> sources = new ArrayList<>();
     for (TomlTableReader entry :
         poetry.tables("source").stream()
@@ -41,7 +41,7 @@ public record PoetryIndexes(ManagerSettingsReader settings) {
               .textIfAny("url")
               .map(url ->
                   ManagerSettingsReader.index(url, settings.folder(), entry.file())
-                      .withLogin(login(name, "username"), login(name, "password")));
+                      .withLogin(findCredential(name, "username"), findCredential(name, "password")));
       sources.add(new ConfiguredIndex(name, index, role));
     }
     if (sources.stream()
@@ -63,7 +63,7 @@ public record PoetryIndexes(ManagerSettingsReader settings) {
         .toLowerCase(Locale.ROOT);
   }
 
-  private Optional<String> login(String name, String key) {
+  private Optional<String> findCredential(String sourceName, String key) {
     List<Path> files = new ArrayList<>(List.of(settings.folder().resolve("poetry.toml")));
     settings
         .variable("POETRY_CONFIG_DIR")
@@ -72,12 +72,12 @@ public record PoetryIndexes(ManagerSettingsReader settings) {
         .ifPresent(folder ->
             files.addAll(List.of(folder.resolve("auth.toml"), folder.resolve("config.toml"))));
     return settings
-        .variable("POETRY_HTTP_BASIC_" + name + "_" + key)
+        .variable("POETRY_HTTP_BASIC_" + sourceName + "_" + key)
         .or(() ->
             ManagerSettingsReader.first(
                 files.stream()
                     .flatMap(file -> ManagerSettingsReader.file(file).stream())
-                    .map(file -> file.tableOrEmpty("http-basic").tableOrEmpty(name))
+                    .map(file -> file.tableOrEmpty("http-basic").tableOrEmpty(sourceName))
                     .toList(),
                 key));
   }

@@ -9,11 +9,11 @@ import org.asaman.engine.index.settings.ConfiguredIndex;
 import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.formats.snapshot.TrackedEnvironment;
 
-/// The index and build settings of Poetry.
+/// Reads the index and build settings of Poetry.
 final class PoetrySettingsAdapter implements SettingsAdapter {
 
   @Override
-  public List<ConfiguredIndex> indexes(ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
+  public List<ConfiguredIndex> readIndexes(ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
     return new PoetryIndexes(settings).read();
   }
 
@@ -23,23 +23,23 @@ final class PoetrySettingsAdapter implements SettingsAdapter {
   }
 
   @Override
-  public void findUnapplied(ManagerSettingsReader tools, UnappliedSettings unapplied) {
-    unapplied.find(
-        ManagerSettingsReader.tool(tools.folder(), "poetry"), "build-constraints", UnappliedSettings.TOOLS);
-    TrackedEnvironment.of(tools.environment())
+  public void reportUnapplied(ManagerSettingsReader settings, UnappliedSettings unappliedSettings) {
+    unappliedSettings.warnIfSet(
+        ManagerSettingsReader.tool(settings.folder(), "poetry"), "build-constraints", UnappliedSettings.BUILD_REQUIRES_HINT);
+    TrackedEnvironment.of(settings.environment())
         .matching("POETRY_(INSTALLER_(BUILD_CONFIG|ONLY_BINARY)|SOLVER_MIN_RELEASE).*")
         .keySet()
         .forEach(
-            name -> unapplied.add("the environment", name, "use the settings of [tool.asaman]"));
+            name -> unappliedSettings.warn("the environment", name, "use the settings of [tool.asaman]"));
     Stream.concat(
-            Stream.of(tools.folder().resolve("poetry.toml")),
-            tools.userFolder("pypoetry").map(folder -> folder.resolve("config.toml")).stream())
+            Stream.of(settings.folder().resolve("poetry.toml")),
+            settings.userFolder("pypoetry").map(folder -> folder.resolve("config.toml")).stream())
         .flatMap(path -> ManagerSettingsReader.file(path).stream())
         .forEach(file -> {
-          unapplied.find(
+          unappliedSettings.warnIfSet(
               file.at("installer"), "build-config-settings", "use config-settings of the package");
-          unapplied.find(file.at("installer"), "only-binary", UnappliedSettings.WHEELS);
-          unapplied.find(file.at("solver"), "min-release-age", UnappliedSettings.DATE);
+          unappliedSettings.warnIfSet(file.at("installer"), "only-binary", UnappliedSettings.ONLY_BINARY_HINT);
+          unappliedSettings.warnIfSet(file.at("solver"), "min-release-age", UnappliedSettings.EXCLUDE_NEWER_HINT);
         });
   }
 }

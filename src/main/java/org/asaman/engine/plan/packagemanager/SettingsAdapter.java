@@ -16,33 +16,34 @@ import org.asaman.formats.requirements.RequirementsFile;
 /// adapter.
 interface SettingsAdapter {
   /// The kinds of build settings that asaman can apply.
-  enum BuildSettings {
+  enum BuildSettingsKind {
     UV,
-    /// uv's `[pip]` tables. They only count together with [#UV].
+    /// The `[pip]` tables of uv's configuration. They are only read in combination with [#UV].
     UV_PIP,
     PIP
   }
 
   /// Returns the indexes with their credentials, in the order in which the manager queries them.
-  List<ConfiguredIndex> indexes(ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex);
+  List<ConfiguredIndex> readIndexes(ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex);
 
-  /// Whether the project configures this manager's indexes. They then also apply to its
-  /// requirements files.
+  /// Returns true if the project configures indexes for this package manager. Those indexes then
+  /// also apply to the project's requirements files.
   default boolean declaresIndexes(Path project) {
     return false;
   }
 
   /// Returns the kinds of build settings that the manager obeys.
-  default Set<BuildSettings> buildSettings() {
+  default Set<BuildSettingsKind> buildSettingsKinds() {
     return Set.of();
   }
 
-  /// Reports the manager's other build settings, which asaman does not apply.
-  default void findUnapplied(ManagerSettingsReader tools, UnappliedSettings unapplied) {}
+  /// Adds a warning for each build setting of this package manager that asaman does not apply.
+  default void reportUnapplied(ManagerSettingsReader settings, UnappliedSettings unappliedSettings) {}
 
-  /// See [PackageManagerSettings#noBinary].
+  /// Returns a predicate for the packages that this package manager builds from source. See
+  /// [PackageManagerSettings#noBinary].
   default Predicate<ProjectName> noBinary(RequirementsFile file) {
-    Predicate<String> names = RequirementsFileOptions.noBinary(file.optionLines());
-    return name -> names.test(name.value());
+    Predicate<String> isNoBinary = RequirementsFileOptions.noBinary(file.optionLines());
+    return name -> isNoBinary.test(name.value());
   }
 }

@@ -11,30 +11,31 @@ import org.asaman.formats.requirements.RequirementsOption;
 import org.asaman.formats.requirements.OptionLine;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Finds the settings of installers that change their builds, and not those of asaman.
+/// Collects warnings about settings that affect a package manager's own builds, but that asaman
+/// ignores.
 public final class UnappliedSettings {
-  static final String TOOLS = "list what a build needs in extra-build-requires";
-  static final String WHEELS = "to take a published wheel, use asaman's --only-binary NAME";
-  static final String DATE = "use --exclude-newer DATE";
+  static final String BUILD_REQUIRES_HINT = "list what a build needs in extra-build-requires";
+  static final String ONLY_BINARY_HINT = "to take a published wheel, use asaman's --only-binary NAME";
+  static final String EXCLUDE_NEWER_HINT = "use --exclude-newer DATE";
 
-  /// A key, and what to do instead.
-  private record Key(String name, String instead) {}
+  /// A configuration key that asaman ignores, with a hint on what to use instead.
+  private record UnsupportedKey(String name, String hint) {}
 
-  private static final List<Key> OF_UV =
+  private static final List<UnsupportedKey> UNSUPPORTED_UV_KEYS =
       List.of(
-          new Key("no-build-isolation", TOOLS),
-          new Key("no-build-isolation-package", TOOLS),
-          new Key("no-build", WHEELS),
-          new Key("no-build-package", WHEELS),
-          new Key("only-binary", WHEELS),
-          new Key("require-build-hashes", "asaman lock pins every build tool by its hash"),
-          new Key("no-sources", "remove the source"),
-          new Key("no-sources-package", "remove the source"),
-          new Key("dependency-metadata", "build tools keep their own metadata"),
-          new Key("find-links", "use asaman's --find-links"));
+          new UnsupportedKey("no-build-isolation", BUILD_REQUIRES_HINT),
+          new UnsupportedKey("no-build-isolation-package", BUILD_REQUIRES_HINT),
+          new UnsupportedKey("no-build", ONLY_BINARY_HINT),
+          new UnsupportedKey("no-build-package", ONLY_BINARY_HINT),
+          new UnsupportedKey("only-binary", ONLY_BINARY_HINT),
+          new UnsupportedKey("require-build-hashes", "asaman lock pins every build tool by its hash"),
+          new UnsupportedKey("no-sources", "remove the source"),
+          new UnsupportedKey("no-sources-package", "remove the source"),
+          new UnsupportedKey("dependency-metadata", "build tools keep their own metadata"),
+          new UnsupportedKey("find-links", "use asaman's --find-links"));
 
-  private static final List<Key> OF_PIP =
-      List.of(new Key("no-build-isolation", TOOLS), new Key("only-binary", WHEELS));
+  private static final List<UnsupportedKey> UNSUPPORTED_PIP_KEYS =
+      List.of(new UnsupportedKey("no-build-isolation", BUILD_REQUIRES_HINT), new UnsupportedKey("only-binary", ONLY_BINARY_HINT));
 
   private final Set<String> warnings = new LinkedHashSet<>();
 
@@ -42,46 +43,46 @@ public final class UnappliedSettings {
     return List.copyOf(warnings);
   }
 
-  public void add(String where, String what, String instead) {
-    warnings.add(where + ": asaman does not apply " + what + "; " + instead);
+  public void warn(String location, String setting, String hint) {
+    warnings.add(location + ": asaman does not apply " + setting + "; " + hint);
   }
 
-  void ofUv(List<TomlTableReader> files, ManagerSettingsReader tools) {
+  void checkUv(List<TomlTableReader> files, ManagerSettingsReader settings) {
     for (TomlTableReader file : files) {
-      OF_UV.forEach(key -> find(file, key.name(), key.instead()));
+      UNSUPPORTED_UV_KEYS.forEach(key -> warnIfSet(file, key.name(), key.hint()));
       if (file.tables("index").stream().anyMatch(index -> index.has("exclude-newer"))) {
-        add(file.file(), "exclude-newer of one index", "use exclude-newer-package");
+        warn(file.file(), "exclude-newer of one index", "use exclude-newer-package");
       }
     }
     Stream.concat(
-            OF_UV.stream(),
-            Stream.of(new Key("no-binary", "to build all build tools, use --build-deps=source")))
+            UNSUPPORTED_UV_KEYS.stream(),
+            Stream.of(new UnsupportedKey("no-binary", "to build all build tools, use --build-deps=source")))
         .filter(key ->
-            tools
+            settings
                 .variable("UV_" + key.name())
                 .filter(value -> !value.matches("(?i)0|false"))
                 .isPresent())
-        .forEach(key -> add("the environment", "uv's " + key.name(), key.instead()));
+        .forEach(key -> warn("the environment", "uv's " + key.name(), key.hint()));
   }
 
-  void ofPip(PipSettings pip, List<OptionLine> options) {
-    OF_PIP.stream()
+  void checkPip(PipSettings pip, List<OptionLine> options) {
+    UNSUPPORTED_PIP_KEYS.stream()
         .filter(key -> pip.forInstall(key.name()).isPresent())
-        .forEach(key -> add("pip's configuration", key.name(), key.instead()));
+        .forEach(key -> warn("pip's configuration", key.name(), key.hint()));
     if (pip.forInstall("constraint").isPresent() && pip.forInstall("build-constraint").isEmpty()) {
-      add(
+      warn(
           "pip's configuration",
           "constraint (PIP_CONSTRAINT)",
           "to limit build tools, set PIP_BUILD_CONSTRAINT");
     }
     options.stream()
         .filter(line -> !RequirementsFileOptions.values(List.of(line), RequirementsOption.ONLY_BINARY).isEmpty())
-        .forEach(line -> add(line.origin().toString(), "this --only-binary", WHEELS));
+        .forEach(line -> warn(line.origin().toString(), "this --only-binary", ONLY_BINARY_HINT));
   }
 
-  public void find(TomlTableReader table, String key, String instead) {
+  public void warnIfSet(TomlTableReader table, String key, String hint) {
     if (table.isBoolean(key) ? table.isTrue(key) : table.has(key)) {
-      add(table.file(), key, instead);
+      warn(table.file(), key, hint);
     }
   }
 }

@@ -16,18 +16,19 @@ import org.asaman.formats.project.FolderListing;
 import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Finds the files that hold the settings of uv, and the projects of a workspace.
+/// Finds uv's configuration files and the members of a uv workspace.
 public record UvConfigFiles(ManagerSettingsReader settings) {
-  /// The project's settings, then the user's and the system's.
-  public List<TomlTableReader> files(TomlTableReader own) {
-    Optional<Path> named = settings.variable("UV_CONFIG_FILE").map(Path::of);
-    if (named.filter(Files::notExists).isPresent()) {
-      throw AsamanException.badFile(named.orElseThrow(), "not found", "correct UV_CONFIG_FILE");
+  /// Returns uv's project, user and system settings, in order of precedence. Honors
+  /// `UV_CONFIG_FILE` and `UV_NO_CONFIG`.
+  public List<TomlTableReader> readAll(TomlTableReader projectSettings) {
+    Optional<Path> explicitFile = settings.variable("UV_CONFIG_FILE").map(Path::of);
+    if (explicitFile.filter(Files::notExists).isPresent()) {
+      throw AsamanException.badFile(explicitFile.orElseThrow(), "not found", "correct UV_CONFIG_FILE");
     }
-    if (named.isPresent() || settings.variable("UV_NO_CONFIG").filter(UvConfigFiles::isOn).isPresent()) {
-      return named.flatMap(ManagerSettingsReader::file).stream().toList();
+    if (explicitFile.isPresent() || settings.variable("UV_NO_CONFIG").filter(UvConfigFiles::isTruthy).isPresent()) {
+      return explicitFile.flatMap(ManagerSettingsReader::file).stream().toList();
     }
-    List<TomlTableReader> files = new ArrayList<>(List.of(own));
+    List<TomlTableReader> files = new ArrayList<>(List.of(projectSettings));
     settings
         .configHome()
         .flatMap(home -> ManagerSettingsReader.file(home.resolve("uv/uv.toml")))
@@ -36,45 +37,48 @@ public record UvConfigFiles(ManagerSettingsReader settings) {
             ? settings.variable("SYSTEMDRIVE").map(drive -> drive + "\\ProgramData").stream()
             : Stream.of(
                 (settings.variable("XDG_CONFIG_DIRS").orElse("/etc/xdg") + ":/etc").split(":")))
-        .filter(_ -> settings.variable("UV_NO_SYSTEM_CONFIG").filter(UvConfigFiles::isOn).isEmpty())
+        .filter(_ -> settings.variable("UV_NO_SYSTEM_CONFIG").filter(UvConfigFiles::isTruthy).isEmpty())
         .flatMap(folder -> ManagerSettingsReader.file(Path.of(folder, "uv/uv.toml")).stream())
         .findFirst()
         .ifPresent(files::add);
     return files;
   }
 
-  /// The project's settings.
-  public TomlTableReader own() {
-    return in(root());
+  /// Returns the settings from `uv.toml` or `[tool.uv]` in the workspace root.
+  public TomlTableReader readProjectSettings() {
+    return readFromFolder(findWorkspaceRoot());
   }
 
-  /// The same or, if it has none, those of the nearest folder above it.
-  public TomlTableReader inherited() {
-    return Stream.iterate(root(), Objects::nonNull, Path::getParent)
-        .map(UvConfigFiles::in)
+  /// Returns the uv settings of the workspace root or, if it has none, of its nearest ancestor
+  /// folder that has some.
+  public TomlTableReader readInheritedSettings() {
+    return Stream.iterate(findWorkspaceRoot(), Objects::nonNull, Path::getParent)
+        .map(UvConfigFiles::readFromFolder)
         .filter(table -> !table.keys().isEmpty())
         .findFirst()
-        .orElseGet(this::own);
+        .orElseGet(this::readProjectSettings);
   }
 
-  private static TomlTableReader in(Path folder) {
+  private static TomlTableReader readFromFolder(Path folder) {
     return ManagerSettingsReader.file(folder.resolve("uv.toml"))
         .orElseGet(() -> ManagerSettingsReader.tool(folder, "uv"));
   }
 
-  /// The root of the workspace that the project belongs to, or else the project.
-  private Path root() {
-    Path project = nearest();
-    for (Path above = project.getParent(); above != null; above = above.getParent()) {
-      if (FileSnapshot.exists(above.resolve("pyproject.toml"))) {
-        return members(above).contains(project) ? above : project;
+  /// Returns the root of the project's workspace, or the project folder if the project is not a
+  /// workspace member.
+  private Path findWorkspaceRoot() {
+    Path project = findProjectFolder();
+    for (Path ancestor = project.getParent(); ancestor != null; ancestor = ancestor.getParent()) {
+      if (FileSnapshot.exists(ancestor.resolve("pyproject.toml"))) {
+        return findMembers(ancestor).contains(project) ? ancestor : project;
       }
     }
     return project;
   }
 
-  /// The nearest folder that has settings.
-  public Path nearest() {
+  /// Returns the nearest enclosing folder with a `uv.toml` or `pyproject.toml`, or the starting
+  /// folder if there is none.
+  public Path findProjectFolder() {
     for (Path folder = settings.folder(); folder != null; folder = folder.getParent()) {
       if (Files.exists(FileSnapshot.track(folder.resolve("uv.toml")))
           || FileSnapshot.exists(folder.resolve("pyproject.toml"))) {
@@ -84,28 +88,28 @@ public record UvConfigFiles(ManagerSettingsReader settings) {
     return settings.folder();
   }
 
-  /// The root of the workspace, then its members.
-  public List<Path> projects() {
-    Path root = root();
-    return Stream.concat(Stream.of(root), members(root).stream()).toList();
+  /// Returns the workspace root, followed by the folders of its members.
+  public List<Path> workspaceProjects() {
+    Path root = findWorkspaceRoot();
+    return Stream.concat(Stream.of(root), findMembers(root).stream()).toList();
   }
 
-  private static List<Path> members(Path root) {
-    List<Path> excluded = folders(root, "exclude");
-    return folders(root, "members").stream().filter(folder -> !excluded.contains(folder)).toList();
+  private static List<Path> findMembers(Path root) {
+    List<Path> excludedFolders = expandWorkspaceGlobs(root, "exclude");
+    return expandWorkspaceGlobs(root, "members").stream().filter(folder -> !excludedFolders.contains(folder)).toList();
   }
 
-  private static List<Path> folders(Path root, String key) {
+  private static List<Path> expandWorkspaceGlobs(Path root, String key) {
     return ManagerSettingsReader.tool(root, "uv")
         .tableOrEmpty("workspace")
         .parsedAll(
             key,
             pattern -> {
               List<Path> folders = List.of(root);
-              for (Path part : Path.of(pattern).normalize()) {
+              for (Path segment : Path.of(pattern).normalize()) {
                 folders =
                     folders.stream()
-                        .flatMap(folder -> children(folder, part.toString()).stream())
+                        .flatMap(folder -> expandGlobSegment(folder, segment.toString()).stream())
                         .toList();
               }
               return folders;
@@ -115,16 +119,16 @@ public record UvConfigFiles(ManagerSettingsReader settings) {
         .toList();
   }
 
-  private static List<Path> children(Path folder, String pattern) {
+  private static List<Path> expandGlobSegment(Path folder, String pattern) {
     if (pattern.equals("..")) {
       return List.of(folder.resolve(pattern).normalize());
     }
     if (pattern.equals("**")) {
       return Stream.concat(
               Stream.of(folder),
-              children(folder, "[!.]*").stream()
+              expandGlobSegment(folder, "[!.]*").stream()
                   .filter(child -> !Files.isSymbolicLink(child))
-                  .flatMap(child -> children(child, pattern).stream()))
+                  .flatMap(child -> expandGlobSegment(child, pattern).stream()))
           .toList();
     }
     return ExceptionTranslator.read(folder, () -> FolderListing.list(folder)).stream()
@@ -133,8 +137,8 @@ public record UvConfigFiles(ManagerSettingsReader settings) {
         .toList();
   }
 
-  /// Whether uv takes the value of a variable for true.
-  public static boolean isOn(String value) {
+  /// Returns true if uv interprets this value of an environment variable as true.
+  public static boolean isTruthy(String value) {
     return value.matches("(?i)1|t|true|y|yes|on");
   }
 }

@@ -15,85 +15,87 @@ import java.util.stream.Stream;
 import org.asaman.engine.index.settings.ConfiguredIndex.Role;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Reads uv's indexes: from variables, then the project's, the user's and the system's settings.
+/// Reads uv's package indexes. In order of precedence, they come from environment variables and
+/// from the project, user and system settings.
 ///
-/// @param pip whether the settings of `uv pip` count too
-/// @param script its `[tool.uv]`, if the lock is that of a script
-public record UvIndexes(ManagerSettingsReader settings, boolean pip, Optional<TomlTableReader> script) {
-  /// The indexes that `uv sync` uses for a project or script.
+/// @param includePipTables whether to also read the `[pip]` tables, which configure `uv pip`
+/// @param script the inline `[tool.uv]` table, if the lock belongs to a script
+public record UvIndexes(ManagerSettingsReader settings, boolean includePipTables, Optional<TomlTableReader> script) {
+  /// Returns a reader for the indexes that `uv sync` uses for a project or script.
   public static UvIndexes forSync(ManagerSettingsReader settings, Optional<TomlTableReader> script) {
-    return new UvIndexes(settings, /* pip= */ false, script);
+    return new UvIndexes(settings, /* includePipTables= */ false, script);
   }
 
-  /// The indexes that `uv pip` uses.
+  /// Returns a reader for the indexes that `uv pip` uses.
   public static UvIndexes forPip(ManagerSettingsReader settings) {
-    return new UvIndexes(settings, /* pip= */ true, Optional.empty());
+    return new UvIndexes(settings, /* includePipTables= */ true, Optional.empty());
   }
 
   public List<ConfiguredIndex> read() {
-    List<ConfiguredIndex> found = new ArrayList<>();
-    found.addAll(variable("UV_INDEX", Role.EXTRA));
-    found.addAll(variable("UV_DEFAULT_INDEX", Role.MAIN));
-    found.addAll(variable("UV_EXTRA_INDEX_URL", Role.EXTRA));
-    found.addAll(variable("UV_INDEX_URL", Role.MAIN));
-    script.ifPresent(own -> found.addAll(indexes(own)));
-    UvConfigFiles uv = new UvConfigFiles(settings);
-    for (TomlTableReader file : uv.files(uv.own())) {
-      if (pip) {
-        file.tableIfAny("pip").ifPresent(table -> found.addAll(indexes(table)));
+    List<ConfiguredIndex> candidates = new ArrayList<>();
+    candidates.addAll(readFromVariable("UV_INDEX", Role.EXTRA));
+    candidates.addAll(readFromVariable("UV_DEFAULT_INDEX", Role.MAIN));
+    candidates.addAll(readFromVariable("UV_EXTRA_INDEX_URL", Role.EXTRA));
+    candidates.addAll(readFromVariable("UV_INDEX_URL", Role.MAIN));
+    script.ifPresent(scriptTable -> candidates.addAll(readFromTable(scriptTable)));
+    UvConfigFiles uvFiles = new UvConfigFiles(settings);
+    for (TomlTableReader file : uvFiles.readAll(uvFiles.readProjectSettings())) {
+      if (includePipTables) {
+        file.tableIfAny("pip").ifPresent(table -> candidates.addAll(readFromTable(table)));
       }
-      found.addAll(indexes(file));
+      candidates.addAll(readFromTable(file));
     }
     List<TomlTableReader> projects =
         script
             .map(List::of)
             .orElseGet(() ->
-                uv.projects().stream().map(folder -> ManagerSettingsReader.tool(folder, "uv")).toList());
-    projects.forEach(project -> indexes(project).forEach(source -> found.add(source.loginOnly())));
-    List<TomlTableReader> pins =
+                uvFiles.workspaceProjects().stream().map(folder -> ManagerSettingsReader.tool(folder, "uv")).toList());
+    projects.forEach(project -> readFromTable(project).forEach(index -> candidates.add(index.loginOnly())));
+    List<TomlTableReader> sourceTables =
         projects.stream().flatMap(project -> project.tableIfAny("sources").stream()).toList();
-    Set<String> names = new HashSet<>();
-    List<ConfiguredIndex> sources = new ArrayList<>();
-    Optional<ConfiguredIndex> main = Optional.empty();
-    for (ConfiguredIndex source : found) {
-      if (source.name().isEmpty() || names.add(source.name())) {
-        // Only uv.lock tells whether the pin of an extra or a group applies.
-        List<String> pinned =
+    Set<String> seenNames = new HashSet<>();
+    List<ConfiguredIndex> indexes = new ArrayList<>();
+    Optional<ConfiguredIndex> defaultIndex = Optional.empty();
+    for (ConfiguredIndex index : candidates) {
+      if (index.name().isEmpty() || seenNames.add(index.name())) {
+        // For `uv sync`, skip index pins that are limited to an extra or a group: only uv.lock
+        // shows whether they apply.
+        List<String> pinnedPackages =
             settings.pinned(
-                pins,
+                sourceTables,
                 "index",
-                source.name(),
-                pin -> pip || !(pin.has("extra") || pin.has("group")));
-        if (source.role() != Role.MAIN) {
-          sources.add(source.pinning(pinned));
-        } else if (main.isEmpty()) {
-          main = Optional.of(source.pinning(pinned));
+                index.name(),
+                pin -> includePipTables || !(pin.has("extra") || pin.has("group")));
+        if (index.role() != Role.MAIN) {
+          indexes.add(index.pinning(pinnedPackages));
+        } else if (defaultIndex.isEmpty()) {
+          defaultIndex = Optional.of(index.pinning(pinnedPackages));
         } else {
-          sources.add(source.loginOnly().pinning(pinned));
+          indexes.add(index.loginOnly().pinning(pinnedPackages));
         }
       }
     }
-    sources.add(main.orElse(ConfiguredIndex.FALLBACK));
-    return sources;
+    indexes.add(defaultIndex.orElse(ConfiguredIndex.FALLBACK));
+    return indexes;
   }
 
-  private List<ConfiguredIndex> variable(String name, Role role) {
+  private List<ConfiguredIndex> readFromVariable(String name, Role role) {
     return settings.variable(name).stream()
         .flatMap(value -> Stream.of(value.strip().split("\\s+")))
-        .map(word -> {
-          int equals = word.matches("[\\w.-]+=.*") ? word.indexOf('=') : -1;
-          return source(
-              word.substring(0, Math.max(0, equals)),
-              ManagerSettingsReader.index(word.substring(equals + 1), Path.of(""), name),
+        .map(entry -> {
+          int separator = entry.matches("[\\w.-]+=.*") ? entry.indexOf('=') : -1;
+          return createIndex(
+              entry.substring(0, Math.max(0, separator)),
+              ManagerSettingsReader.index(entry.substring(separator + 1), Path.of(""), name),
               role);
         })
         .toList();
   }
 
-  private List<ConfiguredIndex> indexes(TomlTableReader table) {
-    Function<String, IndexUrl> address =
+  private List<ConfiguredIndex> readFromTable(TomlTableReader table) {
+    Function<String, IndexUrl> parseUrl =
         url -> ManagerSettingsReader.index(url, Path.of(table.file()).resolveSibling(""), table.file());
-    List<ConfiguredIndex> sources = new ArrayList<>();
+    List<ConfiguredIndex> indexes = new ArrayList<>();
     for (TomlTableReader entry : table.tables("index")) {
       Role role =
           entry.isTrue("default")
@@ -103,19 +105,19 @@ public record UvIndexes(ManagerSettingsReader settings, boolean pip, Optional<To
       IndexUrl index =
           ManagerSettingsReader.index(
               entry.text("url"), Path.of(table.file()).resolveSibling(""), table.file(), flat);
-      sources.add(
-          source(entry.textIfAny("name").orElse(""), index, role).with(IndexAuthPolicy.of(entry)));
+      indexes.add(
+          createIndex(entry.textIfAny("name").orElse(""), index, role).with(IndexAuthPolicy.of(entry)));
     }
     table
         .texts("extra-index-url")
-        .forEach(url -> sources.add(source("", address.apply(url), Role.EXTRA)));
+        .forEach(url -> indexes.add(createIndex("", parseUrl.apply(url), Role.EXTRA)));
     table
         .textIfAny("index-url")
-        .ifPresent(url -> sources.add(source("", address.apply(url), Role.MAIN)));
-    return sources;
+        .ifPresent(url -> indexes.add(createIndex("", parseUrl.apply(url), Role.MAIN)));
+    return indexes;
   }
 
-  private ConfiguredIndex source(String name, IndexUrl index, Role role) {
+  private ConfiguredIndex createIndex(String name, IndexUrl index, Role role) {
     return new ConfiguredIndex(
         name,
         Optional.of(

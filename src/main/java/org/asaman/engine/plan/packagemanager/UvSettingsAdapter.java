@@ -13,27 +13,27 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// The index and build settings of uv.
+/// Reads the index and build settings of uv.
 final class UvSettingsAdapter implements SettingsAdapter {
 
   @Override
-  public List<ConfiguredIndex> indexes(ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
+  public List<ConfiguredIndex> readIndexes(ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
     return UvIndexes.forSync(settings, Optional.empty()).read();
   }
 
   @Override
-  public Set<BuildSettings> buildSettings() {
-    return Set.of(BuildSettings.UV);
+  public Set<BuildSettingsKind> buildSettingsKinds() {
+    return Set.of(BuildSettingsKind.UV);
   }
 
   @Override
   public Predicate<ProjectName> noBinary(RequirementsFile file) {
-    TomlTableReader uv = new UvConfigFiles(ManagerSettingsReader.beside(file.path(), Map.of(), Map.of())).own();
-    List<ProjectName> named = uv.parsedAll("no-binary-package", ProjectName::of);
-    List<ProjectName> neverBuilt = uv.parsedAll("no-build-package", ProjectName::of);
-    // In uv, `no-binary = false` also cancels the list.
+    TomlTableReader uvSettings = new UvConfigFiles(ManagerSettingsReader.beside(file.path(), Map.of(), Map.of())).readProjectSettings();
+    List<ProjectName> noBinaryPackages = uvSettings.parsedAll("no-binary-package", ProjectName::of);
+    List<ProjectName> noBuildPackages = uvSettings.parsedAll("no-build-package", ProjectName::of);
+    // In uv, an explicit `no-binary = false` also disables `no-binary-package`.
     return name ->
-        !neverBuilt.contains(name)
-            && (uv.has("no-binary") ? uv.isTrue("no-binary") : named.contains(name));
+        !noBuildPackages.contains(name)
+            && (uvSettings.has("no-binary") ? uvSettings.isTrue("no-binary") : noBinaryPackages.contains(name));
   }
 }

@@ -4,65 +4,66 @@ import java.time.Duration;
 import java.util.OptionalInt;
 import org.asaman.formats.requirements.Release;
 
-/// Something that happened while a command ran; data for whoever shows progress.
+/// An event that a running command reports to the progress display.
 ///
-/// `subject` is what a row of the display stands for, such as `six 1.16.0`.
+/// The `subject` of an event identifies one row of the display, usually a package such as `six
+/// 1.16.0`.
 public sealed interface ProgressEvent {
 
-  /// A part of the work begins, which has so many subjects.
-  record Planned(int subjects) implements ProgressEvent {}
+  /// A batch of work starts, which will process `subjectCount` items such as packages.
+  record WorkPlanned(int subjectCount) implements ProgressEvent {}
 
-  /// What the run as a whole does from now on, such as `installing`.
-  record Stage(String what) implements ProgressEvent {}
+  /// The whole run enters a new stage, such as `installing`.
+  record Stage(String description) implements ProgressEvent {}
 
-  /// A line that says what the run will do.
+  /// A one-line summary of the work that the run is about to do.
   record Overview(String text) implements ProgressEvent {}
 
-  /// A build starts whose source looks like minutes of compiling.
+  /// A build starts that will probably compile for several minutes, judging by its source.
   record LongBuild(Release release) implements ProgressEvent {}
 
-  /// A subject enters a phase, its first one or the next: `fetch`, `pin`, `resolve`, `environment`,
-  /// `ask`, `build`, `check`, `repair`, `load`.
+  /// A package enters a new phase: `fetch`, `pin`, `resolve`, `environment`, `ask`, `build`,
+  /// `check`, `repair` or `load`.
   record Phase(String subject, String phase) implements ProgressEvent {}
 
-  /// The log of a subject's build has reached this step.
+  /// The progress of a running build, as parsed from its log.
   ///
-  /// @param total empty if the log does not say how many steps there are
-  record Step(String subject, int done, OptionalInt total) implements ProgressEvent {}
+  /// @param totalSteps empty if the log does not state the number of steps
+  record BuildProgress(String subject, int completedSteps, OptionalInt totalSteps) implements ProgressEvent {}
 
-  /// A build starts, and the last one of its package took this long.
-  record Expected(String subject, Duration time) implements ProgressEvent {}
+  /// The estimated duration of a starting build, taken from the previous build of the same package.
+  record DurationEstimate(String subject, Duration duration) implements ProgressEvent {}
 
-  /// So many bytes of a large file have arrived. [Waiting] follows when it ends.
-  record Download(String subject, long received, long size) implements ProgressEvent {}
+  /// The progress of a large download. A [Waiting] event follows when the download ends.
+  record Download(String subject, long receivedBytes, long totalBytes) implements ProgressEvent {}
 
-  /// A subject leaves its phase and waits for its turn.
+  /// A package has left its current phase and is queued for the next one.
   record Waiting(String subject) implements ProgressEvent {}
 
-  /// A subject is done: `detail` says where the result is, if there is one.
+  /// The work on a package has ended. `detail` gives the location of the result, if there is one.
   record Finished(String subject, Outcome outcome, String detail) implements ProgressEvent {}
 
-  /// Something that the user should know and need not act on.
+  /// An informational message that requires no action from the user.
   record Note(String text) implements ProgressEvent {}
 
-  /// A note or a warning that gives the user nothing to do. `asaman sync` shows it only with
-  /// `--verbose`.
-  record Remark(ProgressEvent message) implements ProgressEvent {
-    public Remark(String note) {
+  /// Wraps a note or warning that is not actionable. `asaman sync` prints it only with `--verbose`.
+  record VerboseMessage(ProgressEvent message) implements ProgressEvent {
+    public VerboseMessage(String note) {
       this(new Note(note));
     }
   }
 
-  /// A wheel takes the place of a different file in the output folder.
-  record Replaced(String fileName) implements ProgressEvent {}
+  /// A wheel overwrites a file with different content in the output folder.
+  record WheelReplaced(String fileName) implements ProgressEvent {}
 
-  /// Something that makes a result weaker than it could be.
+  /// A warning about a problem that weakens the result but does not fail the run.
   record Warning(String text) implements ProgressEvent {}
 
-  /// The next run may give another result, even if no file that this one names changes.
-  record Provisional() implements ProgressEvent {}
+  /// Marks the run's result as not cacheable, because the next run may have a different result even
+  /// if no input file changes.
+  record UncacheableRun() implements ProgressEvent {}
 
-  /// How a subject ended.
+  /// The final status of a package in a [Finished] event.
   enum Outcome {
     BUILT,
     CACHED,
@@ -73,6 +74,6 @@ public sealed interface ProgressEvent {
     FAILED
   }
 
-  /// A line below a warning, which the user may copy.
-  record Detail(String text) implements ProgressEvent {}
+  /// An additional line that is printed below a warning, for the user to copy.
+  record WarningDetail(String text) implements ProgressEvent {}
 }

@@ -1,15 +1,16 @@
 package org.asaman.engine.service.event;
 
-/// Hears of events, from any thread.
+/// Receives the progress events of a command. Implementations must be thread-safe, because events
+/// come from any thread.
 @FunctionalInterface
 public interface ProgressListener {
-  void on(ProgressEvent event);
+  void onEvent(ProgressEvent event);
 
   default void warn(String text) {
-    on(new ProgressEvent.Warning(text));
+    onEvent(new ProgressEvent.Warning(text));
   }
 
   default void note(String text) {
-    on(new ProgressEvent.Note(text));
+    onEvent(new ProgressEvent.Note(text));
   }
 }

@@ -2,11 +2,11 @@ package org.asaman.engine.service.request;
 
 import java.util.Locale;
 
-/// Where build requirements come from: `--build-deps binary|source`.
+/// Selects how build requirements are obtained, as set by `--build-deps binary|source`.
 public enum BuildDepsMode {
-  /// As wheels, from an index.
+  /// Downloads build requirements as published wheels from an index.
   BINARY,
-  /// Built from their sdists, as a lock has them.
+  /// Builds the build requirements from the sdists that the build lock pins.
   SOURCE;
 
   @Override

@@ -9,14 +9,17 @@ import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.engine.toolchain.platform.PythonTarget;
 
-/// All that is asked of a run.
+/// The inputs and options of one run of the build engine. The component names of this record and
+/// its nested option records are part of the last-run cache key.
 ///
-/// @param projects folders whose build backend makes the source distribution first
-/// @param bundle takes everything from this file, and nothing from the network
-/// @param pythons the interpreters to build for, as names on PATH or as paths; empty if none is
-///   named
-/// @param root the root file system to build in, if it is not this machine's: a folder or a tar
-///   with it or with a container image, or an image's `oci://` address
+/// @param sources the sdist files to build
+/// @param projects project folders, for which the build backend first creates an sdist
+/// @param lockedBy the option or command that requires an up-to-date build lock, such as `--locked`
+/// @param bundle an offline bundle that supplies all inputs, so that the network is not used
+/// @param pythons the interpreters to build for, as names on PATH or as paths; empty if the user
+///   specified none
+/// @param root the root file system to build in instead of the host's: a folder or tar archive that
+///   holds a rootfs or a container image, or the `oci://` URL of an image
 public record BuildRequest(
     List<Path> requirements,
     List<Path> sources,
@@ -32,7 +35,7 @@ public record BuildRequest(
     RemoteServerOptions servers,
     PackageSelection packages) {
 
-  /// The interpreter that is taken where none is named.
+  /// The interpreter to use if the user specifies none.
   public static final String DEFAULT_PYTHON = "python3";
 
   public BuildRequest {
@@ -41,12 +44,14 @@ public record BuildRequest(
     pythons = List.copyOf(pythons);
   }
 
-  /// The same, with build tools of this moment, unless another was asked for.
-  public BuildRequest asOf(ResolutionCutoff moment) {
-    return settings.asOf().isPresent() ? this : with(requirements, settings.withAsOf(moment));
+  /// Returns a copy that resolves build requirements as of `cutoff`, unless this request already
+  /// has a cutoff date.
+  public BuildRequest withDefaultCutoff(ResolutionCutoff cutoff) {
+    return settings.asOf().isPresent() ? this : withRequirementsAndSettings(requirements, settings.withCutoff(cutoff));
   }
 
-  /// Builds what a requirements file lists, as `asaman -r FILE -o OUTPUT` does.
+  /// Returns a request to build a requirements file with default options, like `asaman -r FILE -o
+  /// OUTPUT`.
   public static BuildRequest of(Path requirements, Path output) {
     return new BuildRequest(
         List.of(requirements),
@@ -64,47 +69,48 @@ public record BuildRequest(
         PackageSelection.DEFAULT);
   }
 
-  /// The same for other requirements files and settings.
-  public BuildRequest with(List<Path> files, BuildSettings other) {
-    return with(files, sources, projects, other, pythons);
+  public BuildRequest withRequirementsAndSettings(List<Path> requirementsFiles, BuildSettings newSettings) {
+    return copyWith(requirementsFiles, sources, projects, newSettings, pythons);
   }
 
-  /// The same for one requirements file or project folder alone.
-  public BuildRequest only(List<Path> files, List<Path> folders) {
-    return with(files, List.of(), folders, settings, pythons);
+  /// Returns a copy that builds only these requirements files and project folders, and no
+  /// individual sdists.
+  public BuildRequest withOnlyInputs(List<Path> requirementsFiles, List<Path> projectFolders) {
+    return copyWith(requirementsFiles, List.of(), projectFolders, settings, pythons);
   }
 
-  /// The same for one other interpreter.
+  /// Returns a copy that builds only for the given interpreter.
   public BuildRequest withPython(Path python) {
     return withPythons(List.of(python.toString()));
   }
 
-  public BuildRequest withPythons(List<String> names) {
-    return with(requirements, sources, projects, settings, names);
+  public BuildRequest withPythons(List<String> pythonNames) {
+    return copyWith(requirements, sources, projects, settings, pythonNames);
   }
 
-  /// The same for these targets of a hermetic lock.
+  /// Returns a copy that builds for the Python versions and platforms of these targets from a
+  /// hermetic lock.
   public BuildRequest withTargets(List<PythonTarget> targets) {
     List<Platform> platforms = targets.stream().map(PythonTarget::platform).distinct().toList();
-    return with(requirements, settings.with(settings.asOf(), settings.toolchain().with(platforms)))
+    return withRequirementsAndSettings(requirements, settings.withCutoffAndToolchain(settings.asOf(), settings.toolchain().withPlatforms(platforms)))
         .withPythons(targets.stream().map(PythonTarget::python).distinct().toList());
   }
 
-  public BuildRequest with(PackageSelection other) {
-    return with(other, noHash);
+  public BuildRequest withPackages(PackageSelection selection) {
+    return copyWith(selection, noHash);
   }
 
   /// Returns a copy with `--no-hash` turned on or off.
   public BuildRequest withNoHash(boolean enabled) {
-    return with(packages, enabled);
+    return copyWith(packages, enabled);
   }
 
-  private BuildRequest with(PackageSelection other, boolean withoutHashes) {
+  private BuildRequest copyWith(PackageSelection selection, boolean newNoHash) {
     return new BuildRequest(
         requirements,
         sources,
         projects,
-        withoutHashes,
+        newNoHash,
         lockedBy,
         bundle,
         settings,
@@ -113,18 +119,19 @@ public record BuildRequest(
         root,
         index,
         servers,
-        other);
+        selection);
   }
 
-  private BuildRequest with(
-      List<Path> files, List<Path> sdists, List<Path> folders, BuildSettings other, List<String> names) {
+  private BuildRequest copyWith(
+      List<Path> requirementsFiles, List<Path> sdists, List<Path> projectFolders, BuildSettings newSettings, List<String> pythonNames) {
     return new BuildRequest(
-        files, sdists, folders, noHash, lockedBy, bundle, other, names, sandbox, root, index,
+        requirementsFiles, sdists, projectFolders, noHash, lockedBy, bundle, newSettings, pythonNames, sandbox, root, index,
         servers, packages);
   }
 
-  /// Where everything comes from if no network is used, such as `in bundle.tar`.
-  public Optional<String> offline() {
+  /// Describes the offline bundle for messages, such as `in bundle.tar`. Returns empty if the run
+  /// may use the network.
+  public Optional<String> offlineSource() {
     return bundle.map(file -> "in " + file);
   }
 

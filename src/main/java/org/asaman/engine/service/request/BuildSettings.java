@@ -9,11 +9,16 @@ import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// What the user asked for, for every package of a run.
+/// The build options that apply to every package of a run.
 ///
-/// @param asOf the moment build requirements are resolved as of; empty for each package's own
-/// @param isolation builds in environments of their own; otherwise with the interpreter's packages
-/// @param buildDeps where build requirements come from; from source only with locks that hold them
+/// @param epoch the value of `SOURCE_DATE_EPOCH`, in seconds
+/// @param asOf the cutoff date for resolving build requirements; if empty, each package uses its
+///   own date
+/// @param raw whether to keep each wheel exactly as the build backend wrote it
+/// @param isolation whether each build gets an isolated environment instead of the interpreter's
+///   installed packages
+/// @param buildDeps how build requirements are obtained; building them from source requires a lock
+///   that pins them
 public record BuildSettings(
     long epoch,
     Path output,
@@ -26,13 +31,13 @@ public record BuildSettings(
     OutputLayout layout,
     WheelRepairSettings repair,
     ToolchainOptions toolchain) {
-  /// The SOURCE_DATE_EPOCH of builds that name no other: 29 June 2011.
+  /// The default `SOURCE_DATE_EPOCH`, which is 29 June 2011.
   public static final long DEFAULT_EPOCH = 1309379017L;
 
-  /// The end of 2107, as of the times in a zip.
-  public static final long LAST_EPOCH = 4_354_819_199L;
+  /// The end of the year 2107, which is the latest timestamp that a ZIP file can store.
+  public static final long MAX_EPOCH = 4_354_819_199L;
 
-  /// Returns the settings of a command line that has no option but `--output`.
+  /// Returns the default settings with the given output folder.
   static BuildSettings defaults(Path output) {
     return new BuildSettings(
         DEFAULT_EPOCH,
@@ -48,31 +53,33 @@ public record BuildSettings(
         ToolchainOptions.SYSTEM);
   }
 
-  /// Reads seconds, or an ISO date.
+  /// Parses a Unix timestamp in seconds or an ISO 8601 date, and returns seconds since the epoch.
   public static long parseEpoch(String text) {
     return text.matches("-?[0-9]{1,15}")
         ? Long.parseLong(text)
         : ResolutionCutoff.parse(text).instant().getEpochSecond();
   }
 
-  /// The same for the rebuild of a wheel that lies in `folder`.
-  public BuildSettings toRebuild(Path folder, long time, BuildDepsMode tools, WheelRepairSettings done) {
+  /// Returns a copy for rebuilding a wheel in `folder` with the epoch, `--build-deps` mode and
+  /// repair options of its original build.
+  public BuildSettings forRebuild(Path folder, long newEpoch, BuildDepsMode newBuildDeps, WheelRepairSettings newRepair) {
     return new BuildSettings(
-        time, folder, jobs, asOf, timeout, raw, isolation, tools, layout, done, toolchain);
+        newEpoch, folder, jobs, asOf, timeout, raw, isolation, newBuildDeps, layout, newRepair, toolchain);
   }
 
-  /// The same with the time and the repair that a project's settings ask for.
-  public BuildSettings with(Config config) {
-    return toRebuild(
+  /// Returns a copy that takes `source-date-epoch` and the wheel repair options from a project's
+  /// settings.
+  public BuildSettings withConfig(Config config) {
+    return forRebuild(
         output,
-        epochIn(config).orElse(DEFAULT_EPOCH),
+        readEpoch(config).orElse(DEFAULT_EPOCH),
         buildDeps,
         new WheelRepairSettings(
             config.option("--repair").map(_ -> config.option("--plat").orElse(WheelRepairSettings.AUTO)),
             config.option("--strip").isPresent()));
   }
 
-  public static Optional<Long> epochIn(Config config) {
+  public static Optional<Long> readEpoch(Config config) {
     return ExceptionTranslator.parse(
         () -> config.option("--source-date-epoch").map(BuildSettings::parseEpoch),
         _ ->
@@ -83,25 +90,25 @@ public record BuildSettings(
   }
 
   public BuildSettings withOutput(Path folder) {
-    return toRebuild(folder, epoch, buildDeps, repair);
+    return forRebuild(folder, epoch, buildDeps, repair);
   }
 
-  public boolean fromSource() {
+  public boolean buildsToolsFromSource() {
     return buildDeps == BuildDepsMode.SOURCE;
   }
 
-  /// The same, as of another moment.
-  public BuildSettings withAsOf(ResolutionCutoff other) {
-    return with(Optional.of(other), toolchain);
+  /// Returns a copy that resolves build requirements as of `cutoff`.
+  public BuildSettings withCutoff(ResolutionCutoff cutoff) {
+    return withCutoffAndToolchain(Optional.of(cutoff), toolchain);
   }
 
-  BuildSettings with(Optional<ResolutionCutoff> moment, ToolchainOptions pins) {
+  BuildSettings withCutoffAndToolchain(Optional<ResolutionCutoff> cutoff, ToolchainOptions newToolchain) {
     return new BuildSettings(
-        epoch, output, jobs, moment, timeout, raw, isolation, buildDeps, layout, repair, pins);
+        epoch, output, jobs, cutoff, timeout, raw, isolation, buildDeps, layout, repair, newToolchain);
   }
 
-  /// The same, with another SOURCE_DATE_EPOCH.
-  public BuildSettings withEpoch(long other) {
-    return toRebuild(output, other, buildDeps, repair);
+  /// Returns a copy with a different `SOURCE_DATE_EPOCH`.
+  public BuildSettings withEpoch(long newEpoch) {
+    return forRebuild(output, newEpoch, buildDeps, repair);
   }
 }

@@ -12,11 +12,13 @@ import org.asaman.engine.index.settings.ConfiguredIndex;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.RequirementsFile;
 
-/// What the user says about indexes, beside what the requirements files and pip's configuration do.
+/// The index options from the command line. They are combined with those of the requirements files
+/// and pip's configuration.
 ///
-/// @param index where sdists and build requirements are looked for, instead of what files say
-/// @param buildRequirements the index of the build requirements, if it is another one
-/// @param ownPort where this program serves an index itself
+/// @param index the index URL for sdists and build requirements, which overrides any index from a
+///   file
+/// @param buildRequirements a separate index URL for build requirements, if any
+/// @param ownPort the port on which this process serves its own index, in `asaman serve`
 public record IndexArguments(
     Optional<String> index,
     List<String> extraIndexes,
@@ -26,7 +28,7 @@ public record IndexArguments(
     boolean noIndex,
     OptionalInt ownPort) {
 
-  /// No index option is given.
+  /// The arguments of a command line without any index option.
   static final IndexArguments DEFAULT =
       new IndexArguments(
           /* index= */ Optional.empty(),
@@ -37,57 +39,59 @@ public record IndexArguments(
           /* noIndex= */ false,
           /* ownPort= */ OptionalInt.empty());
 
-  /// Where sdists are looked for; of several indexes the last named wins, as in pip.
-  public IndexOptions sdists(List<RequirementsFile> files, List<ConfiguredIndex> configured) {
+  /// Returns the index options for finding sdists. If several files set `--index-url`, the last one
+  /// wins, as in pip.
+  public IndexOptions forSdists(List<RequirementsFile> files, List<ConfiguredIndex> configuredIndexes) {
     return new IndexOptions(
         index
             .or(() ->
                 files.stream()
                     .flatMap(file -> file.options().indexUrl().stream())
                     .reduce((_, last) -> last))
-            .map(IndexArguments::index),
-        both(extraIndexes, files, file -> file.options().extraIndexUrls()).stream()
-            .map(IndexArguments::index)
+            .map(IndexArguments::parseIndexUrl),
+        mergeWithFiles(extraIndexes, files, file -> file.options().extraIndexUrls()).stream()
+            .map(IndexArguments::parseIndexUrl)
             .toList(),
-        both(trustedHosts, files, file -> file.options().trustedHosts()),
+        mergeWithFiles(trustedHosts, files, file -> file.options().trustedHosts()),
         noIndex || files.stream().anyMatch(file -> file.options().noIndex()),
-        both(findLinks, files, file -> file.options().findLinks()).stream()
-            .map(IndexArguments::location)
+        mergeWithFiles(findLinks, files, file -> file.options().findLinks()).stream()
+            .map(IndexArguments::parseFindLink)
             .toList(),
-        index.isPresent() ? logins(configured) : configured);
+        index.isPresent() ? credentialsOnly(configuredIndexes) : configuredIndexes);
   }
 
-  /// Where build requirements are looked for.
-  public IndexOptions buildRequirements(IndexOptions sdists) {
+  /// Returns the index options for finding build requirements. They equal `sdistOptions` unless
+  /// build requirements have a separate index.
+  public IndexOptions forBuildRequirements(IndexOptions sdistOptions) {
     return new IndexOptions(
-        buildRequirements.map(IndexArguments::index).or(sdists::index),
-        buildRequirements.isPresent() ? List.of() : sdists.extraIndexes(),
-        sdists.trustedHosts(),
-        sdists.noIndex(),
-        sdists.findLinks(),
-        buildRequirements.isPresent() ? logins(sdists.sources()) : sdists.sources());
+        buildRequirements.map(IndexArguments::parseIndexUrl).or(sdistOptions::index),
+        buildRequirements.isPresent() ? List.of() : sdistOptions.extraIndexes(),
+        sdistOptions.trustedHosts(),
+        sdistOptions.noIndex(),
+        sdistOptions.findLinks(),
+        buildRequirements.isPresent() ? credentialsOnly(sdistOptions.sources()) : sdistOptions.sources());
   }
 
-  private static List<String> both(
-      List<String> own, List<RequirementsFile> files, Function<RequirementsFile, List<String>> of) {
-    return Stream.concat(own.stream(), files.stream().flatMap(file -> of.apply(file).stream()))
+  private static List<String> mergeWithFiles(
+      List<String> commandLineValues, List<RequirementsFile> files, Function<RequirementsFile, List<String>> fileValues) {
+    return Stream.concat(commandLineValues.stream(), files.stream().flatMap(file -> fileValues.apply(file).stream()))
         .distinct()
         .toList();
   }
 
-  private static URI location(String link) {
+  private static URI parseFindLink(String link) {
     return ExceptionTranslator.parseArgument(
         () -> IndexOptions.location(link),
         "--find-links cannot be used: ",
         "name a folder or an address");
   }
 
-  private static IndexUrl index(String url) {
+  private static IndexUrl parseIndexUrl(String url) {
     return ExceptionTranslator.parseArgument(
         () -> IndexUrl.of(url), "an index cannot be used: ", "name a URL of a simple index");
   }
 
-  private static List<ConfiguredIndex> logins(List<ConfiguredIndex> sources) {
-    return sources.stream().map(ConfiguredIndex::loginOnly).toList();
+  private static List<ConfiguredIndex> credentialsOnly(List<ConfiguredIndex> indexes) {
+    return indexes.stream().map(ConfiguredIndex::loginOnly).toList();
   }
 }

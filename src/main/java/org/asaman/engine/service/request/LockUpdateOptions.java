@@ -13,29 +13,32 @@ import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.requirements.ProjectName;
 
-/// What the user says about a new lock; the rest is as in the lock that is there.
+/// The options for creating or updating a build lock. Anything that they do not specify is kept
+/// from the existing lock.
 ///
-/// @param seeds break cycles of a chain from source
-/// @param binaries are taken as wheels in a chain from source
-/// @param upgrades what is locked again, with all that needs it
-/// @param bundled the libraries in the present wheels, which show what an upgrade must rebuild
+/// @param seeds build tools whose published wheels break dependency cycles under
+///   `--build-deps=source`
+/// @param allowBinary build tools that come from published wheels despite `--build-deps=source`
+/// @param upgrades the packages to resolve again, along with everything that depends on them
+/// @param bundledLibraries the libraries in the existing wheels, which determine the wheels that an
+///   upgrade must rebuild
 public record LockUpdateOptions(
-    Optional<BuildDepsMode> from,
+    Optional<BuildDepsMode> buildDeps,
     Set<ProjectName> seeds,
-    Set<ProjectName> binaries,
+    Set<ProjectName> allowBinary,
     boolean upgradeAll,
     Set<ProjectName> upgrades,
-    BundledLibraries bundled) {
+    BundledLibraries bundledLibraries) {
 
-  /// What `asaman lock` does without options.
-  public static final LockUpdateOptions USUAL = upgrading(Set.of());
+  /// The options of a plain `asaman lock`, which upgrades nothing.
+  public static final LockUpdateOptions DEFAULT = upgrading(Set.of());
 
-  /// Returns the choice to upgrade these projects, and to keep the rest of the lock.
+  /// Returns options that upgrade these projects and keep the rest of the lock.
   public static LockUpdateOptions upgrading(Set<ProjectName> projects) {
     return new LockUpdateOptions(
-        /* from= */ Optional.empty(),
+        /* buildDeps= */ Optional.empty(),
         /* seeds= */ Set.of(),
-        /* binaries= */ Set.of(),
+        /* allowBinary= */ Set.of(),
         /* upgradeAll= */ false,
         projects,
         BundledLibraries.UNKNOWN);
@@ -43,7 +46,7 @@ public record LockUpdateOptions(
 
   public LockUpdateOptions withWheels(List<Path> wheels) {
     return new LockUpdateOptions(
-        from, seeds, binaries, upgradeAll, upgrades, new BundledLibraries(wheels));
+        buildDeps, seeds, allowBinary, upgradeAll, upgrades, new BundledLibraries(wheels));
   }
 
   public boolean isUpgrade() {
@@ -55,25 +58,25 @@ public record LockUpdateOptions(
     return isUpgrade() ? CachePolicy.REFRESH : CachePolicy.USE;
   }
 
-  /// The shared packages of an old hermetic lock, unless an upgrade names Python or another program
-  /// that all builds get.
-  public Optional<PinnedToolchain> keptToolchain(Optional<BuildLock> there) {
-    return there
+  /// Returns the pinned toolchain of the existing lock. Returns empty if the upgrade covers
+  /// everything, Python, or another program that all builds share.
+  public Optional<PinnedToolchain> findReusableToolchain(Optional<BuildLock> existingLock) {
+    return existingLock
         .filter(_ -> !upgradeAll)
         .flatMap(lock ->
             lock.toolchain()
-                .filter(old ->
+                .filter(toolchain ->
                     upgrades.stream()
                         .noneMatch(
-                            name -> old.spec().isSharedProgram(name) && !lock.hasProject(name))));
+                            name -> toolchain.spec().isSharedProgram(name) && !lock.hasProject(name))));
   }
 
-  /// A warning for each name that changes nothing: it may be misspelt, or only the build tools use
-  /// that library.
-  public List<String> unusedUpgrades(MultiTargetLock lock, Path file) {
+  /// Returns a warning for each `--upgrade` name that has no effect, either because it is not in
+  /// the lock (perhaps a typo) or because only build tools use that library.
+  public List<String> unusedUpgradeWarnings(MultiTargetLock lock, Path file) {
     List<String> warnings = new ArrayList<>();
     for (ProjectName name : upgrades) {
-      if (lock.all().stream().noneMatch(target -> isUpgraded(name, target))) {
+      if (lock.all().stream().noneMatch(target -> canUpgrade(name, target))) {
         warnings.add(
             "--upgrade "
                 + name
@@ -86,13 +89,13 @@ public record LockUpdateOptions(
     return warnings;
   }
 
-  private boolean isUpgraded(ProjectName name, BuildLock lock) {
+  private boolean canUpgrade(ProjectName name, BuildLock lock) {
     return lock.hasProject(name)
         || lock.hermetic()
-            .map(shared ->
-                shared.spec().isSharedProgram(name)
+            .map(sharedToolchain ->
+                sharedToolchain.spec().isSharedProgram(name)
                     || lock.packages().values().stream()
-                        .anyMatch(new CondaUpgradeScope(Set.of(name), bundled, shared)::mayChange))
+                        .anyMatch(new CondaUpgradeScope(Set.of(name), bundledLibraries, sharedToolchain)::mayChange))
             .orElseGet(() -> lock.hasCondaPackage(name));
   }
 }

@@ -2,17 +2,18 @@ package org.asaman.engine.service.request;
 
 import java.nio.file.Path;
 
-/// What a run writes into the output folder.
+/// Selects which files a build writes to the output folder.
 public enum OutputLayout {
-  /// Wheels, each beside its record.
+  /// Writes each wheel with its build record next to it.
   WHEELS,
-  /// Those, and the source distributions.
+  /// Writes the sdists in addition to the wheels and build records.
   WITH_SOURCES,
-  /// Only what can be uploaded. The records lie in a hidden folder.
+  /// Writes only files that can be uploaded to an index. The build records go into a hidden
+  /// subfolder.
   RELEASE;
 
-  /// The folder for records and signatures.
-  public Path records(Path output) {
+  /// Returns the folder for build records and signatures.
+  public Path recordsFolder(Path output) {
     return this == RELEASE ? output.resolve(".records") : output;
   }
 }

@@ -20,29 +20,32 @@ import org.asaman.formats.config.Config;
 import org.asaman.formats.config.RemoteConfig;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// Which remote execution server is used, and how: the command line, the environment, then the
-/// settings beside the requirements. The first of them that names a server says all of it; the
-/// command line adds to each.
+/// Selects and configures the remote execution server. The server comes from the command line, the
+/// environment or the project's settings, in that order of precedence. Options from the environment
+/// and from a settings file are never mixed, and command-line options override both.
 ///
-/// @param cache one that it names only for sharing results
-/// @param options what else it says of them
+/// @param addresses the values of `--remote`
+/// @param cache the value of `--remote-cache`, a server that only caches results
+/// @param options the other `--remote-*` options from the command line
+/// @param environment the options from the `ASAMAN_REMOTE*` environment variables
 public record RemoteServerOptions(
     List<String> addresses,
     Optional<String> cache,
     RemoteConfig options,
     RemoteConfig environment) {
 
-  /// How many builds a server of ordinary size is given at once; this machine waits for them
-  /// without effort.
-  public static final int USUAL_JOBS = 16;
+  /// The default number of concurrent remote builds. It is sized for a typical server, because
+  /// waiting for the builds costs the local machine almost nothing.
+  public static final int DEFAULT_JOBS = 16;
 
   public static final RemoteServerOptions NONE =
       new RemoteServerOptions(List.of(), Optional.empty(), RemoteConfig.NONE, RemoteConfig.NONE);
 
-  private static final int MOST_JOBS = 10_000;
+  private static final int MAX_JOBS = 10_000;
 
-  /// Properties that say what an action is; nobody else sets them.
-  private static final Set<String> OWN =
+  /// The REAPI platform properties that asaman sets to describe an action. Users cannot override
+  /// them.
+  private static final Set<String> RESERVED_PROPERTIES =
       Set.of(
           "chrootRootDigest",
           "chrootTreeDigest",
@@ -55,166 +58,172 @@ public record RemoteServerOptions(
           "caller",
           "turn");
 
-  /// A server as it is to be used.
+  /// A selected remote server with its final options.
   ///
-  /// @param from what names it, for a note; empty for the command line
-  public record Server(RemoteConnectionOptions access, boolean executes, int jobs, String from) {}
+  /// @param executes true if the server executes builds, and false if it is only a cache
+  /// @param origin describes where the server was configured, for messages; empty for the command
+  ///   line
+  public record Server(RemoteConnectionOptions connection, boolean executes, int jobs, String origin) {}
 
-  public Optional<Server> one(BuildRequest request, TargetSystem system, List<Config> settings) {
-    List<Server> all = all(settings);
+  public Optional<Server> selectServer(BuildRequest request, TargetSystem system, List<Config> projectConfigs) {
+    List<Server> servers = resolveServers(projectConfigs);
     refuseIf(
-        all.size() > 1,
+        servers.size() > 1,
         "--remote is given several times, and this takes one",
         "asaman stress takes several");
-    Optional<Server> one = all.stream().findFirst();
-    one.filter(Server::executes).ifPresent(_ -> requireFit(request, system));
-    return one;
+    Optional<Server> server = servers.stream().findFirst();
+    server.filter(Server::executes).ifPresent(_ -> requireRemoteCompatible(request, system));
+    return server;
   }
 
-  /// The servers that wheels are to be built on again; only the command line names them.
-  public List<Server> machines(BuildRequest request, TargetSystem system) {
+  /// Returns the servers on which wheels are rebuilt for comparison. Only `--remote` on the command
+  /// line selects them.
+  public List<Server> selectRebuildServers(BuildRequest request, TargetSystem system) {
     refuseIf(
         cache.isPresent(),
         "--remote-cache cannot be used to compare builds",
         "leave --remote-cache out");
     if (addresses.isEmpty()) {
-      requireNothingMore();
+      requireNoServerOptions();
       return List.of();
     }
-    requireFit(request, system);
-    return all(List.of());
+    requireRemoteCompatible(request, system);
+    return resolveServers(List.of());
   }
 
-  /// The servers that are named: several only where the command line names them.
-  private List<Server> all(List<Config> settings) {
+  /// Returns the configured servers. Only the command line can specify more than one.
+  private List<Server> resolveServers(List<Config> projectConfigs) {
     refuseIf(
         !addresses.isEmpty() && cache.isPresent(),
         "--remote and --remote-cache cannot be combined",
         "use --remote: such a server shares results too");
-    List<String> named = addresses.isEmpty() ? cache.stream().toList() : addresses;
-    if (!named.isEmpty()) {
-      requireOneForSecrets(named);
-      return named.stream()
-          .map(text -> server(text, /* executes= */ cache.isEmpty(), environment, /* from= */ ""))
+    List<String> urls = addresses.isEmpty() ? cache.stream().toList() : addresses;
+    if (!urls.isEmpty()) {
+      requireSingleServerForCredentials(urls);
+      return urls.stream()
+          .map(url -> createServer(url, /* executes= */ cache.isEmpty(), environment, /* origin= */ ""))
           .toList();
     }
     Set<RemoteConfig> configs =
         environment.address().or(environment::cache).isPresent()
             ? Set.of(environment)
-            : settings.stream().flatMap(one -> one.remote().stream()).collect(Collectors.toSet());
+            : projectConfigs.stream().flatMap(projectConfig -> projectConfig.remote().stream()).collect(Collectors.toSet());
     refuseIf(
         configs.size() > 1,
         "two settings files name a server",
         "name the one to use with --remote");
     if (configs.isEmpty()) {
-      requireNothingMore();
+      requireNoServerOptions();
       return List.of();
     }
     RemoteConfig config = configs.iterator().next();
     if (!config.equals(environment)) {
-      requireNoSecrets(config);
+      requireNoEnvironmentCredentials(config);
     }
     boolean executes = config.address().isPresent();
-    String text = config.address().or(config::cache).orElseThrow();
-    return List.of(server(text, executes, config, "from " + config.place()));
+    String url = config.address().or(config::cache).orElseThrow();
+    return List.of(createServer(url, executes, config, "from " + config.place()));
   }
 
-  /// Refuses what a worker cannot do, or what cannot be said of its system.
-  private static void requireFit(BuildRequest request, TargetSystem system) {
-    boolean repairs = !request.settings().repair().isNone();
+  /// Rejects options that a remote worker cannot honor, or that would require inspecting the
+  /// worker's own system.
+  private static void requireRemoteCompatible(BuildRequest request, TargetSystem system) {
+    boolean needsRepair = !request.settings().repair().isNone();
     refuseIf(
         request.sandbox() == SandboxKind.NONE,
         "--sandbox none and a server that builds cannot be combined",
         "use one of them");
     refuseIf(
-        system.rootfs().isEmpty() && (!request.settings().isolation() || repairs),
-        (repairs ? "--repair" : "--no-isolation") + " on a server needs --root",
+        system.rootfs().isEmpty() && (!request.settings().isolation() || needsRepair),
+        (needsRepair ? "--repair" : "--no-isolation") + " on a server needs --root",
         "asaman cannot inspect the workers' own system");
   }
 
-  private void requireNothingMore() {
+  private void requireNoServerOptions() {
     refuseIf(
         !options.equals(RemoteConfig.NONE),
         "options of a server are given, and no server",
         "name it with --remote");
   }
 
-  /// No file that came with somebody's project decides who gets the caller's credentials.
-  private void requireNoSecrets(RemoteConfig file) {
-    String secret =
+  /// Rejects a server from a settings file if the environment holds credentials. An untrusted
+  /// project must not decide who receives the user's credentials.
+  private void requireNoEnvironmentCredentials(RemoteConfig fileConfig) {
+    String variableSuffix =
         !environment.headers().isEmpty()
             ? "_HEADER"
             : environment.certificate().isPresent()
                 ? "_CERT"
                 : environment.key().isPresent() ? "_KEY" : "";
     refuseIf(
-        !secret.isEmpty(),
-        file.place() + " names a server, and ASAMAN_REMOTE" + secret + " is set",
+        !variableSuffix.isEmpty(),
+        fileConfig.place() + " names a server, and ASAMAN_REMOTE" + variableSuffix + " is set",
         "name the server yourself, with --remote or ASAMAN_REMOTE");
   }
 
-  /// What is meant for one server is not shown to another.
-  private void requireOneForSecrets(List<String> named) {
-    boolean secrets =
+  /// Rejects credentials in combination with several servers, because each server would receive the
+  /// credentials of the others.
+  private void requireSingleServerForCredentials(List<String> urls) {
+    boolean hasCredentials =
         !options.headers().isEmpty()
             || !environment.headers().isEmpty()
             || options.certificate().or(environment::certificate).isPresent();
     refuseIf(
-        named.size() > 1 && secrets,
+        urls.size() > 1 && hasCredentials,
         "credentials are given for several servers, and each would get those of the others",
         "name one server at a time");
   }
 
-  private Server server(String text, boolean executes, RemoteConfig under, String from) {
-    SortedMap<String, String> allHeaders = new TreeMap<>();
-    SortedMap<String, String> allProperties = new TreeMap<>();
-    for (RemoteConfig config : List.of(under, options)) {
+  private Server createServer(String url, boolean executes, RemoteConfig baseConfig, String origin) {
+    SortedMap<String, String> headers = new TreeMap<>();
+    SortedMap<String, String> properties = new TreeMap<>();
+    for (RemoteConfig config : List.of(baseConfig, options)) {
       config
           .headers()
-          .forEach((name, value) -> allHeaders.put(name.toLowerCase(Locale.ROOT), value));
-      allProperties.putAll(config.properties());
+          .forEach((name, value) -> headers.put(name.toLowerCase(Locale.ROOT), value));
+      properties.putAll(config.properties());
     }
-    allHeaders.forEach(RemoteServerOptions::requireHeader);
-    allProperties
+    headers.forEach(RemoteServerOptions::requireValidHeader);
+    properties
         .keySet()
         .forEach(name ->
             refuseIf(
-                OWN.contains(name),
+                RESERVED_PROPERTIES.contains(name),
                 "the property " + name + " is one that asaman sets",
                 "leave it out"));
-    Optional<Path> certificates = options.authorities().or(under::authorities);
-    Optional<Path> own = options.certificate().or(under::certificate);
-    Optional<Path> ownKey = options.key().or(under::key);
-    Stream.of(certificates, own, ownKey).flatMap(Optional::stream).forEach(RemoteServerOptions::readable);
+    Optional<Path> caCertificates = options.authorities().or(baseConfig::authorities);
+    Optional<Path> clientCertificate = options.certificate().or(baseConfig::certificate);
+    Optional<Path> clientKey = options.key().or(baseConfig::key);
+    Stream.of(caCertificates, clientCertificate, clientKey).flatMap(Optional::stream).forEach(RemoteServerOptions::requireReadable);
     refuseIf(
-        ownKey.isPresent() && own.isEmpty(), "--remote-key is without --remote-cert", "name both");
-    // A text with credentials in it is not repeated.
+        clientKey.isPresent() && clientCertificate.isEmpty(), "--remote-key is without --remote-cert", "name both");
+    // The error message omits the URL, because it may contain credentials.
     RemoteAddress address =
-        ExceptionTranslator.parseArgument(() -> RemoteAddress.parse(text), "the address of the server ", "");
+        ExceptionTranslator.parseArgument(() -> RemoteAddress.parse(url), "the address of the server ", "");
     refuseIf(
-        !address.tls() && (certificates.isPresent() || own.isPresent()),
+        !address.tls() && (caCertificates.isPresent() || clientCertificate.isPresent()),
         address + " is not encrypted, and certificates are given",
         "write grpcs://");
-    long atOnce = options.jobs().orElse(under.jobs().orElse(USUAL_JOBS));
+    long jobs = options.jobs().orElse(baseConfig.jobs().orElse(DEFAULT_JOBS));
     refuseIf(
-        atOnce < 1 || atOnce > MOST_JOBS,
-        "--remote-jobs " + atOnce + " is not between 1 and " + MOST_JOBS,
+        jobs < 1 || jobs > MAX_JOBS,
+        "--remote-jobs " + jobs + " is not between 1 and " + MAX_JOBS,
         "");
     return new Server(
-        new RemoteConnectionOptions(address, allHeaders, certificates, own, ownKey, allProperties),
+        new RemoteConnectionOptions(address, headers, caCertificates, clientCertificate, clientKey, properties),
         executes,
-        (int) atOnce,
-        from);
+        (int) jobs,
+        origin);
   }
 
-  private static void readable(Path file) {
+  private static void requireReadable(Path file) {
     refuseIf(
         !Files.isRegularFile(file) || !Files.isReadable(file),
         file + " cannot be read",
         "name a PEM file");
   }
 
-  private static void requireHeader(String name, String value) {
+  private static void requireValidHeader(String name, String value) {
     refuseIf(
         !name.matches("[0-9a-z_.-]+") || name.endsWith("-bin"),
         "'" + name + "' is not the name of a header",

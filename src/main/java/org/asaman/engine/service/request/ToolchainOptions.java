@@ -8,12 +8,12 @@ import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 
-/// What the user says with `--toolchain`, `--toolchain-mirror`, `--hermetic` and `--platform`.
+/// The values of `--toolchain`, `--toolchain-mirror`, `--hermetic` and `--platform`.
 ///
-/// @param spec empty for those of the system
-/// @param mirror the address or folder that stands in for conda-forge
-/// @param hermetic whether Python and libraries are to be pinned too
-/// @param platforms empty if none is named
+/// @param spec the compilers to pin; empty to use the system's compilers
+/// @param mirror the URL or folder of a conda-forge mirror
+/// @param hermetic whether to pin Python and libraries as well
+/// @param platforms the target platforms; empty if the user specified none
 public record ToolchainOptions(
     Optional<ToolchainSpec> spec,
     Optional<String> mirror,
@@ -22,27 +22,27 @@ public record ToolchainOptions(
 
   public static final ToolchainOptions SYSTEM = ofCompilers(Optional.empty());
 
-  /// Returns the options of a command line that has at most `--toolchain`.
+  /// Returns options with the given `--toolchain` value and defaults for everything else.
   public static ToolchainOptions ofCompilers(Optional<ToolchainSpec> spec) {
     return new ToolchainOptions(
         spec, /* mirror= */ Optional.empty(), /* hermetic= */ false, /* platforms= */ List.of());
   }
 
-  public ToolchainOptions with(List<Platform> others) {
-    return new ToolchainOptions(spec, mirror, hermetic, others);
+  public ToolchainOptions withPlatforms(List<Platform> newPlatforms) {
+    return new ToolchainOptions(spec, mirror, hermetic, newPlatforms);
   }
 
-  /// Whether the toolchain of a lock is the one that is asked for, if one is.
-  public boolean allows(Optional<PinnedToolchain> locked) {
-    Optional<ToolchainSpec> there = locked.map(PinnedToolchain::spec);
-    return (!hermetic || there.filter(ToolchainSpec::isHermetic).isPresent())
+  /// Returns true if a lock's toolchain matches the requested one, or if no toolchain is requested.
+  public boolean isSatisfiedBy(Optional<PinnedToolchain> lockedToolchain) {
+    Optional<ToolchainSpec> lockedSpec = lockedToolchain.map(PinnedToolchain::spec);
+    return (!hermetic || lockedSpec.filter(ToolchainSpec::isHermetic).isPresent())
         && (spec.isEmpty()
             || spec.map(ToolchainSpec::withoutPython)
-                .equals(there.map(ToolchainSpec::withoutPython)));
+                .equals(lockedSpec.map(ToolchainSpec::withoutPython)));
   }
 
-  /// The options of `asaman lock` that pin it.
-  public String options() {
+  /// Returns the options for `asaman lock` that pin this toolchain, such as `--hermetic`.
+  public String toCommandLine() {
     return Stream.concat(
             Stream.of("--hermetic").filter(_ -> hermetic),
             spec

@@ -92,7 +92,7 @@ public final class ProjectCheckout {
                             ? "only the files that git tracks"
                             : "only " + folder + ", without git")));
           }
-          events.forEach(listener::on);
+          events.forEach(listener::onEvent);
           return new ProjectCheckout(snapshot, project, trees);
         }
       }

@@ -93,7 +93,7 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> fetch) {
   private static Digest key(SdistFile file, PackageConfig config) {
     return Digest.ofUtf8(
         config.changesSource()
-            ? "changed source 5\n" + file.digest() + "\n" + String.join("\n", config.sourceFacts())
+            ? "changed source 5\n" + file.digest() + "\n" + String.join("\n", config.sourceLockLines())
             : "source 6\n" + file.digest());
   }
 
@@ -122,12 +122,12 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> fetch) {
     Digest digest = fetch.apply(source);
     try {
       if (source.unpack()) {
-        edit.add(source.to(), tree(SourceFetcher.fileName(source.url()), digest));
+        edit.add(source.destination(), tree(SourceFetcher.fileName(source.url()), digest));
       } else {
-        edit.add(source.to(), digest);
+        edit.add(source.destination(), digest);
       }
     } catch (IllegalArgumentException e) {
-      throw refuse(settings, "the extra source '" + source.to() + "'", file, e);
+      throw refuse(settings, "the extra source '" + source.destination() + "'", file, e);
     }
   }
 

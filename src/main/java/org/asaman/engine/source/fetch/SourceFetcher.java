@@ -309,7 +309,7 @@ public record SourceFetcher(
             .flatMap(SourceFetcher::archiveName)
             .orElse(file.fileName());
     Release release = identity(file, ofFileName(fileName), facts, name, version);
-    PackageConfig own = config.of(release, line);
+    PackageConfig own = config.forDependency(release, line);
     SdistMetadata built = own.changesSource() ? unpacked().facts(file, own, config.file()) : facts;
     return sourcePackage(kind, release, file, built, own);
   }

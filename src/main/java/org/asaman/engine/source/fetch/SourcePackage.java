@@ -128,12 +128,12 @@ public record SourcePackage(
 
   /// The variables that settings give to its build. Those for asaman win over the installer's.
   public SortedMap<String, String> environment() {
-    return PackageConfig.merged(installer.variables(), config.environment());
+    return PackageConfig.mergeMaps(installer.variables(), config.environment());
   }
 
   /// The same for the settings of its backend.
   public SortedMap<String, List<String>> configSettings() {
-    return PackageConfig.merged(installer.configSettings(), config.configSettings());
+    return PackageConfig.mergeMaps(installer.configSettings(), config.configSettings());
   }
 
   /// An sdist in the store, and where it came from.
@@ -206,12 +206,12 @@ public record SourcePackage(
 
   /// The lines that follow a hint, and show a setting for this package in the user's file.
   public String advice(String setting) {
-    return config.file().advice(isFolder() ? "YOUR-PROJECT" : name.value(), setting);
+    return config.file().formatHint(isFolder() ? "YOUR-PROJECT" : name.value(), setting);
   }
 
   /// The same place, within a sentence.
   public String settingsTable() {
-    return "[" + config.file().table(name.value()) + "] of " + config.file().path();
+    return "[" + config.file().tableName(name.value()) + "] of " + config.file().path();
   }
 
   /// The path of one of the project's files in the whole source.
@@ -235,6 +235,6 @@ public record SourcePackage(
 
   /// Adds asaman's default settings, which never apply to the user's own project.
   public SourcePackage withDefaults(PackageDefaults defaults) {
-    return isOwnProject() ? this : with(defaults.under(config, installer, release()));
+    return isOwnProject() ? this : with(defaults.mergeWithUserConfig(config, installer, release()));
   }
 }

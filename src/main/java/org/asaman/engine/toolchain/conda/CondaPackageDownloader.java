@@ -82,7 +82,7 @@ final class CondaPackageDownloader {
           if (newPackages.contains(pkg)) {
             download(pkg);
             if (pendingDownloads.decrementAndGet() == 0) {
-              listener.on(new ProgressEvent.Remark("unpacking " + describe(spec, newPackages)));
+              listener.onEvent(new ProgressEvent.VerboseMessage("unpacking " + describe(spec, newPackages)));
             }
           }
           return unpackOnce.apply(pkg);
@@ -123,7 +123,7 @@ final class CondaPackageDownloader {
       ProgressEvent note =
           new ProgressEvent.Note(
               "downloading " + describe(spec, missingPackages) + " (" + ProblemFormatter.megabytes(bytes) + ")");
-      listener.on(bytes < LARGE_DOWNLOAD_BYTES ? new ProgressEvent.Remark(note) : note);
+      listener.onEvent(bytes < LARGE_DOWNLOAD_BYTES ? new ProgressEvent.VerboseMessage(note) : note);
     }
   }
 

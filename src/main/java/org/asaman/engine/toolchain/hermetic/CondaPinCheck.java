@@ -84,7 +84,7 @@ public final class CondaPinCheck {
         throw e;
       }
       channelUnreachable = true;
-      listener.on(new ProgressEvent.Provisional());
+      listener.onEvent(new ProgressEvent.UncacheableRun());
       listener.warn(
           pinFile.path()
               + ": conda-forge's index does not answer, so nothing confirms that the builds need all pinned packages; to check that, build once with that index");

@@ -249,16 +249,16 @@ public record CondaPinResolver(
                             pin -> pin.name().equals(name) && !sharedToolchain.packages().contains(pin)))
                 .limit(1))
         .forEach(name ->
-            listener.on(
-                new ProgressEvent.Remark(
+            listener.onEvent(
+                new ProgressEvent.VerboseMessage(
                     source.subject()
                         + ": takes conda-forge's "
                         + name
                         + ", as its build names such a library")));
     List<String> missingModules = libraryCheck.findMissingModules(libraries);
     if (!missingModules.isEmpty()) {
-      listener.on(
-          new ProgressEvent.Remark(
+      listener.onEvent(
+          new ProgressEvent.VerboseMessage(
               source.subject()
                   + ": pkg-config will not find "
                   + ProblemFormatter.some(missingModules, 5)
@@ -273,8 +273,8 @@ public record CondaPinResolver(
                   && libraryCheck.hasSharedLibrary(pkg)
                   && !sharedToolchain.packages().contains(pkg))
           .forEach(pkg ->
-              listener.on(
-                  new ProgressEvent.Remark(
+              listener.onEvent(
+                  new ProgressEvent.VerboseMessage(
                       "%s: its library %s is held behind %s, as %s"
                           .formatted(source.subject(), pkg.displayName(), heldBack.newestVersion(), cause))));
     }
@@ -287,6 +287,6 @@ public record CondaPinResolver(
   /// Reports a warning that matters only if the build fails. `asaman sync` prints it only with
   /// `--verbose`.
   private void warnLowPriority(SourcePackage source, String message) {
-    listener.on(new ProgressEvent.Remark(new ProgressEvent.Warning(source.subject() + ": " + message)));
+    listener.onEvent(new ProgressEvent.VerboseMessage(new ProgressEvent.Warning(source.subject() + ": " + message)));
   }
 }

@@ -106,7 +106,7 @@ record CondaRequirementCollector(SourcePackage source, NativeDependencyScanner s
                 // Revision 1 of the build rules has no default settings, but its locks may pin the
                 // default libraries of revision 2.
                 release.flatMap(
-                    sourceRelease -> HermeticBuildRules.SECOND.defaults(Platform.BUILD_HOST).of(sourceRelease).libraries()),
+                    sourceRelease -> HermeticBuildRules.SECOND.defaults(Platform.BUILD_HOST).forRelease(sourceRelease).libraries()),
                 KnownNativeDependencies.CRATE.findPackages(scanner::hasLockedCrate),
                 KnownNativeDependencies.WORD.findPackages(scanner::needsExternalProgram))
             .flatMap(Optional::stream)

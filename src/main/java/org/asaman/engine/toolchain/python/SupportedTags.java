@@ -55,7 +55,7 @@ public record SupportedTags(
         python.languageVersion(),
         system,
         libc,
-        PackageConfig.merged(
+        PackageConfig.mergeMaps(
             variables, Map.of("Py_GIL_DISABLED", python.freeThreaded() ? "1" : "0")),
         markers);
   }
@@ -70,7 +70,7 @@ public record SupportedTags(
                 system,
                 GLIBC.matcher(libc).matches() ? "glibc 2." + release : libc,
                 variables,
-                PackageConfig.merged(
+                PackageConfig.mergeMaps(
                     markers, Map.of("platform_release", Integer.toString(release)))));
   }
 

@@ -260,6 +260,6 @@ record ProofSearch(
   }
 
   private void phase(String name) {
-    listener.on(new ProgressEvent.Phase(judge.hosted().name().release().subject(), name));
+    listener.onEvent(new ProgressEvent.Phase(judge.hosted().name().release().subject(), name));
   }
 }

@@ -55,7 +55,7 @@ record RecipeSearch(
   Rebuild exact(Original.ByRecipe byRecipe) throws InterruptedException {
     Recipe recipe = byRecipe.recipe();
     state.tries = 1;
-    listener.on(new ProgressEvent.Phase(byRecipe.release().subject(), "recipe"));
+    listener.onEvent(new ProgressEvent.Phase(byRecipe.release().subject(), "recipe"));
     if (recipe.hermetic().isPresent()) {
       return new Rebuild(
           recipe, task.judge().judge(task.build(pythons.any(), byRecipe)), List.of());
@@ -118,7 +118,7 @@ record RecipeSearch(
           lock.orElseThrow()
               .project()
               .installer()
-              .only(InstallerSettings.Kind.BUILD_CONSTRAINT_DEPENDENCIES);
+              .filterByKind(InstallerSettings.Kind.BUILD_CONSTRAINT_DEPENDENCIES);
       return nearest(hermetic, task.source().with(limits), date.moment());
     }
 
@@ -186,7 +186,7 @@ record RecipeSearch(
       throws InterruptedException {
     List<Rebuild> tried = new ArrayList<>();
     for (HermeticBuild build : candidates) {
-      listener.on(new ProgressEvent.Phase(task.source().subject(), "recipe " + ++state.tries));
+      listener.onEvent(new ProgressEvent.Phase(task.source().subject(), "recipe " + ++state.tries));
       RecipeRebuilder.Made made;
       try {
         made = build.build(pythons.any(), source, new Tools.Resolved(List.of(), asOf));
@@ -287,7 +287,7 @@ record RecipeSearch(
       }
       state.tries++;
       boolean byStyle = styled.equals(Optional.of(guess));
-      listener.on(new ProgressEvent.Phase(source.subject(), "recipe " + state.tries));
+      listener.onEvent(new ProgressEvent.Phase(source.subject(), "recipe " + state.tries));
       RecipeRebuilder builds = pythons.of(guess.python()).orElseThrow();
       try {
         Judged judged = task.judge().judge(task.build(builds, guess, compilation));

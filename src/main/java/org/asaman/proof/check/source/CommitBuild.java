@@ -96,8 +96,8 @@ record CommitBuild(
   /// Keeps the user's tools and variables for the package. Patches and extra sources are not the
   /// commit's.
   static PackageConfig settings(Config config, Release release, String folder) {
-    PackageConfig own = config.of(release.name(), release.version());
-    return own.only(PackageSetting.Stage.BUILD)
+    PackageConfig own = config.forPackage(release.name(), release.version());
+    return own.filterByStage(PackageSetting.Stage.BUILD)
         .with(PackageSettings.DIRECTORY, FilePaths.normal(folder));
   }
 

@@ -44,7 +44,7 @@ final class RemoteOptionsTest {
 
   private Optional<Server> one(String toml, Map<String, String> environment, String... args)
       throws Exception {
-    return options(args).choice(environment).one(REQUEST, system(), settings(toml));
+    return options(args).choice(environment).selectServer(REQUEST, system(), settings(toml));
   }
 
   private static final String FILE =
@@ -59,20 +59,20 @@ final class RemoteOptionsTest {
   @Test
   void aServerOfTheSettingsFileIsUsedWithAllThatItSays() throws Exception {
     Server server = one(FILE, Map.of()).orElseThrow();
-    assertThat(server.access()).hasToString("grpc://file.example:1/instance");
-    assertThat(server.access().headers()).containsExactly(Map.entry("x-from", "file"));
-    assertThat(server.access().properties())
+    assertThat(server.connection()).hasToString("grpc://file.example:1/instance");
+    assertThat(server.connection().headers()).containsExactly(Map.entry("x-from", "file"));
+    assertThat(server.connection().properties())
         .containsExactly(Map.entry("OSFamily", "linux"), Map.entry("pool", "a"));
     assertThat(server.jobs()).isEqualTo(3);
     assertThat(server.executes()).isTrue();
-    assertThat(server.from()).isEqualTo("from " + folder.resolve("asaman.toml") + ":1");
+    assertThat(server.origin()).isEqualTo("from " + folder.resolve("asaman.toml") + ":1");
   }
 
   @Test
   void optionsAddToIt() throws Exception {
     Server server =
         one(FILE, Map.of(), "--remote-property", "pool=b=c", "--remote-jobs", "64").orElseThrow();
-    assertThat(server.access().properties()).containsEntry("pool", "b=c").hasSize(2);
+    assertThat(server.connection().properties()).containsEntry("pool", "b=c").hasSize(2);
     assertThat(server.jobs()).isEqualTo(64);
   }
 
@@ -84,17 +84,17 @@ final class RemoteOptionsTest {
             "ASAMAN_REMOTE_HEADER", "authorization=Bearer one=two\nx-more=3\n",
             "ASAMAN_REMOTE_JOBS", "5");
     Server server = one(FILE, environment).orElseThrow();
-    assertThat(server.access().address()).hasToString("grpc://environment.example:2");
-    assertThat(server.access().headers())
+    assertThat(server.connection().address()).hasToString("grpc://environment.example:2");
+    assertThat(server.connection().headers())
         .containsExactly(Map.entry("authorization", "Bearer one=two"), Map.entry("x-more", "3"));
-    assertThat(server.access().properties()).isEmpty();
+    assertThat(server.connection().properties()).isEmpty();
     assertThat(server.executes()).isFalse();
     assertThat(server.jobs()).isEqualTo(5);
     Server named =
         one(FILE, environment, "--remote", "grpc://[::1]:4", "--remote-header", "X-More=4")
             .orElseThrow();
-    assertThat(named.access().address()).hasToString("grpc://[::1]:4");
-    assertThat(named.access().headers()).containsEntry("x-more", "4").hasSize(2);
+    assertThat(named.connection().address()).hasToString("grpc://[::1]:4");
+    assertThat(named.connection().headers()).containsEntry("x-more", "4").hasSize(2);
     assertThat(named.executes()).isTrue();
   }
 
@@ -155,9 +155,9 @@ final class RemoteOptionsTest {
     RemoteOptions options = options("--remote=grpc://a:1");
     List<Config> none = settings("");
     assertThatThrownBy(
-            () -> options.choice(Map.of()).one(request("--no-isolation"), system(), none))
+            () -> options.choice(Map.of()).selectServer(request("--no-isolation"), system(), none))
         .hasMessageContaining("--no-isolation on a server needs --root");
-    assertThatThrownBy(() -> options.choice(Map.of()).one(request("--repair"), system(), none))
+    assertThatThrownBy(() -> options.choice(Map.of()).selectServer(request("--repair"), system(), none))
         .hasMessageContaining("--repair on a server needs --root");
   }
 
@@ -170,17 +170,17 @@ final class RemoteOptionsTest {
   @Test
   void severalMachinesAreForVerifying() {
     RemoteOptions options = options("--remote=grpc://a:1", "--remote=grpc://b:1");
-    assertThat(options.choice(Map.of()).machines(REQUEST, system()))
-        .extracting(server -> server.access().toString())
+    assertThat(options.choice(Map.of()).selectRebuildServers(REQUEST, system()))
+        .extracting(server -> server.connection().toString())
         .containsExactly("grpc://a:1", "grpc://b:1");
     assertThatThrownBy(() ->
             options("--remote=grpc://a:1", "--remote=grpc://b:1", "--remote-header=a=s3cret")
                 .choice(Map.of())
-                .machines(REQUEST, system()))
+                .selectRebuildServers(REQUEST, system()))
         .hasMessageContaining("credentials are given for several servers")
         .hasMessageNotContaining("s3cret");
     assertThatThrownBy(
-            () -> options("--remote-cache=grpc://a:1").choice(Map.of()).machines(REQUEST, system()))
+            () -> options("--remote-cache=grpc://a:1").choice(Map.of()).selectRebuildServers(REQUEST, system()))
         .hasMessageContaining("--remote-cache cannot be used to compare builds");
   }
 

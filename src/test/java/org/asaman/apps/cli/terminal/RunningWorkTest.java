@@ -21,7 +21,7 @@ final class RunningWorkTest {
   }
 
   private static ProgressEvent step(int done, int total) {
-    return new ProgressEvent.Step(NUMPY, done, OptionalInt.of(total));
+    return new ProgressEvent.BuildProgress(NUMPY, done, OptionalInt.of(total));
   }
 
   @Test
@@ -38,8 +38,8 @@ final class RunningWorkTest {
   void anEarlierBuildGivesAnEstimateUntilItsTimeHasPassed() {
     work.on(new ProgressEvent.Phase(NUMPY, "build"));
 
-    assertThat(after(0, new ProgressEvent.Expected(NUMPY, Duration.ofMinutes(5))))
+    assertThat(after(0, new ProgressEvent.DurationEstimate(NUMPY, Duration.ofMinutes(5))))
         .isEqualTo("build, about 5m left");
-    assertThat(after(301, new ProgressEvent.Step(NUMPY, 7, OptionalInt.empty()))).isEqualTo("build 7");
+    assertThat(after(301, new ProgressEvent.BuildProgress(NUMPY, 7, OptionalInt.empty()))).isEqualTo("build 7");
   }
 }

@@ -39,11 +39,11 @@ class ScreenTest {
   void eachPartOfARunCountsForItself() throws IOException {
     try (LiveProgress progress =
         new LiveProgress(new DumbTerminal(InputStream.nullInputStream(), out), false, false)) {
-      progress.on(new ProgressEvent.Download("a.tar.gz", 2_000_000, 9_000_000));
-      progress.on(new ProgressEvent.Note("draws the screen"));
+      progress.onEvent(new ProgressEvent.Download("a.tar.gz", 2_000_000, 9_000_000));
+      progress.onEvent(new ProgressEvent.Note("draws the screen"));
       for (ProgressEvent.Outcome outcome : List.of(ProgressEvent.Outcome.LOCKED, ProgressEvent.Outcome.BUILT)) {
-        progress.on(new ProgressEvent.Planned(1));
-        progress.on(new ProgressEvent.Finished("a 1", outcome, ""));
+        progress.onEvent(new ProgressEvent.WorkPlanned(1));
+        progress.onEvent(new ProgressEvent.Finished("a 1", outcome, ""));
       }
     }
     assertThat(out.toString(UTF_8))

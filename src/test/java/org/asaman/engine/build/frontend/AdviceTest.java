@@ -26,7 +26,7 @@ final class AdviceTest {
   private static final Release DEMO = Release.parse("demo==1.0");
 
   private static Optional<SuggestedBuildSettings> advice(String log, String settings, String... declared) {
-    PackageConfig config = ConfigReader.parse(FILE, settings).of(DEMO.name(), DEMO.version());
+    PackageConfig config = ConfigReader.parse(FILE, settings).forPackage(DEMO.name(), DEMO.version());
     Map<ProjectName, SpecifierSet> locked =
         Map.of(
             DEMO.name(),
@@ -53,7 +53,7 @@ final class AdviceTest {
 
   private static String followed(String log, String settings, String... declared) {
     return PackageSettingsFile.withTable(FILE.toString())
-        .edit(advice(log, settings, declared).orElseThrow())
+        .toEdit(advice(log, settings, declared).orElseThrow())
         .applyTo(FILE, settings);
   }
 
@@ -181,7 +181,7 @@ final class AdviceTest {
     assertThat(changed)
         .contains("A = '1'", "# The build calls libiconv")
         .contains(settings.lines().findFirst().orElseThrow());
-    assertThat(ConfigReader.parse(FILE, changed).of(DEMO.name(), DEMO.version()).environment())
+    assertThat(ConfigReader.parse(FILE, changed).forPackage(DEMO.name(), DEMO.version()).environment())
         .containsOnlyKeys("A", "LDFLAGS");
   }
 }

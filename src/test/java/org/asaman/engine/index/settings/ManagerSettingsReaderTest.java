@@ -55,7 +55,7 @@ class ManagerSettingsReaderTest {
             List.of(),
             /* noIndex= */ false,
             List.of(),
-            PackageManagerSettings.indexes(folder.resolve(lock), environment, Map.of(), open::index));
+            PackageManagerSettings.readIndexes(folder.resolve(lock), environment, Map.of(), open::index));
     return new IndexClient(
         options,
         () ->

@@ -29,8 +29,8 @@ final class HermeticBuildRulesTest {
     Files.writeString(folder.resolve("asaman.toml"), "[packages." + release.name() + "]\n" + userSettings);
     return rules
         .defaults(Platform.BUILD_HOST)
-        .under(
-            FileOwnership.settings(folder.resolve("r.txt")).of(release.name(), release.version()),
+        .mergeWithUserConfig(
+            FileOwnership.settings(folder.resolve("r.txt")).forPackage(release.name(), release.version()),
             InstallerSettings.NONE,
             release);
   }
@@ -42,18 +42,18 @@ final class HermeticBuildRulesTest {
     assertThat(Digest.ofUtf8(values).hash())
         .as("users' locks rely on these; add a revision")
         .startsWith(hash);
-    assertThat(effectiveSettings(HermeticBuildRules.FIRST, "pyodbc==5", "").facts()).isEmpty();
+    assertThat(effectiveSettings(HermeticBuildRules.FIRST, "pyodbc==5", "").lockLines()).isEmpty();
   }
 
   @Test
   void userSettingsOverrideDefaults() throws IOException {
-    assertThat(effectiveSettings(HermeticBuildRules.SECOND, "pyodbc==5", "").facts())
+    assertThat(effectiveSettings(HermeticBuildRules.SECOND, "pyodbc==5", "").lockLines())
         .containsExactly("system-libraries [\"libodbc\"]");
     assertThat(
             effectiveSettings(HermeticBuildRules.SECOND, "pyodbc==5", "system-libraries = []")
                 .get(PackageSettings.SYSTEM_LIBRARIES))
         .contains(List.of());
-    assertThat(effectiveSettings(HermeticBuildRules.SECOND, "rtree==1", "include = {}\nlibraries = []").facts())
+    assertThat(effectiveSettings(HermeticBuildRules.SECOND, "rtree==1", "include = {}\nlibraries = []").lockLines())
         .containsExactly("libraries []");
     assertThat(effectiveSettings(HermeticBuildRules.SECOND, "lxml==6", "libraries = ['libxml2=2.15']").libraries())
         .contains(List.of("libxslt", "libxml2=2.15"));
@@ -75,13 +75,13 @@ final class HermeticBuildRulesTest {
         .contains(List.of("openblas-ilp64", "!openblas"));
     assertThat(
             effectiveSettings(HermeticBuildRules.THIRD, "numpy==2.6", "config-settings.setup-args = '-Da=b'")
-                .facts())
+                .lockLines())
         .containsExactly("config-settings setup-args = [\"-Da=b\"]");
     assertThat(
             HermeticBuildRules.THIRD
                 .defaults(Platform.LINUX_AARCH64)
-                .of(Release.parse("numpy==2.6"))
-                .facts())
+                .forRelease(Release.parse("numpy==2.6"))
+                .lockLines())
         .isEmpty();
   }
 
@@ -96,8 +96,8 @@ final class HermeticBuildRulesTest {
           pillow==13 | []
           """)
   void dropsDefaultOptionsOfOverriddenLibrary(String release, String libraries) throws IOException {
-    assertThat(effectiveSettings(HermeticBuildRules.THIRD, release, "libraries = " + libraries).facts())
-        .isEqualTo(effectiveSettings(HermeticBuildRules.SECOND, release, "libraries = " + libraries).facts());
+    assertThat(effectiveSettings(HermeticBuildRules.THIRD, release, "libraries = " + libraries).lockLines())
+        .isEqualTo(effectiveSettings(HermeticBuildRules.SECOND, release, "libraries = " + libraries).lockLines());
   }
 
   @Test
@@ -109,7 +109,7 @@ final class HermeticBuildRulesTest {
 
   @Test
   void hintPointsToUserSettingsFile() throws IOException {
-    assertThat(effectiveSettings(HermeticBuildRules.SECOND, "lxml==6", "").file().advice("lxml", "a = 1"))
+    assertThat(effectiveSettings(HermeticBuildRules.SECOND, "lxml==6", "").file().formatHint("lxml", "a = 1"))
         .contains("asaman.toml, merged with")
         .endsWith("\n  [packages.lxml]\n  a = 1");
   }

@@ -419,8 +419,8 @@ class SourceComparisonTest {
     builds =
         Optional.of(
             service
-                .hosted(request, DependencySelection.BUILD_DEFAULTS, VerificationInterpreters.Scope.TARGET, _ -> {})
-                .builds()
+                .openRebuildSession(request, DependencySelection.BUILD_DEFAULTS, VerificationInterpreters.Scope.TARGET, _ -> {})
+                .rebuilders()
                 .getFirst());
   }
 
