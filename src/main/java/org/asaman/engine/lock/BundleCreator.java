@@ -98,7 +98,7 @@ public final class BundleCreator {
     publishedWheels
         .fetchAll(published)
         .forEach(wheel -> add("wheels", wheel.filename(), wheel.content().orElseThrow()));
-    BuildToolWheelProvider wheels = tools.wheels(requested.getFirst());
+    BuildToolWheelProvider wheels = tools.wheelProviderFor(requested.getFirst());
     for (PinnedBuildRequirement pin : pins) {
       fetches.add(() -> fetch(pin.release().subject(), () -> wheel(wheels, pin)));
     }
@@ -122,7 +122,7 @@ public final class BundleCreator {
                 .condaFiles(pins)
                 .forEach((digest, name) -> add("toolchain", name, digest)));
     if (plan.system().bundlesLibraries()) {
-      repairTools.wheels().forEach(wheel -> add("wheels", wheel.fileName(), wheel.digest()));
+      repairTools.fetchWheels().forEach(wheel -> add("wheels", wheel.fileName(), wheel.digest()));
     }
   }
 
@@ -149,7 +149,7 @@ public final class BundleCreator {
             planned.wanted().subject(),
             () -> {
               SourcePackage.SdistFile sdist =
-                  sources.withPins(planned, sources.read(planned)).sdist();
+                  sources.withPins(planned, sources.fetch(planned)).sdist();
               entry.pins().wraps().forEach(wrap -> add("sources", wrap.name(), wrap.content()));
               return add("sdists", sdist.fileName(), sdist.digest());
             }));
@@ -158,7 +158,7 @@ public final class BundleCreator {
       fetches.add(() ->
           fetch(
               planned.wanted().subject(),
-              () -> add("sources", SourceFetcher.fileName(source.url()), sources.sources().get(source))));
+              () -> add("sources", SourceFetcher.fileName(source.url()), sources.sourceFetcher().get(source))));
     }
   }
 
@@ -175,7 +175,7 @@ public final class BundleCreator {
         listener,
         () -> {
           Map<Crate, Digest> crates =
-              packageCrates.files(sources.read(planned).with(entry.pins()), entry.crates(), lock);
+              packageCrates.fetchCrateArchives(sources.fetch(planned).with(entry.pins()), entry.crates(), lock);
           crates.forEach((crate, file) -> add("crates", crate.fileName(), file));
           return crates.size();
         });

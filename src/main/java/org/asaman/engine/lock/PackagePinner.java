@@ -94,11 +94,11 @@ public final class PackagePinner {
       throws InterruptedException {
     Pass pass = new Pass(plans, builds, newestKept);
     new PackagePipeline(
-            builder.sources(),
+            builder.sourcePreparer(),
             plans,
             Collections.nCopies(plans.size(), Set.of()),
             pass,
-            builder.executesElsewhere(),
+            builder.executesRemotely(),
             listener)
         .run(atOnce);
     return IntStream.range(0, plans.size()).mapToObj(pass::result).toList();
@@ -110,7 +110,7 @@ public final class PackagePinner {
         builder
             .system()
             .withPins(
-                builder.sources().read(plan),
+                builder.sourcePreparer().fetch(plan),
                 Optional.of(entry.pins()),
                 entries.sources().index(),
                 CachePolicy.REFRESH,
@@ -159,21 +159,21 @@ public final class PackagePinner {
     public void work(int task, SourcePackage source, Supplier<Optional<Instant>> newest)
         throws InterruptedException {
       PackagePlan plan = plans.get(task);
-      BuildToolSelector tools = builder.tools();
+      BuildToolSelector tools = builder.toolSelector();
       BuildRequirementProvider from =
-          tools.of(
+          tools.select(
               plan,
               source,
               () ->
                   Stream.concat(newestKept.stream(), newest.get().stream())
                       .max(Comparator.naturalOrder()),
-              tools.wheels(plan),
+              tools.wheelProviderFor(plan),
               OnMissingWheel.BUILD);
       if (builds.wants(plan)) {
         WheelRepairSettings repair = builds.wheels().request().settings().repair();
         outcomes.put(task, builds.output().wheel(build(task, source, from, repair)));
       } else {
-        keep(task, source, builder.frontend().ask(source, from));
+        keep(task, source, builder.frontend().queryRequirements(source, from));
         listener.onEvent(new ProgressEvent.Finished(source.subject(), ProgressEvent.Outcome.LOCKED, ""));
       }
     }
@@ -181,20 +181,20 @@ public final class PackagePinner {
     private BuiltWheel build(int task, SourcePackage source, BuildRequirementProvider from, WheelRepairSettings repair)
         throws InterruptedException {
       if (plans.get(task).locked().isPresent()) {
-        return builder.buildAlone(source, from, repair);
+        return builder.buildExclusively(source, from, repair);
       }
       // Colleagues and verifiers will check these pins, so a lock that they would refuse fails
       // here.
       if (!source.pins().packages().isEmpty()) {
-        builder.sources().system().checkPins(file, source, listener);
+        builder.sourcePreparer().system().checkPins(file, source, listener);
       }
       BuiltWheel wheel;
       try {
-        wheel = builder.buildAlone(source, from, repair);
+        wheel = builder.buildExclusively(source, from, repair);
       } catch (AsamanException failure) {
         // A failed build does not say what it required. Without that, no lock could be written.
         if (!failure.problem().mayPass()) {
-          ValueOrProblem.of(source.subject(), _ -> {}, () -> builder.frontend().ask(source, from))
+          ValueOrProblem.of(source.subject(), _ -> {}, () -> builder.frontend().queryRequirements(source, from))
               .value()
               .ifPresent(asked -> keep(task, source, asked));
         }
@@ -251,10 +251,10 @@ public final class PackagePinner {
         source.buildSystem().backend(),
         source.buildSystem().backendPath(),
         source.requires(),
-        attempt.dynamic(),
+        attempt.dynamicRequirements(),
         resolved.pins().stream().map(PinnedBuildRequirement::release).toList(),
         source.config().lockLines(),
-        CrateProvider.locked(attempt.crates(), entries.sources().store()),
+        CrateProvider.toLockedCrates(attempt.crates(), entries.sources().store()),
         source.pins(),
         source.installer());
   }

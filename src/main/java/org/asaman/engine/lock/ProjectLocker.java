@@ -46,15 +46,15 @@ public record ProjectLocker(
   /// Keeps the plan's lock if that still holds.
   public BuildLock make(ProjectPlan plan) throws InterruptedException {
     Optional<BuildLock> old = plan.lock();
-    ProjectSdistBuilder.Folder folder = build.read(plan.folder());
+    ProjectSdistBuilder.ProjectSnapshot folder = build.readProject(plan.folder());
     ResolutionCutoff moment = build.settings().asOf().orElse(ResolutionCutoff.today(Instant.now()));
     if (old.isPresent() && holds(plan, folder, moment)) {
       return old.get().with(target.toolchain());
     }
     Needs needs =
-        ask(build.sdist(ProjectPlan.unlocked(plan.folder(), plan.installer()), folder, moment));
+        ask(build.build(ProjectPlan.unlocked(plan.folder(), plan.installer()), folder, moment));
 
-    List<String> requires = LockedBuildTools.requires(needs.sdist());
+    List<String> requires = LockedBuildTools.sdistAndWheelRequirements(needs.sdist());
     ResolvedBuildRequirements tools =
         entries
             .sourceTools()
@@ -63,7 +63,7 @@ public record ProjectLocker(
                 Stream.concat(requires.stream(), needs.dynamic().stream())
                     .map(Requirement::parse)
                     .toList(),
-                new SourceToolBuilder.Choice(
+                new SourceToolBuilder.ResolveOptions(
                     () -> List.of(moment), plan.installer(), OnMissingWheel.BUILD));
     tools.cutoffWarnings(entries.sources().index()).forEach(listener::warn);
     SortedMap<Release, LockedRequirement> files = new TreeMap<>();
@@ -95,7 +95,7 @@ public record ProjectLocker(
     return BuildLockAssembler.forProject(target.python(), entry, files).with(target.toolchain());
   }
 
-  private boolean holds(ProjectPlan plan, ProjectSdistBuilder.Folder folder, ResolutionCutoff moment)
+  private boolean holds(ProjectPlan plan, ProjectSdistBuilder.ProjectSnapshot folder, ResolutionCutoff moment)
       throws InterruptedException {
     BuildLock lock = plan.lock().orElseThrow();
     // Other compilers need no other build tools.
@@ -105,7 +105,7 @@ public record ProjectLocker(
       return false;
     }
     try {
-      Needs _ = ask(build.sdist(plan, folder, moment));
+      Needs _ = ask(build.build(plan, folder, moment));
       return true;
     } catch (AsamanException e) {
       if (e.problem() instanceof Problem.StaleLock || e.problem() instanceof Problem.BadPin) {
@@ -116,14 +116,14 @@ public record ProjectLocker(
   }
 
   private Needs ask(ProjectSdist made) throws InterruptedException {
-    SourcePackage sdist = build.sources().fetch(made.wheel());
-    BuildFrontend.Attempt wheel = frontend.ask(sdist, build.tools().of(made.wheel(), sdist));
+    SourcePackage sdist = build.sourcePreparer().prepare(made.wheelPlan());
+    BuildFrontend.Attempt wheel = frontend.queryRequirements(sdist, build.toolSelector().select(made.wheelPlan(), sdist));
     listener.onEvent(new ProgressEvent.Waiting(sdist.subject()));
     return new Needs(
-        made.built().source(),
+        made.buildResult().source(),
         sdist,
-        Stream.of(made.built().attempt(), wheel)
-            .flatMap(attempt -> attempt.dynamic().stream())
+        Stream.of(made.buildResult().attempt(), wheel)
+            .flatMap(attempt -> attempt.dynamicRequirements().stream())
             .distinct()
             .toList());
   }

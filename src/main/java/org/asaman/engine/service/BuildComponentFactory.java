@@ -203,7 +203,7 @@ final class BuildComponentFactory {
             logs,
             new CanonicalWheelCache(store, settings.epoch()),
             repairer,
-            new BuildRecordFactory(context, system, settings, actionFactory.fixed(), actionRunner::toolchains),
+            new BuildRecordFactory(context, system, settings, actionFactory.variables(), actionRunner::systemToolchain),
             system,
             settings.raw(),
             listener);
@@ -212,22 +212,22 @@ final class BuildComponentFactory {
 
   /// Breaks the only dependency cycle among the components: building a wheel needs build tools, and
   /// a build tool may itself have to be built.
-  private final class DelegatingToolBuilder implements SourceToolBuilder.Builder {
+  private final class DelegatingToolBuilder implements SourceToolBuilder.BuildCallback {
     @Override
     public BuiltWheel build(PackagePlan tool) throws InterruptedException {
-      return wheelBuilder.asTool(wheelBuilder.build(tool));
+      return wheelBuilder.requireUsableAsTool(wheelBuilder.build(tool));
     }
 
     @Override
     public BuiltWheel build(Path folder, InstallerConfig installer) throws InterruptedException {
-      return wheelBuilder.asTool(newProjectSdistBuilder().asTool(folder, installer));
+      return wheelBuilder.requireUsableAsTool(newProjectSdistBuilder().buildToolWheel(folder, installer));
     }
   }
 
   private CrateVendorer newCrateVendorer(SourcePackage source) {
     return new CrateVendorer(
         store,
-        () -> actionRunner.here(source.pins()),
+        () -> actionRunner.localExecutor(source.pins()),
         plan.python().binary().toString(),
         plan.python().libraryPath(),
         system.cargoCacheKey(source.pins()),
@@ -255,7 +255,7 @@ final class BuildComponentFactory {
   <T> List<T> buildAll(List<ProjectSdist> projects, int jobs, WheelHandler<T> handler)
       throws InterruptedException {
     List<PackagePlan> packages =
-        Stream.concat(plan.packages().stream(), projects.stream().map(ProjectSdist::wheel))
+        Stream.concat(plan.packages().stream(), projects.stream().map(ProjectSdist::wheelPlan))
             .toList();
     if (settings.isolation() && !plan.isLocked()) {
       // Start reading pip's configuration early, because that takes as long as the rest of a fully
@@ -357,7 +357,7 @@ final class BuildComponentFactory {
         frontend,
         wheelBuilder,
         sdistBuilder,
-        actionRunner::toolchains,
+        actionRunner::systemToolchain,
         systemFactory,
         otherPlan -> new BuildComponentFactory(context, otherPlan, cluster, listener).newRecipeRebuilder(systemFactory));
   }
@@ -396,7 +396,7 @@ final class BuildComponentFactory {
         "\n",
         context.program(),
         indexes.uv().version(),
-        actionFactory.salt(actionRunner.toolchains()),
+        actionFactory.salt(actionRunner.systemToolchain()),
         plan.python().markers().toString(),
         indexes.sdists().places(),
         indexes.tools().places());

@@ -219,7 +219,7 @@ public final class BuildService implements AutoCloseable {
       sdists.add(
           newLocalComponents(plan, listener)
               .newProjectSdistBuilder()
-              .sdist(project, existingSdists.stream().skip(sdists.size()).findFirst()));
+              .buildOrReuse(project, existingSdists.stream().skip(sdists.size()).findFirst()));
     }
     return sdists;
   }

@@ -112,7 +112,7 @@ public record Compilation(
   }
 
   /// Lists the crates that a build has chosen, so that the next one takes the same.
-  public Compilation withCratesOf(RecipeRebuilder.Made made, CargoFilePaths cargo) {
+  public Compilation withCratesOf(RecipeRebuilder.RebuiltWheel made, CargoFilePaths cargo) {
     return cargo.lacksLock()
         ? with(
             made.crates().stream()
@@ -136,7 +136,7 @@ public record Compilation(
   /// @param asOf the moment of the publisher's build
   public BuildVariant applyTo(BuildVariant plain, CargoFilePaths cargo, Optional<Instant> asOf) {
     BuildVariant variant =
-        cargo.lacksLock() ? plain.with(new CrateVersionConstraints(crateVersions, asOf)) : plain;
+        cargo.lacksLock() ? plain.withCrateConstraints(new CrateVersionConstraints(crateVersions, asOf)) : plain;
     Map<String, String> facts = new TreeMap<>();
     Map.of("source", source, "headers", headers, "crates", crates, "python", python)
         .forEach((name, value) -> value.ifPresent(text -> facts.put(name, text)));
@@ -170,7 +170,7 @@ public record Compilation(
             ? variant.withVariable("CARGO_BUILD_TARGET", Platform.BUILD_HOST.triple("unknown"))
             : variant)
         .withoutVariable("CARGO_PROFILE_RELEASE_CODEGEN_UNITS")
-        .telling(
+        .withRunnerOption(
             "compiler",
             Map.of(
                 "options",

@@ -38,12 +38,12 @@ public record HermeticBuild(
     return PinnedToolchain.parse(toolchain, packages);
   }
 
-  public RecipeRebuilder.Made build(
-      RecipeRebuilder builds, SourcePackage source, RecipeRebuilder.Tools tools)
+  public RecipeRebuilder.RebuiltWheel build(
+      RecipeRebuilder builds, SourcePackage source, RecipeRebuilder.ToolSelection tools)
       throws InterruptedException {
     return builds
-        .hermetic(pinned(), epoch)
-        .release(
+        .withHermeticToolchain(pinned(), epoch)
+        .buildAndRepair(
             source.with(new PackagePins(List.of(), switches)),
             tools,
             new WheelRepairSettings(Optional.of(platform), strip));

@@ -140,25 +140,25 @@ public record Imitation(
   ///
   /// @param listing gives the source's files their modes and times
   /// @param asOf the moment of the publisher's build
-  public RecipeRebuilder.Made build(
+  public RecipeRebuilder.RebuiltWheel build(
       RecipeRebuilder builds,
       SourcePackage source,
       SdistListing listing,
-      RecipeRebuilder.Tools tools,
+      RecipeRebuilder.ToolSelection tools,
       Optional<Instant> asOf,
       Optional<Compilation> compilation)
       throws InterruptedException {
     BuildVariant variant = variant(source, listing);
-    RecipeRebuilder.Made made =
+    RecipeRebuilder.RebuiltWheel made =
         compilation
             .flatMap(Compilation::pinned)
-            .map(builds::with)
+            .map(builds::withToolchain)
             .orElse(builds)
             .build(
                 ToolVersions.constrain(source, tools),
                 ToolVersions.added(source, tools, neededTools(source)),
                 compilation.map(one -> one.applyTo(variant, source.cargo(), asOf)).orElse(variant));
-    return canonicalTime.map(time -> builds.canonical(source, made, time)).orElse(made);
+    return canonicalTime.map(time -> builds.canonicalize(source, made, time)).orElse(made);
   }
 
   /// Refuses tools that neither the source nor this way of building needs.
@@ -166,9 +166,9 @@ public record Imitation(
       RecipeRebuilder builds,
       SourcePackage source,
       SdistListing listing,
-      RecipeRebuilder.Tools.Exact tools)
+      RecipeRebuilder.ToolSelection.Exact tools)
       throws InterruptedException {
-    builds.check(source, tools, neededTools(source), variant(source, listing));
+    builds.checkUntrustedTools(source, tools, neededTools(source), variant(source, listing));
   }
 
   /// The tools that this way of building needs, even if the source does not name them.
@@ -187,12 +187,12 @@ public record Imitation(
     BuildVariant variant =
         BuildVariant.NONE
             .withUmask(umask)
-            .telling("members", members(listing))
-            .telling("zip_system", zipSystem)
-            .telling("extensions", extensions)
+            .withRunnerOption("members", members(listing))
+            .withRunnerOption("zip_system", zipSystem)
+            .withRunnerOption("extensions", extensions)
             .withoutVariable("SOURCE_DATE_EPOCH");
     if (frontEnd == FrontEnd.BDIST_WHEEL) {
-      variant = variant.telling("bdist_wheel", options);
+      variant = variant.withRunnerOption("bdist_wheel", options);
     }
     if (options.contains(STABLE_ABI)) {
       variant =
@@ -212,12 +212,12 @@ public record Imitation(
       variant = variant.withVariable(name, "1");
     }
     if (!mypyc.isEmpty()) {
-      variant = variant.telling("with_mypyc", mypyc);
+      variant = variant.withRunnerOption("with_mypyc", mypyc);
     }
     if (platform.isPresent()) {
       variant =
           variant
-              .telling("platform", platform.get())
+              .withRunnerOption("platform", platform.get())
               .withVariable(
                   "CPPFLAGS",
                   "-ffile-prefix-map="

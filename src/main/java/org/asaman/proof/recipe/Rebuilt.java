@@ -19,11 +19,11 @@ public record Rebuilt(
     List<String> crates,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
         List<BuildRecord.Graft> libraries) {
-  public static Rebuilt of(RecipeRebuilder.Made made) {
+  public static Rebuilt of(RecipeRebuilder.RebuiltWheel made) {
     return new Rebuilt(
         made.fileName(),
-        made.wheel().hash(),
-        made.action().hash(),
+        made.digest().hash(),
+        made.actionDigest().hash(),
         made.crates(),
         made.libraries());
   }

@@ -176,8 +176,8 @@ public record Recipe(
   }
 
   /// Builds a source in this way, with these tools.
-  public RecipeRebuilder.Made build(
-      RecipeRebuilder builds, SourcePackage source, SdistListing listing, RecipeRebuilder.Tools with)
+  public RecipeRebuilder.RebuiltWheel build(
+      RecipeRebuilder builds, SourcePackage source, SdistListing listing, RecipeRebuilder.ToolSelection with)
       throws InterruptedException {
     return hermetic.isPresent()
         ? hermetic
@@ -190,13 +190,13 @@ public record Recipe(
   }
 
   /// Its own tools; `from` names the recipe in messages.
-  public RecipeRebuilder.Tools.Exact exactTools(Path from) {
-    return new RecipeRebuilder.Tools.Exact(tools.stream().map(Tool::pin).toList(), from);
+  public RecipeRebuilder.ToolSelection.Exact exactTools(Path from) {
+    return new RecipeRebuilder.ToolSelection.Exact(tools.stream().map(Tool::pin).toList(), from);
   }
 
   /// The versions of its tools, for a build that may need others too.
-  public RecipeRebuilder.Tools.Resolved versions(Instant unlessDated) {
-    return new RecipeRebuilder.Tools.Resolved(
+  public RecipeRebuilder.ToolSelection.Resolved versions(Instant unlessDated) {
+    return new RecipeRebuilder.ToolSelection.Resolved(
         tools.stream().map(Tool::requirement).toList(), asOf.orElse(unlessDated));
   }
 }

@@ -14,8 +14,8 @@ import org.asaman.formats.requirements.Requirement;
 public final class ToolVersions {
   private ToolVersions() {}
 
-  public static SourcePackage constrain(SourcePackage source, RecipeRebuilder.Tools tools) {
-    return tools instanceof RecipeRebuilder.Tools.Resolved resolved
+  public static SourcePackage constrain(SourcePackage source, RecipeRebuilder.ToolSelection tools) {
+    return tools instanceof RecipeRebuilder.ToolSelection.Resolved resolved
         ? source.with(
             source
                 .installer()
@@ -24,10 +24,10 @@ public final class ToolVersions {
   }
 
   /// What is installed beside the source's requirements: the user's tools, and those `allowed`.
-  static RecipeRebuilder.Tools added(
-      SourcePackage source, RecipeRebuilder.Tools tools, Set<String> allowed) {
-    return tools instanceof RecipeRebuilder.Tools.Resolved(List<String> pins, Instant asOf)
-        ? new RecipeRebuilder.Tools.Resolved(
+  static RecipeRebuilder.ToolSelection added(
+      SourcePackage source, RecipeRebuilder.ToolSelection tools, Set<String> allowed) {
+    return tools instanceof RecipeRebuilder.ToolSelection.Resolved(List<String> pins, Instant asOf)
+        ? new RecipeRebuilder.ToolSelection.Resolved(
             Stream.concat(
                     source.config().extraBuildRequires().stream(),
                     pins.stream()

@@ -13,7 +13,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.build.rebuild.VariantRebuilder.Rebuilt;
+import org.asaman.engine.build.rebuild.VariantRebuilder.RebuildResult;
 import org.asaman.proof.compare.Influence;
 import org.asaman.proof.model.Difference;
 
@@ -30,7 +30,7 @@ final class CauseSearch {
   private final VariedRebuilds rebuilds;
   private final RebuildComparer comparer;
   private final boolean stopped;
-  final Rebuilt plain;
+  final RebuildResult plain;
   private final Map<String, Difference> noise;
 
   /// Members in which what is never the same cannot be told from the rest, such as machine code.
@@ -40,7 +40,7 @@ final class CauseSearch {
   /// only then the time of files or chance can matter.
   ///
   /// @param stopped whether the clock can stand still
-  CauseSearch(VariedRebuilds rebuilds, RebuildComparer comparer, Rebuilt build, boolean stopped)
+  CauseSearch(VariedRebuilds rebuilds, RebuildComparer comparer, RebuildResult build, boolean stopped)
       throws InterruptedException {
     this.rebuilds = rebuilds;
     this.comparer = comparer;
@@ -119,7 +119,7 @@ final class CauseSearch {
         : Map.of();
   }
 
-  private Map<String, Difference> beyondNoise(Rebuilt rebuilt) {
+  private Map<String, Difference> beyondNoise(RebuildResult rebuilt) {
     Map<String, Difference> differences = new LinkedHashMap<>(comparer.differences(plain, rebuilt));
     differences.keySet().removeAll(noise.keySet());
     differences.values().removeIf(difference -> blurred.contains(difference.member()));

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.asaman.engine.build.rebuild.VariantRebuilder.Rebuilt;
+import org.asaman.engine.build.rebuild.VariantRebuilder.RebuildResult;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -18,30 +18,30 @@ import org.asaman.proof.stress.Verdict.Rebuild;
 /// wrote them.
 record RebuildComparer(CacheStore store, boolean raw) {
 
-  private Digest digest(Rebuilt.Wheel wheel) {
-    return raw ? wheel.raw() : wheel.digest();
+  private Digest digest(RebuildResult.Wheel wheel) {
+    return raw ? wheel.rawDigest() : wheel.digest();
   }
 
   /// What a report says of a rebuild.
-  Rebuild told(String variation, Rebuilt rebuilt) {
+  Rebuild told(String variation, RebuildResult rebuilt) {
     return new Rebuild(
-        variation, rebuilt instanceof Rebuilt.Wheel wheel ? digest(wheel).hash() : "");
+        variation, rebuilt instanceof RebuildResult.Wheel wheel ? digest(wheel).hash() : "");
   }
 
-  boolean same(Rebuilt left, Rebuilt right) {
-    return left instanceof Rebuilt.Wheel a
-        && right instanceof Rebuilt.Wheel b
+  boolean same(RebuildResult left, RebuildResult right) {
+    return left instanceof RebuildResult.Wheel a
+        && right instanceof RebuildResult.Wheel b
         && a.fileName().equals(b.fileName())
         && digest(a).equals(digest(b));
   }
 
   /// Where two rebuilds differ, by the key of the place.
-  Map<String, Difference> differences(Rebuilt left, Rebuilt right) {
+  Map<String, Difference> differences(RebuildResult left, RebuildResult right) {
     if (same(left, right)
-        || (left instanceof Rebuilt.Nothing && right instanceof Rebuilt.Nothing)) {
+        || (left instanceof RebuildResult.Failure && right instanceof RebuildResult.Failure)) {
       return Map.of();
     }
-    if (left instanceof Rebuilt.Wheel a && right instanceof Rebuilt.Wheel b) {
+    if (left instanceof RebuildResult.Wheel a && right instanceof RebuildResult.Wheel b) {
       Map<String, Difference> byKey = new LinkedHashMap<>();
       if (!a.fileName().equals(b.fileName())) {
         Difference name = difference("file name", a.fileName(), b.fileName());
@@ -58,14 +58,14 @@ record RebuildComparer(CacheStore store, boolean raw) {
     return new Difference("", Difference.Kind.ARCHIVE, place, left, right, List.of());
   }
 
-  private static String word(Rebuilt rebuilt) {
+  private static String word(RebuildResult rebuilt) {
     return switch (rebuilt) {
-      case Rebuilt.Wheel wheel -> wheel.fileName();
-      case Rebuilt.Nothing nothing -> nothing.why();
+      case RebuildResult.Wheel wheel -> wheel.fileName();
+      case RebuildResult.Failure nothing -> nothing.reason();
     };
   }
 
-  private List<Difference> compare(Rebuilt.Wheel left, Rebuilt.Wheel right) {
+  private List<Difference> compare(RebuildResult.Wheel left, RebuildResult.Wheel right) {
     Path folder = store.temporaryFolder("compare");
     try {
       return new Comparer()
@@ -78,7 +78,7 @@ record RebuildComparer(CacheStore store, boolean raw) {
     }
   }
 
-  private Path named(Path folder, Rebuilt.Wheel wheel) throws IOException {
+  private Path named(Path folder, RebuildResult.Wheel wheel) throws IOException {
     Path file = Files.createDirectory(folder).resolve(wheel.fileName());
     return Files.copy(store.path(digest(wheel)), file);
   }

@@ -12,7 +12,7 @@ import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.build.rebuild.VariantRebuilder;
-import org.asaman.engine.build.rebuild.VariantRebuilder.Rebuilt;
+import org.asaman.engine.build.rebuild.VariantRebuilder.RebuildResult;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.execution.remote.RemoteCluster;
 import org.asaman.engine.build.scheduler.PackageOutcome;
@@ -51,7 +51,7 @@ public record Rebuilder(
   public List<Verdict> wheel(BuiltWheel ready) throws InterruptedException {
     List<Verdict> verdicts =
         new ArrayList<>(List.of(new Judgement(ready, ready.release()).verdict()));
-    Optional<BuiltWheel> sdist = rebuilds.sdistOf(ready).filter(_ -> clusters.isEmpty());
+    Optional<BuiltWheel> sdist = rebuilds.findProjectSdist(ready).filter(_ -> clusters.isEmpty());
     if (sdist.isPresent()) {
       verdicts.add(new Judgement(sdist.get(), ready.release()).verdict());
     }
@@ -92,7 +92,7 @@ public record Rebuilder(
     private final long began = System.nanoTime();
     private final BuiltWheel ready;
     private final Release release;
-    private final Rebuilt.Wheel base;
+    private final RebuildResult.Wheel base;
     private final RebuildComparer comparer = new RebuildComparer(rebuilds.store(), false);
 
     /// The rebuilds that decided the verdict.
@@ -107,7 +107,7 @@ public record Rebuilder(
     Judgement(BuiltWheel ready, Release release) {
       this.release = release;
       this.ready = ready;
-      this.base = new Rebuilt.Wheel(ready.fileName(), ready.digest(), ready.raw());
+      this.base = new RebuildResult.Wheel(ready.fileName(), ready.digest(), ready.rawDigest());
     }
 
     Verdict verdict() throws InterruptedException {
@@ -124,21 +124,21 @@ public record Rebuilder(
     /// One build proves a given wheel. But a result from the cache may be the very build that made
     /// the wheel, so that does not count.
     private Verdict confirmed() throws InterruptedException {
-      if (!ready.remembered()) {
-        rebuilds.countAsOnceMore(ready);
+      if (!ready.isBackendResultCached()) {
+        rebuilds.cacheAsUnchangedRebuild(ready);
       } else {
         phase("rebuild");
-        if (!comparer.same(base, rebuilds.onceMore(ready))) {
+        if (!comparer.same(base, rebuilds.rebuildUnchanged(ready))) {
           return varied();
         }
       }
       made.add(new Rebuild("nothing", ready.digest().hash()));
-      notes.addAll(ready.remarks());
+      notes.addAll(ready.warnings());
       return verdict(base, List.of(), Optional.empty());
     }
 
     private Verdict verdict(
-        Rebuilt.Wheel wheel,
+        RebuildResult.Wheel wheel,
         List<StressFinding> causes,
         Optional<List<StressFinding>> unprotected) {
       return new Verdict(
@@ -150,20 +150,20 @@ public record Rebuilder(
           causes,
           unprotected,
           notes,
-          ready.source().isFolder() ? Optional.empty() : Optional.of(rebuilds.record(ready)),
+          ready.source().isFolder() ? Optional.empty() : Optional.of(rebuilds.createRecord(ready)),
           Optional.empty(),
           Duration.ofNanos(System.nanoTime() - began));
     }
 
     /// What is built of the record's inputs is not the wheel that was given.
     private Verdict otherThan(WheelWithBuildRecord wheel, String fileName) throws InterruptedException {
-      Rebuilt.Wheel then =
-          new Rebuilt.Wheel(fileName, rebuilds.store().putFile(wheel.wheel()), ready.raw());
+      RebuildResult.Wheel then =
+          new RebuildResult.Wheel(fileName, rebuilds.store().putFile(wheel.wheel()), ready.rawDigest());
       made.add(new Rebuild("nothing", ready.digest().hash()));
-      made.add(comparer.told("nothing", rebuilds.onceMore(ready)));
+      made.add(comparer.told("nothing", rebuilds.rebuildUnchanged(ready)));
       List<StressFinding> causes =
           explained(
-              RecordInputs.between(wheel.record(), rebuilds.record(ready)),
+              RecordInputs.between(wheel.record(), rebuilds.createRecord(ready)),
               Influence.RANDOMNESS,
               comparer.differences(then, base));
       return verdict(then, StressFinding.merged(causes), Optional.empty());
@@ -173,18 +173,18 @@ public record Rebuilder(
     /// one built it, if it was not remembered.
     private Verdict elsewhere() throws InterruptedException {
       List<StressFinding> causes = new ArrayList<>();
-      boolean fromFirst = clusters.size() > 1 && !ready.remembered();
+      boolean fromFirst = clusters.size() > 1 && !ready.isBackendResultCached();
       for (RemoteCluster cluster : fromFirst ? clusters.subList(1, clusters.size()) : clusters) {
         String on = "on " + cluster.name();
-        Rebuilt rebuilt = rebuilds.on(cluster, ready, what -> phase(on + ": " + what));
+        RebuildResult rebuilt = rebuilds.rebuildOn(cluster, ready, what -> phase(on + ": " + what));
         made.add(comparer.told(on, rebuilt));
         causes.addAll(
             explained(
-                RecordInputs.between(rebuilds.record(ready), rebuilds.record(ready, cluster)),
+                RecordInputs.between(rebuilds.createRecord(ready), rebuilds.createRecord(ready, cluster)),
                 Influence.MACHINE,
                 comparer.differences(base, rebuilt)));
       }
-      notes.addAll(ready.remarks());
+      notes.addAll(ready.warnings());
       return verdict(base, StressFinding.merged(causes), Optional.empty());
     }
 
@@ -198,12 +198,12 @@ public record Rebuilder(
       Optional<String> noClock =
           ready.usesRust()
               ? Optional.of("Rust's compiler does not run with libfaketime")
-              : rebuilds.noClock();
+              : rebuilds.fakeClockUnavailableReason();
       try {
         if (noClock.isEmpty()) {
           return varied(Variation.DECIDING, "");
         }
-      } catch (VariantRebuilder.ClockHangs _) {
+      } catch (VariantRebuilder.FakeClockTimeoutException _) {
         made.clear();
         notes.clear();
         noClock = Optional.of("its build hangs with libfaketime");
@@ -227,19 +227,19 @@ public record Rebuilder(
           naked && !ready.source().isFolder()
               ? Optional.of(causesWithoutProtection())
               : Optional.empty();
-      notes.addAll(ready.remarks());
+      notes.addAll(ready.warnings());
       return verdict(base, causes, unprotected);
     }
 
     /// What the wheel depends on among these variations; nothing if it is reproducible.
     List<StressFinding> causes(Set<Variation> variations) throws InterruptedException {
       VariedRebuilds varied = new VariedRebuilds(rebuilds, ready, false);
-      Optional<Rebuilt> other = Optional.empty();
+      Optional<RebuildResult> other = Optional.empty();
       int turn = 0;
       for (Round round : Round.values()) {
         turn++;
         phase("rebuild " + turn + "/" + Round.values().length);
-        Rebuilt rebuilt = varied.of(variations, round, false, turn);
+        RebuildResult rebuilt = varied.of(variations, round, false, turn);
         made.add(comparer.told(Variation.describe(variations, round), rebuilt));
         other =
             other.or(() -> comparer.same(base, rebuilt) ? Optional.empty() : Optional.of(rebuilt));
@@ -249,7 +249,7 @@ public record Rebuilder(
       }
       phase("causes");
       CauseSearch search = new CauseSearch(varied, comparer, base, clockStops);
-      if (clockStops && search.plain instanceof Rebuilt.Nothing) {
+      if (clockStops && search.plain instanceof RebuildResult.Failure) {
         clockStops = false;
         notes.add("the clock was not changed: the build fails with libfaketime");
         return causes(without(Variation.CLOCK, variations));
@@ -284,7 +284,7 @@ public record Rebuilder(
       if (!clockStops) {
         variations.remove(Variation.CLOCK);
       }
-      if (!rebuilds.hasTerminals(ready) && variations.remove(Variation.TERMINAL)) {
+      if (!rebuilds.supportsTerminal(ready) && variations.remove(Variation.TERMINAL)) {
         notes.add("a terminal was not tested: the Landlock sandbox has none");
       }
       VariedRebuilds varied = new VariedRebuilds(rebuilds, ready, true);

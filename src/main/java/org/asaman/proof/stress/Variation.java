@@ -23,7 +23,7 @@ public enum Variation {
   /// The clock: 400 days later, or standing still.
   CLOCK("+400d", "2031-07-08T09:10:11Z", Variation::withClock),
   /// The number of processors that are seen.
-  CPU_COUNT("1", "7", (build, count) -> build.under(ExecutionProperties.PROCESSORS, count)),
+  CPU_COUNT("1", "7", (build, count) -> build.withExecutionProperty(ExecutionProperties.PROCESSORS, count)),
   /// How many jobs build tools are told to run at once.
   JOBS(
       "1",
@@ -36,21 +36,21 @@ public enum Variation {
               .withVariable("CARGO_BUILD_JOBS", jobs)
               .withVariable("NPY_NUM_BUILD_JOBS", jobs)),
   /// What the kernel calls itself.
-  KERNEL("2.6", "2.6", (build, name) -> build.under(ExecutionProperties.KERNEL, name)),
+  KERNEL("2.6", "2.6", (build, name) -> build.withExecutionProperty(ExecutionProperties.KERNEL, name)),
   /// Who starts the build: umask, folder, priority and environment outside the sandbox.
-  CALLER("other", "other", (build, caller) -> build.under(ExecutionProperties.CALLER, caller)),
+  CALLER("other", "other", (build, caller) -> build.withExecutionProperty(ExecutionProperties.CALLER, caller)),
   /// The folder in which the build runs.
   PATH(
       "/tmp/elsewhere",
       "/tmp/and/in/yet/another-place",
-      (build, folder) -> build.in(folder.substring(1))),
+      (build, folder) -> build.withBuildRoot(folder.substring(1))),
   HOME(
       "/tmp/home-of-someone",
       "/tmp/homes/other",
       (build, folder) -> build.withVariable("HOME", folder)),
   /// Name and number of the user and the group.
   USER("someone:4321", "other:98", Variation::withUser),
-  HOSTNAME("elsewhere", "host-2.example", (build, name) -> build.under(ExecutionProperties.HOST_NAME, name)),
+  HOSTNAME("elsewhere", "host-2.example", (build, name) -> build.withExecutionProperty(ExecutionProperties.HOST_NAME, name)),
   /// The permissions that new files do not get.
   UMASK("077", "002", BuildVariant::withUmask),
   /// The language and the encoding.
@@ -66,18 +66,18 @@ public enum Variation {
   /// The seed of Python's hashes, which the order of sets comes from.
   HASH_SEED("4242", "1717", (build, seed) -> build.withVariable("PYTHONHASHSEED", seed)),
   /// The order in which the files of the source are listed.
-  FILE_ORDER("reversed", "shuffled", (build, order) -> build.telling("order", order)),
+  FILE_ORDER("reversed", "shuffled", (build, order) -> build.withRunnerOption("order", order)),
   /// The times of the source's files.
   MTIMES(
       "10000000",
       "100000000",
-      (build, seconds) -> build.telling("mtime_spread", Integer.parseInt(seconds))),
+      (build, seconds) -> build.withRunnerOption("mtime_spread", Integer.parseInt(seconds))),
   /// A terminal to write to.
   TERMINAL(
       "xterm-256color",
       "vt100",
       (build, type) ->
-          build.telling("terminal", true).withVariable("TERM", type).withVariable("COLUMNS", "99")),
+          build.withRunnerOption("terminal", true).withVariable("TERM", type).withVariable("COLUMNS", "99")),
   /// Environment variables that have nothing to do with a build.
   ENVIRONMENT(
       "CI",
@@ -125,7 +125,7 @@ public enum Variation {
 
   private static BuildVariant withClock(BuildVariant build, String time) {
     return time.startsWith("+")
-        ? build.under(ExecutionProperties.CLOCK, time)
+        ? build.withExecutionProperty(ExecutionProperties.CLOCK, time)
         : withClockStopped(build, time);
   }
 
@@ -134,7 +134,7 @@ public enum Variation {
     String zone = build.variable("TZ").orElse("GMT+0");
     // POSIX counts zones westward.
     int hoursWest = Integer.parseInt(zone.replace("GMT", ""));
-    return build.under(
+    return build.withExecutionProperty(
         ExecutionProperties.CLOCK,
         Instant.parse(moment).atOffset(ZoneOffset.UTC).minusHours(hoursWest).format(LOCAL));
   }
@@ -142,7 +142,7 @@ public enum Variation {
   private static BuildVariant withUser(BuildVariant build, String user) {
     String name = user.split(":")[0];
     return build
-        .under(ExecutionProperties.USER, user)
+        .withExecutionProperty(ExecutionProperties.USER, user)
         .withVariable("USER", name)
         .withVariable("LOGNAME", name);
   }

@@ -5,7 +5,7 @@ import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.build.rebuild.VariantRebuilder;
-import org.asaman.engine.build.rebuild.VariantRebuilder.Rebuilt;
+import org.asaman.engine.build.rebuild.VariantRebuilder.RebuildResult;
 
 /// Rebuilds one wheel with variations.
 ///
@@ -16,11 +16,11 @@ record VariedRebuilds(VariantRebuilder rebuilds, BuiltWheel ready, boolean freeN
 
   /// @param stopped whether the clock stands still, unless it is one of the variations
   /// @param turn tells rebuilds apart in which nothing else is different
-  Rebuilt of(Collection<Variation> variations, Round round, boolean stopped, int turn)
+  RebuildResult of(Collection<Variation> variations, Round round, boolean stopped, int turn)
       throws InterruptedException {
     BuildVariant variant = plain();
     if (turn > 0) {
-      variant = variant.under(ExecutionProperties.TURN, "" + turn);
+      variant = variant.withExecutionProperty(ExecutionProperties.TURN, "" + turn);
     }
     for (Variation variation : variations) {
       if (variation != Variation.CLOCK) {
@@ -33,18 +33,18 @@ record VariedRebuilds(VariantRebuilder rebuilds, BuiltWheel ready, boolean freeN
     } else if (stopped) {
       variant = Variation.withClockStopped(variant, STOPPED);
     }
-    return rebuilds.again(ready, variant);
+    return rebuilds.rebuild(ready, variant);
   }
 
   /// A rebuild with one more environment variable, which means nothing to anyone.
-  Rebuilt withAnyVariable(boolean stopped) throws InterruptedException {
+  RebuildResult withAnyVariable(boolean stopped) throws InterruptedException {
     BuildVariant variant = plain().withVariable("ASAMAN_MEANS_NOTHING", "1");
-    return rebuilds.again(ready, stopped ? Variation.withClockStopped(variant, STOPPED) : variant);
+    return rebuilds.rebuild(ready, stopped ? Variation.withClockStopped(variant, STOPPED) : variant);
   }
 
   private BuildVariant plain() {
     return freeNames
-        ? BuildVariant.NONE.telling("random_temporary_names", true)
+        ? BuildVariant.NONE.withRunnerOption("random_temporary_names", true)
         : BuildVariant.NONE;
   }
 }

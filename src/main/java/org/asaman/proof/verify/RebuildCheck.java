@@ -48,10 +48,10 @@ record RebuildCheck(
                     options.program(),
                     builds.rebuilders().stream().map(one -> one.interpreter().fingerprint()).toList(),
                     options.tries(),
-                    first.root().map(RootfsDirectory::digest),
+                    first.rootfs().map(RootfsDirectory::digest),
                     places)
                 .toString()
-            + first.askedDate().map(date -> " as of " + date).orElse("");
+            + first.requestedCutoff().map(date -> " as of " + date).orElse("");
     return new RebuildCheck(
         new Reproducer(
             hosted.store(),
@@ -63,8 +63,8 @@ record RebuildCheck(
         new ResultCache(
             hosted.store(),
             options.machineCode() ? conditions + " with machine code" : conditions,
-            List.of(options.program(), first.root().map(RootfsDirectory::digest), places).toString(),
-            new Lazy<>(first::toolchain)),
+            List.of(options.program(), first.rootfs().map(RootfsDirectory::digest), places).toString(),
+            new Lazy<>(first::toolchainFingerprint)),
         witnesses,
         options.rebuild(),
         new ConcurrentHashMap<>());

@@ -162,7 +162,7 @@ final class BuildAnnouncer implements ProgressListener {
         names.stream()
             .flatMap(name ->
                 new BuildDurationCache(store)
-                        .of(name)
+                        .find(name)
                         .or(() ->
                             KNOWN_AS_LONG
                                 .getOrDefault(name, Optional.empty())

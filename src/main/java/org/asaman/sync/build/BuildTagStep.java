@@ -40,9 +40,9 @@ record BuildTagStep(CacheStore store) {
         forms.withAutoBuildTag(
             new BackendResponse.Built(wheel.fileName(), store.putFile(RealPath.of(wheel.file()))));
     return new WheelFile(
-        store.withName(tagged.wheel(), tagged.fileName()),
-        tagged.wheel(),
-        wheel.record().map(record -> record.withWheel(tagged.fileName(), tagged.wheel())),
+        store.withName(tagged.digest(), tagged.fileName()),
+        tagged.digest(),
+        wheel.record().map(record -> record.withWheel(tagged.fileName(), tagged.digest())),
         wheel.inputs(),
         WheelFile.Origin.TAGGED,
         false);

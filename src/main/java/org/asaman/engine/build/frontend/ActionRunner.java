@@ -25,82 +25,84 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
 
-/// Runs actions on the target system, here or on a server, and caches their results.
+/// Executes REAPI actions for the target system, in a local sandbox or on a remote cluster. Callers
+/// look up and store the results themselves, through [#cache].
 public final class ActionRunner {
-  private final OnceMap<PackagePins, LocalExecutor> executors = new OnceMap<>();
+  private final OnceMap<PackagePins, LocalExecutor> localExecutors = new OnceMap<>();
   private final TargetSystem system;
-  private final Optional<RemoteCluster> workers;
-  private final SourceFetcher sources;
-  private final BuildEnvironmentFactory environments;
+  private final Optional<RemoteCluster> executionCluster;
+  private final SourceFetcher sourceFetcher;
+  private final BuildEnvironmentFactory environmentFactory;
   private final ProgressListener listener;
   private final ActionCache cache;
-  private final Supplier<SystemToolchain> toolchains;
+  private final Supplier<SystemToolchain> systemToolchain;
 
   public ActionRunner(
       TargetSystem system,
-      Optional<RemoteCluster> server,
-      SourceFetcher sources,
-      BuildEnvironmentFactory environments,
+      Optional<RemoteCluster> cluster,
+      SourceFetcher sourceFetcher,
+      BuildEnvironmentFactory environmentFactory,
       ProgressListener listener) {
     this.system = system;
-    this.workers = server.filter(RemoteCluster::executes);
-    this.sources = sources;
-    this.environments = environments;
+    this.executionCluster = cluster.filter(RemoteCluster::executes);
+    this.sourceFetcher = sourceFetcher;
+    this.environmentFactory = environmentFactory;
     this.listener = listener;
-    this.cache = new ActionCache(sources.store(), server.map(RemoteCluster::results));
-    this.toolchains = new Lazy<>(() -> system.unpinnedTools(workers));
+    this.cache = new ActionCache(sourceFetcher.store(), cluster.map(RemoteCluster::results));
+    this.systemToolchain = new Lazy<>(() -> system.unpinnedTools(executionCluster));
   }
 
   public ActionCache cache() {
     return cache;
   }
 
-  /// The compilers and libraries of the machines that run the actions.
-  public SystemToolchain toolchains() {
-    return toolchains.get();
+  /// Returns the compilers and libraries installed on the machines that execute the actions.
+  public SystemToolchain systemToolchain() {
+    return systemToolchain.get();
   }
 
-  public boolean executesElsewhere() {
-    return workers.isPresent();
+  public boolean executesRemotely() {
+    return executionCluster.isPresent();
   }
 
-  /// Runs an action on a source, and shows `phase` meanwhile.
+  /// Executes an action for a package, and reports its progress under the label `phase`.
   public ActionResult execute(
       SourcePackage source, String phase, Action action, Optional<PreparedEnvironment> environment)
       throws InterruptedException {
     listener.onEvent(new ProgressEvent.Phase(source.subject(), phase));
-    return evaluate(source, action, environment, phases(source.subject(), phase));
+    return executeWithObserver(source, action, environment, progressObserver(source.subject(), phase));
   }
 
-  /// Runs the backend to build a wheel, and says how long that took the last time.
-  ActionResult build(SourcePackage source, Action action, Optional<PreparedEnvironment> environment)
+  /// Executes a build action and records its duration. The package's previous build duration, if
+  /// known, is reported to the listener as an estimate.
+  ActionResult executeBuild(SourcePackage source, Action action, Optional<PreparedEnvironment> environment)
       throws InterruptedException {
-    BuildDurationCache times = new BuildDurationCache(sources.store());
+    BuildDurationCache durationCache = new BuildDurationCache(sourceFetcher.store());
     listener.onEvent(new ProgressEvent.Phase(source.subject(), ActionExecutor.RUNS));
-    times
-        .of(source.name())
-        .ifPresent(time -> listener.onEvent(new ProgressEvent.DurationEstimate(source.subject(), time)));
+    durationCache
+        .find(source.name())
+        .ifPresent(duration -> listener.onEvent(new ProgressEvent.DurationEstimate(source.subject(), duration)));
     ActionResult result =
-        evaluate(source, action, environment, phases(source.subject(), ActionExecutor.RUNS));
+        executeWithObserver(source, action, environment, progressObserver(source.subject(), ActionExecutor.RUNS));
     if (result.exitCode() == 0) {
-      times.remember(source.name(), Duration.ofSeconds(result.seconds()));
+      durationCache.put(source.name(), Duration.ofSeconds(result.seconds()));
     }
     return result;
   }
 
-  /// Runs an action that needs neither a source nor its compilers.
+  /// Executes an action that needs neither a package's source nor its pinned compilers.
   public ActionResult execute(String subject, String phase, Action action)
       throws InterruptedException {
     listener.onEvent(new ProgressEvent.Phase(subject, phase));
-    return executor(PackagePins.NONE).execute(action, phases(subject, phase));
+    return executorFor(PackagePins.NONE).execute(action, progressObserver(subject, phase));
   }
 
-  private ActionExecutor.Observer phases(String subject, String phase) {
+  private ActionExecutor.Observer progressObserver(String subject, String phase) {
     return new ActionExecutor.Observer() {
       @Override
-      public void phase(String word) {
-        String shown = phase.equals(ActionExecutor.RUNS) ? word : phase + ": " + word;
-        listener.onEvent(new ProgressEvent.Phase(subject, word.equals(ActionExecutor.RUNS) ? phase : shown));
+      public void phase(String executorPhase) {
+        String label = phase.equals(ActionExecutor.RUNS) ? executorPhase : phase + ": " + executorPhase;
+        listener.onEvent(new ProgressEvent.Phase(subject, executorPhase.equals(ActionExecutor.RUNS) ? phase : label));
       }
 
       @Override
@@ -110,40 +112,43 @@ public final class ActionRunner {
     };
   }
 
-  /// Runs an action on a source, where `phases` gets the progress.
-  public ActionResult evaluate(
+  /// Executes an action for a package, and reports its progress to `observer`.
+  public ActionResult executeWithObserver(
       SourcePackage source,
       Action action,
       Optional<PreparedEnvironment> environment,
-      ActionExecutor.Observer phases)
+      ActionExecutor.Observer observer)
       throws InterruptedException {
-    ActionExecutor executor = executor(source);
-    offer(executor, source, environment);
-    return executor.execute(action, phases);
+    ActionExecutor executor = executorFor(source);
+    offerInputs(executor, source, environment);
+    return executor.execute(action, observer);
   }
 
-  /// Lets an executor prepare the large inputs in the form that it needs.
-  public void offer(
+  /// Registers the large input directories (source, compilers, build environment) with an executor,
+  /// which materializes them in the form that it needs.
+  public void offerInputs(
       ActionExecutor executor, SourcePackage source, Optional<PreparedEnvironment> environment) {
-    executor.offer(sources.input(source));
+    executor.offer(sourceFetcher.input(source));
     system.compilers().map(Supplier::get).ifPresent(executor::offer);
-    environment.ifPresent(laid -> executor.offer(environments.asActionInput(source.subject(), laid)));
+    environment.ifPresent(preparedEnvironment -> executor.offer(environmentFactory.asActionInput(source.subject(), preparedEnvironment)));
   }
 
-  /// Workers have no network. So an action that needs it runs here, if a root makes that the same
-  /// system.
-  public ActionExecutor executor(SourcePackage source) {
-    return executor(source.pins());
+  /// Returns the local or remote executor for a package's actions.
+  ///
+  /// Remote workers have no network access, so an action that needs it runs locally. That fallback
+  /// requires a rootfs, which gives local and remote builds the same system.
+  public ActionExecutor executorFor(SourcePackage source) {
+    return executorFor(source.pins());
   }
 
-  private ActionExecutor executor(PackagePins pins) {
-    if (!executesElsewhere()) {
-      return here(pins);
+  private ActionExecutor executorFor(PackagePins pins) {
+    if (!executesRemotely()) {
+      return localExecutor(pins);
     }
-    ActionExecutor there = workers.orElseThrow().executor(system.workerRequirements(pins));
-    return (action, phases) -> {
+    ActionExecutor remoteExecutor = executionCluster.orElseThrow().executor(system.workerRequirements(pins));
+    return (action, observer) -> {
       if (!action.conditions().network()) {
-        return there.execute(action, phases);
+        return remoteExecutor.execute(action, observer);
       }
       if (system.rootfs().isEmpty()) {
         throw new AsamanException(
@@ -151,16 +156,16 @@ public final class ActionRunner {
                 "its settings allow the network (allow-network), and builds on a server have none",
                 "add --root to build it here, or leave out --remote"));
       }
-      return here(pins).execute(action, phases);
+      return localExecutor(pins).execute(action, observer);
     };
   }
 
-  public LocalExecutor here(PackagePins pins) {
-    return executors.get(
+  public LocalExecutor localExecutor(PackagePins pins) {
+    return localExecutors.get(
         pins,
         () -> {
           try {
-            return system.startExecutor(sources.store(), pins);
+            return system.startExecutor(sourceFetcher.store(), pins);
           } catch (AsamanException e) {
             throw new SetupException(e);
           }

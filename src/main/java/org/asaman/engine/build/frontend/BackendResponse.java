@@ -16,30 +16,35 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// What a build backend answered in an action; all of it is untrusted.
+/// The outcome of calling a PEP 517 build backend, parsed from an action's result. All of its
+/// content is untrusted.
 public sealed interface BackendResponse {
-  /// Shells add this to the number of the signal that ended a command.
-  int SIGNALS = 128;
+  /// Shells report a command that was killed by signal N as exit code 128 + N.
+  int SIGNAL_EXIT_CODE_BASE = 128;
 
-  /// The exit code with which `windows.py` refuses to compile.
-  int NATIVE_CODE = 99;
+  /// The exit code of `windows.py` when a build tries to compile native code.
+  int NATIVE_CODE_EXIT_CODE = 99;
 
-  String REQUIRES = "requires.json";
-  long ANSWER_LIMIT = 1L << 20;
+  String REQUIRES_FILE = "requires.json";
+  long MAX_RESPONSE_BYTES = 1L << 20;
   JsonMapper JSON = JsonMapper.shared();
 
-  /// What it asks for may be a megabyte long: so much of a requirement, and so many, are shown.
-  int SHOWN = 200;
+  /// Limits the length of a requirement in messages, because a backend's response can be a megabyte
+  /// long.
+  int MAX_DISPLAYED_CHARS = 200;
 
-  int MOST_SHOWN = 10;
+  int MAX_DISPLAYED_REQUIREMENTS = 10;
 
-  /// The resolver and its messages repeat requirements.
-  int LONGEST_REQUIREMENT = 1000;
+  /// Longer requirements are rejected, because they would be passed to the resolver and echoed in
+  /// its error messages.
+  int MAX_REQUIREMENT_LENGTH = 1000;
 
-  /// It built nothing, but said what it requires; the environment is not known to have these.
+  /// The backend listed its build requirements and built nothing.
+  ///
+  /// @param missing the requirements that the build environment is not known to satisfy
   record Requires(List<String> missing) implements BackendResponse {}
 
-  record Built(String fileName, Digest wheel) implements BackendResponse {
+  record Built(String fileName, Digest digest) implements BackendResponse {
     public Release release() {
       try {
         return WheelName.parse(fileName).release();
@@ -50,18 +55,18 @@ public sealed interface BackendResponse {
     }
 
     public boolean isForAnyPlatform() {
-      // What is no wheel's name is not handed on by platform.
+      // An invalid wheel file name does not count as platform-independent.
       return WheelName.tryParse(fileName).filter(WheelName::isForAnyPlatform).isPresent();
     }
   }
 
-  /// The build failed in a way that is worded already.
-  record Failed(String what) implements BackendResponse {}
+  /// The build failed. `message` is ready to be displayed to the user.
+  record Failed(String message) implements BackendResponse {}
 
-  /// Reads the answer off a result.
-  static BackendResponse answer(ActionResult result, CacheStore store) {
+  /// Parses the response from an action's exit code and output files.
+  static BackendResponse fromResult(ActionResult result, CacheStore store) {
     return switch (result.exitCode()) {
-      case 0 -> read(result, store);
+      case 0 -> readOutputs(result, store);
       case ActionExecutor.TIMED_OUT ->
           new Failed("the build timed out; allow more time with --timeout SECONDS");
       case ActionExecutor.TOO_MUCH_OUTPUT -> new Failed("the build wrote more than it may");
@@ -69,67 +74,68 @@ public sealed interface BackendResponse {
           new Failed("the build used more memory or processes than it may");
       default ->
           new Failed(
-              result.exitCode() > SIGNALS
-                  ? "the build was killed by signal " + (result.exitCode() - SIGNALS)
+              result.exitCode() > SIGNAL_EXIT_CODE_BASE
+                  ? "the build was killed by signal " + (result.exitCode() - SIGNAL_EXIT_CODE_BASE)
                   : "the build failed (exit code " + result.exitCode() + ")");
     };
   }
 
-  private static BackendResponse read(ActionResult result, CacheStore store) {
-    Optional<JsonNode> built = json(result, "result.json", store);
-    if (built.isEmpty() && result.output(BuildActionFactory.OUTPUT + "/" + REQUIRES).isPresent()) {
-      return new Requires(requires(result, "missing", store).orElse(List.of()));
+  private static BackendResponse readOutputs(ActionResult result, CacheStore store) {
+    Optional<JsonNode> resultJson = readJson(result, "result.json", store);
+    if (resultJson.isEmpty() && result.output(BuildActionFactory.OUTPUT_DIRECTORY + "/" + REQUIRES_FILE).isPresent()) {
+      return new Requires(readRequirements(result, "missing", store).orElse(List.of()));
     }
-    String name = built.map(n -> n.path("wheel").asString("")).orElse("");
+    String fileName = resultJson.map(json -> json.path("wheel").asString("")).orElse("");
     return result
-        .output(BuildActionFactory.OUTPUT + "/" + name)
-        .filter(_ -> name.endsWith(".whl"))
-        .<BackendResponse>map(file -> new Built(name, file.digest()))
+        .output(BuildActionFactory.OUTPUT_DIRECTORY + "/" + fileName)
+        .filter(_ -> fileName.endsWith(".whl"))
+        .<BackendResponse>map(file -> new Built(fileName, file.digest()))
         .orElseGet(() -> new Failed("the build left no wheel"));
   }
 
-  /// All that it said it requires, whatever became of the build; empty if it came to no word.
-  static Optional<List<String>> requires(ActionResult result, CacheStore store) {
-    return requires(result, "requires", store);
+  /// Returns all build requirements that the backend reported, even if the build failed afterwards.
+  /// Returns an empty `Optional` if the action ended before reporting them.
+  static Optional<List<String>> readRequirements(ActionResult result, CacheStore store) {
+    return readRequirements(result, "requires", store);
   }
 
-  private static Optional<List<String>> requires(ActionResult result, String which, CacheStore store) {
-    return json(result, REQUIRES, store)
-        .map(answer ->
-            answer.path(which).valueStream().map(requirement -> requirement.asString("")).toList());
+  private static Optional<List<String>> readRequirements(ActionResult result, String field, CacheStore store) {
+    return readJson(result, REQUIRES_FILE, store)
+        .map(json ->
+            json.path(field).valueStream().map(requirement -> requirement.asString("")).toList());
   }
 
-  static Optional<JsonNode> json(ActionResult result, String name, CacheStore store) {
+  static Optional<JsonNode> readJson(ActionResult result, String fileName, CacheStore store) {
     return result
-        .output(BuildActionFactory.OUTPUT + "/" + name)
-        .filter(file -> file.digest().size() <= ANSWER_LIMIT)
+        .output(BuildActionFactory.OUTPUT_DIRECTORY + "/" + fileName)
+        .filter(file -> file.digest().size() <= MAX_RESPONSE_BYTES)
         .map(file -> {
           try {
             return JSON.readTree(store.readText(file.digest()));
           } catch (JacksonException e) {
             throw new AsamanException(
-                new Problem.BadFile(name, "the build's answer is no JSON", ""), e);
+                new Problem.BadFile(fileName, "the build's answer is no JSON", ""), e);
           }
         });
   }
 
-  /// Reads what it asks for.
+  /// Parses a requirement string from a build backend.
   ///
-  /// @throws IllegalArgumentException if it is no requirement, or a very long one
-  static Requirement parse(String text) {
-    if (text.length() > LONGEST_REQUIREMENT) {
+  /// @throws IllegalArgumentException if the requirement is invalid or too long
+  static Requirement parseRequirement(String text) {
+    if (text.length() > MAX_REQUIREMENT_LENGTH) {
       throw new IllegalArgumentException(
-          "it is longer than " + LONGEST_REQUIREMENT + " characters: " + text);
+          "it is longer than " + MAX_REQUIREMENT_LENGTH + " characters: " + text);
     }
     return Requirement.parse(text);
   }
 
-  /// What it asks for, as messages show it.
-  static String shown(List<String> requirements) {
-    return ProblemFormatter.some(requirements.stream().map(BackendResponse::shown).toList(), MOST_SHOWN);
+  /// Formats requirements for an error message, limiting both their number and their length.
+  static String abbreviate(List<String> requirements) {
+    return ProblemFormatter.some(requirements.stream().map(BackendResponse::abbreviate).toList(), MAX_DISPLAYED_REQUIREMENTS);
   }
 
-  static String shown(String text) {
-    return text.length() > SHOWN ? text.substring(0, SHOWN) + "…" : text;
+  static String abbreviate(String text) {
+    return text.length() > MAX_DISPLAYED_CHARS ? text.substring(0, MAX_DISPLAYED_CHARS) + "…" : text;
   }
 }

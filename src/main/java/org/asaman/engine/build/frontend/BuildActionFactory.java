@@ -31,179 +31,184 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.resource.Resource;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Makes the action of a build, which names every input that can change the wheel: the files below
-/// the build path (source, build environment, crates, runner and its request), the command with its
-/// variables, the conditions, and the `salt` for what lies outside: interpreter and toolchain.
+/// Creates the REAPI action for a build. The action covers every input that can change the wheel:
+/// the input files (source, build environment, crates, `runner.py` and `request.json`), the command
+/// and its environment variables, and the execution properties. Its `salt` fingerprints the inputs
+/// that stay on the host: the interpreter and the system toolchain.
 public final class BuildActionFactory {
-  public static final String OUTPUT = "out";
-  private static final String ENVIRONMENT = "env";
-  private static final SortedMap<String, Digest> NO_LOCKS = new TreeMap<>();
+  public static final String OUTPUT_DIRECTORY = "out";
+  private static final String ENVIRONMENT_DIRECTORY = "env";
+  private static final SortedMap<String, Digest> NO_CARGO_LOCKS = new TreeMap<>();
   private static final JsonMapper JSON = JsonMapper.shared();
 
   private final CacheStore store;
   private final Interpreter interpreter;
-  private final BuildEnvironmentVariables fixed;
+  private final BuildEnvironmentVariables variables;
   private final ActionTimeout timeout;
-  private final String runner;
+  private final String runnerScript;
   private final Path basePrefix;
 
-  /// A result that came about without a sandbox has a key of its own: no run with one takes it.
+  /// Adds the interpreter's fingerprint to the cache key. Unsandboxed builds get a different salt,
+  /// so that a sandboxed run never reuses their results.
   private final String salt;
 
   private final TargetSystem system;
 
   public BuildActionFactory(
-      BuildContext host, TargetSystem system, BuildSettings settings, SandboxKind sandbox) {
+      BuildContext context, TargetSystem system, BuildSettings settings, SandboxKind sandbox) {
     this.system = system;
-    this.store = host.store();
+    this.store = context.store();
     this.interpreter = system.python();
     Path python = settings.isolation() ? interpreter.binary() : interpreter.executable();
     this.basePrefix =
         settings.isolation() ? interpreter.installation().prefix() : interpreter.basePrefix();
-    this.fixed =
+    this.variables =
         new BuildEnvironmentVariables(
             settings.epoch(),
             String.valueOf(python.getParent()),
             system.variables(),
             system.compilers().isPresent(),
-            system.toolchain().map(pinned -> pinned.spec().environmentVariables()).orElse(Map.of()));
+            system.toolchain().map(toolchain -> toolchain.spec().environmentVariables()).orElse(Map.of()));
     this.timeout = settings.timeout();
-    this.runner = runner(interpreter.platform());
+    this.runnerScript = loadRunnerScript(interpreter.platform());
     this.salt =
         interpreter.fingerprint()
             + (settings.isolation()
                 ? ""
-                : "\nwith its own packages\n" + interpreter.installed(host.environment()))
+                : "\nwith its own packages\n" + interpreter.installed(context.environment()))
             + (sandbox == SandboxKind.NONE ? "\nwithout a sandbox\n" : "");
   }
 
-  /// How far an action runs the build backend.
+  /// Selects whether an action builds the package or only queries its build requirements.
   public enum Goal {
     /// Stops once the backend has listed its build requirements.
     QUERY_REQUIREMENTS,
     BUILD
   }
 
-  /// The action of one attempt, as it is for pure wheels: the system's compilers are left out.
+  /// Creates the action for one call of the build backend. Its cache key omits the system
+  /// toolchain, which suits pure wheels; [#withToolchain] adds it.
   ///
-  /// @param environment the build environment's directory; empty when the interpreter's own
-  ///   packages are used
-  /// @param known the requirements, as the backend words them, that the environment is known to
-  ///   meet; empty for any
-  public Action action(
+  /// @param environment the directory digest of the build environment, or empty to use the packages
+  ///   installed in the interpreter
+  /// @param satisfiedRequirements the requirement strings that the environment is known to satisfy,
+  ///   or an empty `Optional` to treat every requirement as satisfied
+  public Action create(
       SourcePackage source,
       Optional<Digest> environment,
       Optional<VendoredCrates> crates,
-      Optional<List<String>> known,
+      Optional<List<String>> satisfiedRequirements,
       Goal goal,
       BuildVariant variant) {
-    String work = BuildEnvironmentVariables.workingDirectory(source.release(), variant);
-    MerkleTreeBuilder root = new MerkleTreeBuilder();
-    system.compilers().ifPresent(tools -> tools.get().addTo(root, work));
-    root.directory(work + "/input", input(source, crates));
-    crates.ifPresent(vendored -> {
-      root.directory(work + "/crates", vendored.tree());
-      root.file(work + "/.cargo/config.toml", vendored.configuration());
+    String workingDirectory = BuildEnvironmentVariables.workingDirectory(source.release(), variant);
+    MerkleTreeBuilder inputRoot = new MerkleTreeBuilder();
+    system.compilers().ifPresent(toolchain -> toolchain.get().addTo(inputRoot, workingDirectory));
+    inputRoot.directory(workingDirectory + "/input", createSourceTree(source, crates));
+    crates.ifPresent(vendoredCrates -> {
+      inputRoot.directory(workingDirectory + "/crates", vendoredCrates.tree());
+      inputRoot.file(workingDirectory + "/.cargo/config.toml", vendoredCrates.configuration());
     });
-    root.file(work + "/runner.py", store.putText(runner));
-    if (!variant.runner().isEmpty()) {
-      addScript(root, work, "variant.py");
+    inputRoot.file(workingDirectory + "/runner.py", store.putText(runnerScript));
+    if (!variant.runnerOptions().isEmpty()) {
+      addScript(inputRoot, workingDirectory, "variant.py");
     }
-    for (String part : List.of("compiler", "with_mypyc")) {
-      if (variant.runner().containsKey(part)) {
-        addScript(root, work, part + ".py");
+    for (String scriptName : List.of("compiler", "with_mypyc")) {
+      if (variant.runnerOptions().containsKey(scriptName)) {
+        addScript(inputRoot, workingDirectory, scriptName + ".py");
       }
     }
-    root.file(work + "/request.json", store.put(request(source, known, goal, variant)));
-    environment.ifPresent(tree -> root.directory(work + "/" + ENVIRONMENT, tree));
+    inputRoot.file(workingDirectory + "/request.json", store.put(createRequestJson(source, satisfiedRequirements, goal, variant)));
+    environment.ifPresent(tree -> inputRoot.directory(workingDirectory + "/" + ENVIRONMENT_DIRECTORY, tree));
     String script = OperatingSystem.isWindows() ? "windows.py" : "runner.py";
     if (OperatingSystem.isWindows()) {
-      addScript(root, work, script);
+      addScript(inputRoot, workingDirectory, script);
     }
     String python =
         environment.isPresent()
-            ? "/" + work + "/" + ENVIRONMENT + "/" + OperatingSystem.current().script("python")
+            ? "/" + workingDirectory + "/" + ENVIRONMENT_DIRECTORY + "/" + OperatingSystem.current().script("python")
             : interpreter.executable().toString();
     ActionCommand command =
         new ActionCommand(
             system.buildStrategy().wrapCommand(List.of(python, script)),
-            interpreter.libraryPath().addTo(fixed.environment(source, variant)),
-            work,
-            List.of(OUTPUT));
+            interpreter.libraryPath().addTo(variables.forBuild(source, variant)),
+            workingDirectory,
+            List.of(OUTPUT_DIRECTORY));
     return new Action(
         store.put(command.toBytes()),
-        root.store(store),
+        inputRoot.store(store),
         salt,
         source.config().allowsNetwork()
-            ? conditions(source.pins(), variant).with(ExecutionProperties.NETWORK, "host")
-            : conditions(source.pins(), variant),
+            ? executionProperties(source.pins(), variant).with(ExecutionProperties.NETWORK, "host")
+            : executionProperties(source.pins(), variant),
         source.config().timeout().map(ActionTimeout::of).orElse(timeout));
   }
 
-  /// The same action where a compiler may have a say.
-  public Action with(SystemToolchain tools, Action action) {
-    return action.withSalt(salt(tools));
+  /// Returns a copy of `action` whose cache key includes the system toolchain, for builds that may
+  /// use a compiler.
+  public Action withToolchain(SystemToolchain toolchain, Action action) {
+    return action.withSalt(salt(toolchain));
   }
 
-  /// What identifies the interpreter and the toolchain.
-  public String salt(SystemToolchain tools) {
-    return salt + "\ntoolchain\n" + tools.fingerprint();
+  /// Returns the action salt that fingerprints both the interpreter and the system toolchain.
+  public String salt(SystemToolchain toolchain) {
+    return salt + "\ntoolchain\n" + toolchain.fingerprint();
   }
 
-  /// The source, with the locks of Cargo and the archives for Meson that it lacks.
-  private Digest input(SourcePackage source, Optional<VendoredCrates> crates) {
-    Digest input = source.tree();
-    for (var lock : crates.map(VendoredCrates::madeLocks).orElse(NO_LOCKS).entrySet()) {
-      input = new MerkleTreeStore(store).with(input, lock.getKey(), lock.getValue());
+  /// Returns the digest of the source tree after adding any generated `Cargo.lock` files and the
+  /// archives that Meson would download.
+  private Digest createSourceTree(SourcePackage source, Optional<VendoredCrates> crates) {
+    Digest tree = source.tree();
+    for (var cargoLock : crates.map(VendoredCrates::madeLocks).orElse(NO_CARGO_LOCKS).entrySet()) {
+      tree = new MerkleTreeStore(store).with(tree, cargoLock.getKey(), cargoLock.getValue());
     }
     if (source.pins().wraps().isEmpty()) {
-      return input;
+      return tree;
     }
-    MerkleTreeBuilder cache = new MerkleTreeBuilder();
+    MerkleTreeBuilder mesonCache = new MerkleTreeBuilder();
     source
         .pins()
         .wraps()
         .forEach(
-            wrap -> cache.file(source.inProject(MesonWrapFetcher.PACKAGE_CACHE_FOLDER + wrap.name()), wrap.content()));
-    return new MerkleTreeStore(store).merge(input, cache.store(store));
+            wrap -> mesonCache.file(source.inProject(MesonWrapFetcher.PACKAGE_CACHE_FOLDER + wrap.name()), wrap.content()));
+    return new MerkleTreeStore(store).merge(tree, mesonCache.store(store));
   }
 
-  /// The conditions that a variant names, in the root that builds see.
-  public ExecutionProperties conditions(PackagePins pins, BuildVariant variant) {
+  /// Returns the variant's execution properties, plus the digest of the rootfs if the build uses
+  /// one.
+  public ExecutionProperties executionProperties(PackagePins pins, BuildVariant variant) {
     return system
         .rootfsDigest(pins)
-        .map(digest -> variant.conditions().with(ExecutionProperties.ROOT, digest.toString()))
-        .orElse(variant.conditions());
+        .map(digest -> variant.executionProperties().with(ExecutionProperties.ROOT, digest.toString()))
+        .orElse(variant.executionProperties());
   }
 
-  /// What is the same in every build.
-  public BuildEnvironmentVariables fixed() {
-    return fixed;
+  public BuildEnvironmentVariables variables() {
+    return variables;
   }
 
-  private byte[] request(
-      SourcePackage source, Optional<List<String>> known, Goal goal, BuildVariant variant) {
-    Map<String, Object> settings = new LinkedHashMap<>();
+  private byte[] createRequestJson(
+      SourcePackage source, Optional<List<String>> satisfiedRequirements, Goal goal, BuildVariant variant) {
+    Map<String, Object> configSettings = new LinkedHashMap<>();
     source
         .configSettings()
         .forEach(
-            (key, values) -> settings.put(key, values.size() == 1 ? values.getFirst() : values));
+            (key, values) -> configSettings.put(key, values.size() == 1 ? values.getFirst() : values));
     Map<String, Object> request = new LinkedHashMap<>();
     request.put("backend", source.buildSystem().backend());
     request.put("backend_path", source.buildSystem().backendPath());
-    request.put("config_settings", settings);
+    request.put("config_settings", configSettings);
     request.put("directory", source.config().directory());
     request.put("only_ask", goal == Goal.QUERY_REQUIREMENTS);
-    request.put("epoch", fixed.epoch());
-    request.put("known", known.map(list -> list.stream().sorted().toList()).orElse(null));
+    request.put("epoch", variables.epoch());
+    request.put("known", satisfiedRequirements.map(requirements -> requirements.stream().sorted().toList()).orElse(null));
     request.put(
         "interpreter",
         Map.of(
             "version", interpreter.version(),
             "base_prefix", basePrefix.toString(),
             "libraries", interpreter.libraries().stream().map(Object::toString).toList()));
-    if (!variant.runner().isEmpty()) {
-      request.put("variant", variant.runner());
+    if (!variant.runnerOptions().isEmpty()) {
+      request.put("variant", variant.runnerOptions());
     }
     return JSON.writer()
         .with(tools.jackson.databind.SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
@@ -211,18 +216,21 @@ public final class BuildActionFactory {
         .getBytes(UTF_8);
   }
 
-  /// The program that builds. It checks that the sandbox has the right interpreter. Other systems
-  /// have neither a sandbox nor /proc, and Homebrew's Python changes its prefix as it starts.
-  static String runner(String platform) {
-    String runner = Resource.text("engine/frontend/runner.py");
+  /// Returns the text of `runner.py`, the script that calls the build backend.
+  ///
+  /// The script checks that the sandbox has the expected interpreter. Outside Linux, parts of that
+  /// check are removed: there is no sandbox or `/proc`, and Homebrew's Python changes its prefix at
+  /// startup.
+  static String loadRunnerScript(String platform) {
+    String script = Resource.text("engine/frontend/runner.py");
     return platform.startsWith("linux")
-        ? runner
-        : runner
+        ? script
+        : script
             .replace("/proc/self/maps", platform.startsWith("win") ? "nul" : "/dev/null")
             .replace(", \"base_prefix\": sys.base_prefix", "");
   }
 
-  private void addScript(MerkleTreeBuilder root, String work, String name) {
-    root.file(work + "/" + name, store.putText(Resource.text("engine/frontend/" + name)));
+  private void addScript(MerkleTreeBuilder inputRoot, String workingDirectory, String name) {
+    inputRoot.file(workingDirectory + "/" + name, store.putText(Resource.text("engine/frontend/" + name)));
   }
 }

@@ -6,24 +6,24 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 
-/// Remembers how long the last long build of each package took with this cache.
+/// Caches the duration of each package's most recent slow build, as an estimate for the next one.
 public record BuildDurationCache(CacheStore store) {
-  private static final Duration SHORTEST = Duration.ofSeconds(30);
+  private static final Duration MIN_RECORDED_DURATION = Duration.ofSeconds(30);
 
-  public Optional<Duration> of(ProjectName name) {
+  public Optional<Duration> find(ProjectName name) {
     return store
-        .cachedText(key(name))
+        .cachedText(cacheKey(name))
         .filter(text -> text.matches("\\d{1,9}"))
         .map(text -> Duration.ofSeconds(Long.parseLong(text)));
   }
 
-  void remember(ProjectName name, Duration time) {
-    if (time.compareTo(SHORTEST) >= 0) {
-      store.cache(key(name), Long.toString(time.toSeconds()));
+  void put(ProjectName name, Duration duration) {
+    if (duration.compareTo(MIN_RECORDED_DURATION) >= 0) {
+      store.cache(cacheKey(name), Long.toString(duration.toSeconds()));
     }
   }
 
-  private static Digest key(ProjectName name) {
+  private static Digest cacheKey(ProjectName name) {
     return Digest.ofUtf8("build time 1\n" + name);
   }
 }

@@ -12,21 +12,25 @@ import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.toolchain.conda.InstalledToolchain;
 import org.asaman.formats.requirements.Release;
 
-/// What is the same in every build: its path, and its environment variables.
+/// Computes the working directory and the environment variables of a build. Both are fixed to keep
+/// builds reproducible.
 ///
-/// @param interpreterFolder where the interpreter's programs are, for PATH
-/// @param ofRules the variables that the build rules add
+/// @param epoch the value of `SOURCE_DATE_EPOCH`
+/// @param interpreterFolder the folder of the Python executable, which is added to `PATH`
+/// @param systemVariables the variables that the target system's programs need
+/// @param buildRuleVariables the variables that the pinned toolchain's build rules add
 public record BuildEnvironmentVariables(
     long epoch,
     String interpreterFolder,
-    SortedMap<String, String> root,
-    boolean pinnedToolchain,
-    Map<String, String> ofRules) {
-  /// Below it each build has a folder of its own, the same on every machine.
-  static final String FOLDER = "tmp/pip-wheel-build";
+    SortedMap<String, String> systemVariables,
+    boolean hasPinnedToolchain,
+    Map<String, String> buildRuleVariables) {
+  /// The parent of each build's working directory. The path is the same on every machine.
+  static final String BUILD_ROOT = "tmp/pip-wheel-build";
 
-  /// Backends take the version from these instead of git.
-  public static final List<String> VERSION_VARIABLES =
+  /// Environment variables that give a build backend the package's version, so that it does not
+  /// query git.
+  public static final List<String> VERSION_OVERRIDE_VARIABLES =
       List.of(
           "SETUPTOOLS_SCM_PRETEND_VERSION",
           "PDM_BUILD_SCM_VERSION",
@@ -34,24 +38,26 @@ public record BuildEnvironmentVariables(
           "POETRY_DYNAMIC_VERSIONING_BYPASS",
           "UV_DYNAMIC_VERSIONING_BYPASS");
 
-  /// Where a package's own settings add to ours: the prefix maps must stay.
-  private static final Set<String> ADDED = Set.of("CPPFLAGS", "RUSTFLAGS");
+  /// A package's settings append to these variables instead of replacing them, so that the flags
+  /// that remap the build path are kept.
+  private static final Set<String> APPENDED_VARIABLES = Set.of("CPPFLAGS", "RUSTFLAGS");
 
-  /// The working directory of a build, relative to the input root.
+  /// Returns the working directory of a build, relative to the action's input root.
   public static String workingDirectory(Release release, BuildVariant variant) {
-    return variant.folder() + "/" + release.name() + "-" + release.version();
+    return variant.buildRoot() + "/" + release.name() + "-" + release.version();
   }
 
-  /// The same build, with only the programs of its build environment on PATH.
+  /// Returns a copy of `variant` whose `PATH` contains only the build environment's scripts
+  /// directory.
   static BuildVariant withoutSystemPrograms(SourcePackage source, BuildVariant variant) {
-    return variant.withVariable("PATH", scripts(source.release(), variant));
+    return variant.withVariable("PATH", scriptsDirectory(source.release(), variant));
   }
 
-  private static String scripts(Release release, BuildVariant variant) {
+  private static String scriptsDirectory(Release release, BuildVariant variant) {
     return "/" + workingDirectory(release, variant) + "/env/" + OperatingSystem.current().scripts();
   }
 
-  /// The flags that rustc gets beside those of the source.
+  /// Returns the flags that asaman passes to rustc in addition to the package's own.
   static List<String> rustFlags(Release release) {
     return List.of("--remap-path-prefix=" + prefixMap(release));
   }
@@ -65,10 +71,12 @@ public record BuildEnvironmentVariables(
         + release.version();
   }
 
-  /// All variables that the build sees, those of the package's settings among them. Where it has
-  /// another path, what speaks of the fixed one stays as it is: only the path is tried.
-  public SortedMap<String, String> environment(SourcePackage source, BuildVariant variant) {
-    return environment(
+  /// Returns all environment variables of a build, including those from the package's settings.
+  ///
+  /// If the variant moves the build directory, `HOME`, `TMPDIR` and the prefix maps keep the
+  /// default path, so that only the directory itself is varied.
+  public SortedMap<String, String> forBuild(SourcePackage source, BuildVariant variant) {
+    return forBuild(
         source.release(),
         source.kind() == SourcePackage.Kind.COMMIT,
         source.pins().switches(),
@@ -76,61 +84,65 @@ public record BuildEnvironmentVariables(
         variant);
   }
 
-  /// The same without the source at hand.
+  /// Returns all environment variables of a build, for callers that have not fetched the source.
   ///
-  /// @param own the variables of the package's settings
-  public SortedMap<String, String> environment(
+  /// @param extensionFlags the names of variables that are set to 1 to enable optional extension
+  ///   modules
+  /// @param packageVariables the variables from the package's settings
+  public SortedMap<String, String> forBuild(
       Release release,
-      boolean commit,
-      List<String> switches,
-      Map<String, String> own,
+      boolean isCommit,
+      List<String> extensionFlags,
+      Map<String, String> packageVariables,
       BuildVariant variant) {
-    SortedMap<String, String> variables = usual(release, variant);
-    // Unlike CFLAGS, these add to what a package chooses for itself.
+    SortedMap<String, String> variables = baseVariables(release, variant);
+    // Unlike CFLAGS, CPPFLAGS adds to the package's default compiler flags instead of replacing
+    // them.
     variables.put("CPPFLAGS", "-ffile-prefix-map=" + prefixMap(release));
     variables.put("CARGO_PROFILE_RELEASE_CODEGEN_UNITS", "1");
     variables.put("CARGO_INCREMENTAL", "0");
     variables.put("CARGO_NET_OFFLINE", "true");
     variables.put("CONST_RANDOM_SEED", "0");
-    variables.putAll(ofRules);
-    if (pinnedToolchain) {
+    variables.putAll(buildRuleVariables);
+    if (hasPinnedToolchain) {
       variables.put("CC", "gcc");
       variables.put("CXX", "g++");
     }
-    switches.forEach(name -> variables.put(name, "1"));
-    if (commit) {
-      VERSION_VARIABLES.forEach(name -> variables.put(name, release.version().toString()));
+    extensionFlags.forEach(name -> variables.put(name, "1"));
+    if (isCommit) {
+      VERSION_OVERRIDE_VARIABLES.forEach(name -> variables.put(name, release.version().toString()));
     }
 
-    if (own.containsKey("RUSTFLAGS")) {
+    if (packageVariables.containsKey("RUSTFLAGS")) {
       variables.put("RUSTFLAGS", String.join(" ", rustFlags(release)));
     }
-    own.forEach((name, value) ->
+    packageVariables.forEach((name, value) ->
         variables.merge(
-            name, value, (ours, theirs) -> ADDED.contains(name) ? ours + " " + theirs : theirs));
+            name, value, (defaultValue, packageValue) -> APPENDED_VARIABLES.contains(name) ? defaultValue + " " + packageValue : packageValue));
     variant.applyTo(variables);
     return variables;
   }
 
-  /// What every program gets that works on a package, whatever the package's settings say.
-  public SortedMap<String, String> usual(Release release, BuildVariant variant) {
-    String work = "/" + workingDirectory(release, BuildVariant.NONE);
-    String compilers =
-        pinnedToolchain
+  /// Returns the variables that builds, repairs and load tests all get, regardless of the package's
+  /// settings.
+  public SortedMap<String, String> baseVariables(Release release, BuildVariant variant) {
+    String buildDirectory = "/" + workingDirectory(release, BuildVariant.NONE);
+    String compilerPath =
+        hasPinnedToolchain
             ? InstalledToolchain.pathEntry(workingDirectory(release, variant)) + ":"
             : "";
-    SortedMap<String, String> variables = new TreeMap<>(root);
+    SortedMap<String, String> variables = new TreeMap<>(systemVariables);
     variables.putAll(
         Map.ofEntries(
             Map.entry("SOURCE_DATE_EPOCH", Long.toString(epoch)),
-            Map.entry("HOME", work + "/home"),
-            Map.entry("TMPDIR", work + "/tmp"),
+            Map.entry("HOME", buildDirectory + "/home"),
+            Map.entry("TMPDIR", buildDirectory + "/tmp"),
             Map.entry("USER", "build"),
             Map.entry("LOGNAME", "build"),
             Map.entry("LANG", "C.UTF-8"),
             Map.entry("LC_ALL", "C.UTF-8"),
             Map.entry("TZ", "UTC"),
-            Map.entry("PATH", scripts(release, variant) + File.pathSeparator + compilers + path()),
+            Map.entry("PATH", scriptsDirectory(release, variant) + File.pathSeparator + compilerPath + basePath()),
             Map.entry("PYTHONHASHSEED", "0"),
             Map.entry("PYTHONDONTWRITEBYTECODE", "1"),
             Map.entry("PYTHONNOUSERSITE", "1"),
@@ -139,13 +151,14 @@ public record BuildEnvironmentVariables(
     return variables;
   }
 
-  /// The interpreter's own programs come first, unless the root has chosen their place.
-  private String path() {
-    String chosen = root.getOrDefault("PATH", "");
-    return List.of(chosen.split(File.pathSeparator)).contains(interpreterFolder)
-        ? chosen
+  /// Returns the system's `PATH`, with the interpreter's folder prepended unless the rootfs already
+  /// lists it.
+  private String basePath() {
+    String systemPath = systemVariables.getOrDefault("PATH", "");
+    return List.of(systemPath.split(File.pathSeparator)).contains(interpreterFolder)
+        ? systemPath
         : interpreterFolder
             + File.pathSeparator
-            + (chosen.isEmpty() ? SystemToolchain.SYSTEM_PATH : chosen);
+            + (systemPath.isEmpty() ? SystemToolchain.SYSTEM_PATH : systemPath);
   }
 }

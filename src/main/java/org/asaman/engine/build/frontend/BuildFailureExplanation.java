@@ -4,53 +4,56 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 
-/// The lines of a build's log that explain its failure, and what to do where the cause is a known
-/// one.
+/// An excerpt from a failed build's log, with a hint on how to fix the failure if its cause is
+/// recognized.
 public record BuildFailureExplanation(List<String> lines, BuildFailureHint hint) {
 
-  private static final String CARGO_BAR = "    Building [";
-  private static final int LINES = 12;
+  private static final String CARGO_PROGRESS_PREFIX = "    Building [";
+  private static final int MAX_EXCERPT_LINES = 12;
 
-  /// As much as is looked at: what a build prints must not make the patterns run for hours.
-  private static final int TAIL = 1 << 20;
+  /// Only the tail of a log is scanned, so that huge build output cannot keep the regular
+  /// expressions running for hours.
+  private static final int MAX_LOG_CHARS = 1 << 20;
 
-  private static final int WIDTH = 1000;
+  private static final int MAX_LINE_LENGTH = 1000;
 
-  /// Reads the explanation off the end of a log; terminal control sequences are dropped.
-  static BuildFailureExplanation of(String log, BuildFixAdvisor advisor) {
+  /// Searches the end of a build log for a known cause of failure, after stripping ANSI escape
+  /// sequences. Prefers a cause whose fix is not yet in the settings.
+  static BuildFailureExplanation fromLog(String log, BuildFixAdvisor advisor) {
 
-    List<String> all =
-        log.substring(Math.max(0, log.length() - TAIL))
+    List<String> logLines =
+        log.substring(Math.max(0, log.length() - MAX_LOG_CHARS))
             .lines()
-            .map(line -> line.substring(0, Math.min(line.length(), WIDTH)))
+            .map(line -> line.substring(0, Math.min(line.length(), MAX_LINE_LENGTH)))
             .map(line -> line.replaceAll("\u001b\\[[0-9;?]*[ -/]*[@-~]", "").stripTrailing())
-            .filter(line -> !line.isEmpty() && !line.startsWith(CARGO_BAR))
+            .filter(line -> !line.isEmpty() && !line.startsWith(CARGO_PROGRESS_PREFIX))
             .toList();
-    List<BuildFailureExplanation> followed = new ArrayList<>();
-    for (BuildFailurePattern cause : BuildFailurePattern.ALL) {
-      // From the end: the last line that matches is nearest to the failure.
-      for (int at = all.size() - 1; at >= 0; at--) {
-        String next = at + 1 < all.size() ? " " + all.get(at + 1).strip() : "";
-        Matcher match = cause.line().matcher(all.get(at) + next);
-        if (match.find()) {
-          BuildFailureExplanation found =
-              new BuildFailureExplanation(shown(all, at), cause.hint(match, all, at, advisor));
-          if (!found.hint().followed()) {
-            return found;
+    List<BuildFailureExplanation> fallbacks = new ArrayList<>();
+    for (BuildFailurePattern pattern : BuildFailurePattern.ALL) {
+      // Search backwards, because the last matching line is closest to the failure.
+      for (int lineIndex = logLines.size() - 1; lineIndex >= 0; lineIndex--) {
+        String nextLine = lineIndex + 1 < logLines.size() ? " " + logLines.get(lineIndex + 1).strip() : "";
+        Matcher matcher = pattern.regex().matcher(logLines.get(lineIndex) + nextLine);
+        if (matcher.find()) {
+          BuildFailureExplanation explanation =
+              new BuildFailureExplanation(excerpt(logLines, lineIndex), pattern.createHint(matcher, logLines, lineIndex, advisor));
+          if (!explanation.hint().isAlreadyApplied()) {
+            return explanation;
           }
-          followed.add(found);
+          fallbacks.add(explanation);
           break;
         }
       }
     }
-    return followed.isEmpty()
-        ? new BuildFailureExplanation(shown(all, all.size()), BuildFailureHint.of(""))
-        : followed.getFirst();
+    return fallbacks.isEmpty()
+        ? new BuildFailureExplanation(excerpt(logLines, logLines.size()), BuildFailureHint.of(""))
+        : fallbacks.getFirst();
   }
 
-  /// The end of the log; from further above where the cause is there.
-  private static List<String> shown(List<String> log, int cause) {
-    int from = Math.max(0, Math.min(cause, log.size() - LINES));
-    return log.subList(from, Math.min(log.size(), from + LINES));
+  /// Returns the last lines of the log, or the lines starting at `causeIndex` if the cause comes
+  /// before them.
+  private static List<String> excerpt(List<String> log, int causeIndex) {
+    int start = Math.max(0, Math.min(causeIndex, log.size() - MAX_EXCERPT_LINES));
+    return log.subList(start, Math.min(log.size(), start + MAX_EXCERPT_LINES));
   }
 }

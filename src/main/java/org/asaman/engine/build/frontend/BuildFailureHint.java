@@ -3,22 +3,23 @@ package org.asaman.engine.build.frontend;
 import java.util.Optional;
 import org.asaman.formats.problem.SuggestedBuildSettings;
 
-/// What to do about a failed build.
+/// A suggestion for fixing a failed build.
 ///
-/// @param text empty if the cause is not known. Its further lines show settings
-/// @param advice the same settings, if `asaman sync --fix` may try them
-/// @param followed whether the settings already do what would help. Then the failure may have
+/// @param text the message, or an empty string if the cause is unknown. Any lines after the first
+///   show the settings to add
+/// @param suggestedSettings the settings to add, present only if `asaman sync --fix` may apply them
+/// @param isAlreadyApplied true if the settings already contain the fix, so the failure may have
 ///   another cause
-public record BuildFailureHint(String text, Optional<SuggestedBuildSettings> advice, boolean followed) {
+public record BuildFailureHint(String text, Optional<SuggestedBuildSettings> suggestedSettings, boolean isAlreadyApplied) {
   public static BuildFailureHint of(String text) {
     return of(text, Optional.empty());
   }
 
-  static BuildFailureHint of(String text, Optional<SuggestedBuildSettings> advice) {
-    return new BuildFailureHint(text, advice, /* followed= */ false);
+  static BuildFailureHint of(String text, Optional<SuggestedBuildSettings> suggestedSettings) {
+    return new BuildFailureHint(text, suggestedSettings, /* isAlreadyApplied= */ false);
   }
 
-  static BuildFailureHint followed(String text) {
-    return new BuildFailureHint(text, Optional.empty(), /* followed= */ true);
+  static BuildFailureHint alreadyApplied(String text) {
+    return new BuildFailureHint(text, Optional.empty(), /* isAlreadyApplied= */ true);
   }
 }

@@ -14,114 +14,121 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.resource.Resource;
 
-/// A way to recognise why a build failed: a line of its log, or two that were one before a tool
-/// wrapped them. `log-causes.tsv` lists them and tells what they are made of.
-record BuildFailurePattern(String kind, Pattern line, String names) {
+/// A regular expression that recognizes one cause of failure in a build log. It matches a single
+/// line, or two lines if a tool wrapped its message. The patterns are loaded from `log-causes.tsv`,
+/// which documents each `kind`.
+///
+/// @param argument the input for the hint, such as a library name. `$1` stands for the first
+///   capture group
+record BuildFailurePattern(String kind, Pattern regex, String argument) {
   static final List<BuildFailurePattern> ALL =
       Resource.lines("engine/frontend/log-causes.tsv")
           .map(line -> line.split("\t", -1))
           .map(row -> new BuildFailurePattern(row[0], Pattern.compile(row[1]), row[2]))
           .toList();
 
-  /// So many lines around a failed download are searched for what was to be downloaded.
-  private static final int NEAR = 20;
+  /// The number of lines before and after a download error that are searched for the URL or file
+  /// name.
+  private static final int DOWNLOAD_CONTEXT_LINES = 20;
 
-  private static final Pattern ADDRESS =
+  private static final Pattern URL_PATTERN =
       Pattern.compile(
           "((?:https?|git|ftp)://[^ '\"<>,;)\\]]+?(?:\\.tar\\.[a-z0-9]+|\\.tgz|\\.zip|\\.tar|\\.git|\\.whl|\\.crate))(?![A-Za-z0-9])");
-  private static final Pattern FILE = Pattern.compile("for file: \\[(?:[^\\]]*/)?([^/\\]]+)\\]");
-  private static final Pattern SUBPROJECT = Pattern.compile("Subproject ([^ ]+) is buildable: NO");
-  private static final Pattern HOST =
+  private static final Pattern FILE_PATTERN = Pattern.compile("for file: \\[(?:[^\\]]*/)?([^/\\]]+)\\]");
+  private static final Pattern SUBPROJECT_PATTERN = Pattern.compile("Subproject ([^ ]+) is buildable: NO");
+  private static final Pattern HOST_PATTERN =
       Pattern.compile("resolve host(?: address)?:? [‘'\"]?([A-Za-z0-9.-]+\\.[A-Za-z0-9-]+)");
 
-  private static final String RUST = "([0-9]{1,4}\\.[0-9]{1,6}(?:\\.[0-9]{1,6})?)";
-  private static final Pattern HAS_RUST =
+  private static final String RUST_VERSION_REGEX = "([0-9]{1,4}\\.[0-9]{1,6}(?:\\.[0-9]{1,6})?)";
+  private static final Pattern INSTALLED_RUST_PATTERN =
       Pattern.compile(
-          "(?:rustc (?=[0-9.][^ ]*+ is not supported)|rustc version is |Cargo \\()" + RUST);
-  private static final Pattern NEEDS_RUST = Pattern.compile("requires rustc " + RUST);
+          "(?:rustc (?=[0-9.][^ ]*+ is not supported)|rustc version is |Cargo \\()" + RUST_VERSION_REGEX);
+  private static final Pattern REQUIRED_RUST_PATTERN = Pattern.compile("requires rustc " + RUST_VERSION_REGEX);
 
-  /// The first Rust that reads the edition 2024 and version 4 of Cargo.lock.
-  private static final String MODERN_RUST = "1.85";
+  /// The version to suggest if the log names none: the first Rust that supports both the 2024
+  /// edition and version 4 of `Cargo.lock`.
+  private static final String DEFAULT_REQUIRED_RUST = "1.85";
 
-  /// What to do where line `at` of a log matches.
-  BuildFailureHint hint(Matcher match, List<String> log, int at, BuildFixAdvisor advisor) {
-    String found = match.groupCount() > 0 ? match.group(1) : "";
-    String named = match.groupCount() > 0 ? names.replace("$1", found) : names;
+  /// Returns the hint for a match of this pattern at `lineIndex` in the log.
+  BuildFailureHint createHint(Matcher match, List<String> log, int lineIndex, BuildFixAdvisor advisor) {
+    String capturedText = match.groupCount() > 0 ? match.group(1) : "";
+    String expandedArgument = match.groupCount() > 0 ? argument.replace("$1", capturedText) : argument;
     return switch (kind) {
-      case "do" -> BuildFailureHint.of(named);
-      case "requires" -> advisor.undeclared(named);
-      case "bound" -> advisor.bound(Requirement.parse(names));
-      case "older" -> advisor.older(names);
-      case "link" -> advisor.link(names);
-      case "folder" -> advisor.headers(found, names);
-      case "fetch" -> download(advisor, match.groupCount() > 0 ? named : wanted(log, at), "");
-      case "network" -> download(advisor, named, "");
+      case "do" -> BuildFailureHint.of(expandedArgument);
+      case "requires" -> advisor.suggestBuildRequirement(expandedArgument);
+      case "bound" -> advisor.suggestVersionBound(Requirement.parse(argument));
+      case "older" -> advisor.suggestOlderProgram(argument);
+      case "link" -> advisor.suggestLinkerFlag(argument);
+      case "folder" -> advisor.suggestIncludePath(capturedText, argument);
+      case "fetch" -> downloadHint(advisor, match.groupCount() > 0 ? expandedArgument : describeDownload(log, lineIndex), "");
+      case "network" -> downloadHint(advisor, expandedArgument, "");
       case "wrap" ->
-          download(
+          downloadHint(
               advisor,
-              named,
+              expandedArgument,
               "run asaman lock --hermetic --upgrade, which pins what Meson's .wrap files name, or ");
-      case "file" -> advisor.file(found);
-      case "variable" -> advisor.unsetVariable(found, names);
-      case "version" -> advisor.version();
+      case "file" -> advisor.explainMissingFile(capturedText);
+      case "variable" -> advisor.explainUnsetVariable(capturedText, argument);
+      case "version" -> advisor.suggestVersionOverride();
       case "strict" ->
-          advisor.flags("since version 14, GCC refuses this old C code", "-fpermissive", "CFLAGS");
+          advisor.suggestCompilerFlags("since version 14, GCC refuses this old C code", "-fpermissive", "CFLAGS");
       case "cflag" ->
-          advisor.flags("the build needs the compiler option " + names, names, "CFLAGS");
+          advisor.suggestCompilerFlags("the build needs the compiler option " + argument, argument, "CFLAGS");
       case "flag" ->
-          advisor.flags(
-              "the build needs the compiler option " + names, names, "CFLAGS", "CXXFLAGS");
+          advisor.suggestCompilerFlags(
+              "the build needs the compiler option " + argument, argument, "CFLAGS", "CXXFLAGS");
       case "cmake" ->
-          advisor.variable(
+          advisor.suggestVariable(
               "since version 4, CMake refuses this old project",
               "CMAKE_POLICY_VERSION_MINIMUM",
               "3.5");
-      case "rust" -> BuildFailureHint.of(newerRust(log, advisor.system()));
-      default -> advisor.missing(Kind.valueOf(kind.toUpperCase(Locale.ROOT)), named);
+      case "rust" -> BuildFailureHint.of(rustUpgradeHint(log, advisor.distro()));
+      default -> advisor.suggestSystemPackage(Kind.valueOf(kind.toUpperCase(Locale.ROOT)), expandedArgument);
     };
   }
 
-  private static BuildFailureHint download(BuildFixAdvisor advisor, String what, String otherwise) {
+  private static BuildFailureHint downloadHint(BuildFixAdvisor advisor, String description, String alternative) {
     return BuildFailureHint.of(
         "the build downloads "
-            + what
+            + description
             + ", and builds have no network; "
-            + otherwise
+            + alternative
             + "supply that with the setting 'sources' in "
-            + advisor.table());
+            + advisor.describeSettingsTable());
   }
 
-  private static String wanted(List<String> log, int at) {
-    return near(ADDRESS, log, at)
-        .or(() -> near(FILE, log, at).map(file -> "a file " + file))
-        .or(() -> near(SUBPROJECT, log, at).map(name -> "the subproject " + name))
-        .or(() -> near(HOST, log, at).map(host -> "something from " + host))
+  private static String describeDownload(List<String> log, int lineIndex) {
+    return findNearestCapture(URL_PATTERN, log, lineIndex)
+        .or(() -> findNearestCapture(FILE_PATTERN, log, lineIndex).map(file -> "a file " + file))
+        .or(() -> findNearestCapture(SUBPROJECT_PATTERN, log, lineIndex).map(name -> "the subproject " + name))
+        .or(() -> findNearestCapture(HOST_PATTERN, log, lineIndex).map(host -> "something from " + host))
         .orElse("something");
   }
 
-  /// What the nearest line names that names any, the failure's own first.
-  private static Optional<String> near(Pattern pattern, List<String> log, int at) {
-    return IntStream.rangeClosed(0, NEAR)
-        .flatMap(distance -> IntStream.of(at - distance, at + distance))
+  /// Returns the first capture group from the matching line closest to `lineIndex`, starting with
+  /// that line itself.
+  private static Optional<String> findNearestCapture(Pattern pattern, List<String> log, int lineIndex) {
+    return IntStream.rangeClosed(0, DOWNLOAD_CONTEXT_LINES)
+        .flatMap(distance -> IntStream.of(lineIndex - distance, lineIndex + distance))
         .filter(i -> i >= 0 && i < log.size())
         .mapToObj(log::get)
-        .flatMap(line -> all(List.of(line), pattern))
+        .flatMap(line -> findCaptures(List.of(line), pattern))
         .findFirst();
   }
 
-  private static String newerRust(List<String> log, DistroPackageNames system) {
-    String needed =
-        all(log, NEEDS_RUST).max(Comparator.comparing(Version::parse)).orElse(MODERN_RUST);
-    Optional<String> has = all(log, HAS_RUST).reduce((_, last) -> last);
+  private static String rustUpgradeHint(List<String> log, DistroPackageNames distro) {
+    String requiredVersion =
+        findCaptures(log, REQUIRED_RUST_PATTERN).max(Comparator.comparing(Version::parse)).orElse(DEFAULT_REQUIRED_RUST);
+    Optional<String> installedVersion = findCaptures(log, INSTALLED_RUST_PATTERN).reduce((_, last) -> last);
     return "it needs Rust "
-        + needed
+        + requiredVersion
         + " or newer"
-        + has.map(version -> ", and " + version + " is installed").orElse("")
+        + installedVersion.map(version -> ", and " + version + " is installed").orElse("")
         + ": "
-        + system.rustUpgradeHint(needed);
+        + distro.rustUpgradeHint(requiredVersion);
   }
 
-  private static Stream<String> all(List<String> log, Pattern pattern) {
+  private static Stream<String> findCaptures(List<String> log, Pattern pattern) {
     return log.stream()
         .flatMap(line -> pattern.matcher(line).results())
         .map(match -> match.group(1));

@@ -14,358 +14,373 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.resource.Resource;
 
-/// Turns what a build lacks into settings for its package. The names that it gets come from a log.
-/// They only select from asaman's tables and the application's lock.
+/// Suggests package settings that may fix a failed build. Names from the build log are untrusted,
+/// so they never reach the settings: they only select entries from asaman's built-in tables and the
+/// application's lock.
 ///
-/// @param environment the variables that settings already give to the build
-/// @param declared the build requirements that the source names
-/// @param locked the projects of the application, each with the versions that it may have
+/// @param environment the variables that the settings already pass to the build
+/// @param declaredRequirements the package's `build-system.requires`
+/// @param applicationPackages the application's dependencies, each with its allowed versions
 record BuildFixAdvisor(
     Release release,
     PackageConfig config,
     Map<String, String> environment,
-    List<String> declared,
-    Tools tools,
-    DistroPackageNames system,
-    Map<ProjectName, SpecifierSet> locked) {
-  /// With setuptools, CFLAGS replaces these options of Python.
-  private static final String USUAL_FLAGS = "-O3 -fwrapv -DNDEBUG";
+    List<String> declaredRequirements,
+    BuildToolSource toolSource,
+    DistroPackageNames distro,
+    Map<ProjectName, SpecifierSet> applicationPackages) {
+  /// With setuptools, setting `CFLAGS` replaces Python's default compiler flags, so a suggested
+  /// value must repeat them.
+  private static final String PYTHON_DEFAULT_CFLAGS = "-O3 -fwrapv -DNDEBUG";
 
-  private static final String PRETEND_VERSION = "SETUPTOOLS_SCM_PRETEND_VERSION";
+  private static final String PRETEND_VERSION_VARIABLE = "SETUPTOOLS_SCM_PRETEND_VERSION";
 
-  /// The project of each module that build scripts often import.
-  private static final Map<String, ProjectName> MODULES =
+  /// Maps modules that build scripts often import to the projects that provide them.
+  private static final Map<String, ProjectName> PROJECTS_BY_MODULE =
       Resource.lines("engine/frontend/build-modules.tsv")
           .map(line -> line.split("\t", -1))
           .collect(Collectors.toMap(row -> row[0], row -> ProjectName.of(row[1])));
 
-  /// Who says which build tools there are: a package, the user's project, or the interpreter's own.
-  enum Tools {
+  /// The origin of a build's tools: a dependency's build requirements, those of the user's own
+  /// project, or the packages installed in the interpreter (`--no-isolation`).
+  enum BuildToolSource {
     PACKAGE,
     PROJECT,
     INTERPRETER
   }
 
-  /// The package's table in the settings, within a sentence.
-  String table() {
-    return "[" + config.file().tableName(project()) + "] of " + config.file().path();
+  /// Returns the location of the package's settings for use in a message, such as
+  /// `[tool.asaman.packages.demo] of pyproject.toml`.
+  String describeSettingsTable() {
+    return "[" + config.file().tableName(projectName()) + "] of " + config.file().path();
   }
 
-  private String project() {
-    return tools == Tools.PROJECT ? "YOUR-PROJECT" : release.name().value();
+  private String projectName() {
+    return toolSource == BuildToolSource.PROJECT ? "YOUR-PROJECT" : release.name().value();
   }
 
-  /// For a header, a library, a name of pkg-config or a program.
-  BuildFailureHint missing(DistroPackageNames.Kind kind, String name) {
-    if (!system.equals(DistroPackageNames.CONDA_FORGE)) {
-      return BuildFailureHint.of(system.installHint(kind, name));
+  /// Suggests the system or conda package that provides a missing header, library, pkg-config
+  /// module or program.
+  BuildFailureHint suggestSystemPackage(DistroPackageNames.Kind kind, String name) {
+    if (!distro.equals(DistroPackageNames.CONDA_FORGE)) {
+      return BuildFailureHint.of(distro.installHint(kind, name));
     }
-    String needs = "it needs " + kind.describe(name);
-    Optional<String> owner = DistroPackageNames.findCondaPackage(kind, name).or(() -> byStem(kind, name));
-    if (owner.isEmpty()) {
+    String message = "it needs " + kind.describe(name);
+    Optional<String> condaPackage = DistroPackageNames.findCondaPackage(kind, name).or(() -> findCondaPackageByStem(kind, name));
+    if (condaPackage.isEmpty()) {
       return BuildFailureHint.of(
-          needs
+          message
               + "; unless its sdist lacks a file of its own, add the package of conda-forge that has it to 'libraries' in "
-              + table());
+              + describeSettingsTable());
     }
-    return isDecided(owner.get())
-        ? BuildFailureHint.followed(
-            needs
+    return isLibraryConfigured(condaPackage.get())
+        ? BuildFailureHint.alreadyApplied(
+            message
                 + ", which "
-                + owner.get()
+                + condaPackage.get()
                 + " has; check 'libraries' and 'environment' in "
-                + table())
-        : advise(
-            needs,
+                + describeSettingsTable())
+        : toHint(
+            message,
             new SuggestedBuildSettings(
-                project(),
-                "the build needs " + kind.noun() + " of " + owner.get(),
-                Map.of(SuggestedBuildSettings.Setting.LIBRARIES, List.of(owner.get())),
+                projectName(),
+                "the build needs " + kind.noun() + " of " + condaPackage.get(),
+                Map.of(SuggestedBuildSettings.Setting.LIBRARIES, List.of(condaPackage.get())),
                 Map.of()));
   }
 
-  /// `gsl-config`, `-lgsl` and the `libgsl` of pkg-config mostly come with one package.
-  private static Optional<String> byStem(DistroPackageNames.Kind kind, String name) {
+  /// Looks up a conda package by a library's base name. For example, `gsl-config`, `-lgsl` and the
+  /// pkg-config module `libgsl` usually come from the same package.
+  private static Optional<String> findCondaPackageByStem(DistroPackageNames.Kind kind, String name) {
     String stem = name.replaceFirst("^lib", "").replaceFirst("[-_]config$", "");
-    boolean ofLibrary =
+    boolean refersToLibrary =
         kind != DistroPackageNames.Kind.HEADER
             && (kind != DistroPackageNames.Kind.PROGRAM || name.endsWith("config"));
     return Stream.of(DistroPackageNames.Kind.DEPENDENCY, DistroPackageNames.Kind.LIBRARY)
-        .filter(_ -> ofLibrary)
-        .flatMap(other ->
+        .filter(_ -> refersToLibrary)
+        .flatMap(lookupKind ->
             Stream.of(stem, "lib" + stem)
-                .flatMap(one -> DistroPackageNames.findCondaPackage(other, one).stream()))
+                .flatMap(candidate -> DistroPackageNames.findCondaPackage(lookupKind, candidate).stream()))
         .findFirst();
   }
 
-  /// Whether the settings name a library, or leave it out.
-  private boolean isDecided(String library) {
+  /// Returns true if the `libraries` setting already includes or excludes a library. An empty list
+  /// excludes all libraries.
+  private boolean isLibraryConfigured(String library) {
     return config
         .libraries()
-        .filter(all ->
-            all.isEmpty() || all.stream().map(PackageConfig::libraryName).anyMatch(library::equals))
+        .filter(libraries ->
+            libraries.isEmpty() || libraries.stream().map(PackageConfig::libraryName).anyMatch(library::equals))
         .isPresent();
   }
 
-  /// For a program that is too new.
+  /// Suggests an older version of a program that is too new for the build.
   ///
-  /// @param requirement is one of asaman's table
-  BuildFailureHint older(String requirement) {
-    String needs = "the build needs " + requirement;
-    return system.equals(DistroPackageNames.CONDA_FORGE)
-            && !isDecided(PackageConfig.libraryName(requirement))
-        ? advise(
+  /// @param requirement a trusted value from `log-causes.tsv`, such as `swig<4.4`
+  BuildFailureHint suggestOlderProgram(String requirement) {
+    String message = "the build needs " + requirement;
+    return distro.equals(DistroPackageNames.CONDA_FORGE)
+            && !isLibraryConfigured(PackageConfig.libraryName(requirement))
+        ? toHint(
             new SuggestedBuildSettings(
                 release.toString(),
-                needs,
+                message,
                 Map.of(SuggestedBuildSettings.Setting.LIBRARIES, List.of(requirement)),
                 Map.of()))
-        : BuildFailureHint.followed(needs);
+        : BuildFailureHint.alreadyApplied(message);
   }
 
-  /// For code that calls a library, and is not linked with it.
+  /// Suggests `LDFLAGS` for code that calls a library without linking against it.
   ///
-  /// @param library is one of asaman's table
-  BuildFailureHint link(String library) {
-    // Python's own options would drop a library that comes before the files that use it.
+  /// @param library a trusted value from `log-causes.tsv`
+  BuildFailureHint suggestLinkerFlag(String library) {
+    // Without --no-as-needed, Python's linker flags would drop a library that precedes the object
+    // files that use it.
     Map<String, String> variables =
-        extended("", "-Wl,--push-state,--no-as-needed,-l" + library + ",--pop-state", "LDFLAGS");
+        appendMissingFlags("", "-Wl,--push-state,--no-as-needed,-l" + library + ",--pop-state", "LDFLAGS");
     Map<SuggestedBuildSettings.Setting, List<String>> libraries =
         DistroPackageNames.findCondaPackage(DistroPackageNames.Kind.LIBRARY, library)
-            .filter(owner ->
-                system.equals(DistroPackageNames.CONDA_FORGE)
-                    && !isDecided(owner)
+            .filter(condaPackage ->
+                distro.equals(DistroPackageNames.CONDA_FORGE)
+                    && !isLibraryConfigured(condaPackage)
                     && !variables.isEmpty())
-            .map(owner -> Map.of(SuggestedBuildSettings.Setting.LIBRARIES, List.of(owner)))
+            .map(condaPackage -> Map.of(SuggestedBuildSettings.Setting.LIBRARIES, List.of(condaPackage)))
             .orElse(Map.of());
-    return advise(
+    return toHint(
         new SuggestedBuildSettings(
-            project(),
+            projectName(),
             "the build calls lib" + library + ", and does not link it",
             libraries,
             variables));
   }
 
-  /// For options of the compiler.
-  BuildFailureHint flags(String reason, String options, String... variables) {
-    return advise(
+  BuildFailureHint suggestCompilerFlags(String reason, String flags, String... variableNames) {
+    return toHint(
         new SuggestedBuildSettings(
-            project(), reason, Map.of(), extended(USUAL_FLAGS + " ", options, variables)));
+            projectName(), reason, Map.of(), appendMissingFlags(PYTHON_DEFAULT_CFLAGS + " ", flags, variableNames)));
   }
 
-  /// For a folder of headers that the compiler does not search by itself.
-  BuildFailureHint headers(String header, String folder) {
-    Map<String, String> variables = extended("", "-I/usr/include/" + folder, "CPPFLAGS");
-    BuildFailureHint library = missing(DistroPackageNames.Kind.HEADER, header);
-    return variables.isEmpty() || !system.equals(DistroPackageNames.CONDA_FORGE)
-        ? library
-        : advise(
+  /// Suggests an `-I` flag for a subfolder of `/usr/include`, which the compiler does not search by
+  /// default.
+  BuildFailureHint suggestIncludePath(String header, String folder) {
+    Map<String, String> variables = appendMissingFlags("", "-I/usr/include/" + folder, "CPPFLAGS");
+    BuildFailureHint libraryHint = suggestSystemPackage(DistroPackageNames.Kind.HEADER, header);
+    return variables.isEmpty() || !distro.equals(DistroPackageNames.CONDA_FORGE)
+        ? libraryHint
+        : toHint(
             new SuggestedBuildSettings(
-                project(),
+                projectName(),
                 "the build needs the headers in " + folder,
-                library.advice().map(SuggestedBuildSettings::lists).orElse(Map.of()),
+                libraryHint.suggestedSettings().map(SuggestedBuildSettings::lists).orElse(Map.of()),
                 variables));
   }
 
-  /// The variables that lack these options, each with its new value.
-  private Map<String, String> extended(String usual, String options, String... names) {
-    return Stream.of(names)
-        .filter(name -> !environment.getOrDefault(name, "").contains(options))
+  /// Appends `flags` to each variable that lacks them, and returns only the changed variables. An
+  /// unset variable starts from `defaultValue`.
+  private Map<String, String> appendMissingFlags(String defaultValue, String flags, String... variableNames) {
+    return Stream.of(variableNames)
+        .filter(name -> !environment.getOrDefault(name, "").contains(flags))
         .collect(
             Collectors.toMap(
                 name -> name,
                 name ->
-                    (environment.containsKey(name) ? environment.get(name) + " " : usual)
-                        + options));
+                    (environment.containsKey(name) ? environment.get(name) + " " : defaultValue)
+                        + flags));
   }
 
-  BuildFailureHint variable(String reason, String name, String value) {
-    return advise(
+  BuildFailureHint suggestVariable(String reason, String name, String value) {
+    return toHint(
         new SuggestedBuildSettings(
-            project(),
+            projectName(),
             reason,
             Map.of(),
             environment.containsKey(name) ? Map.of() : Map.of(name, value)));
   }
 
-  /// For a file of the source that is not in its sdist.
-  BuildFailureHint file(String name) {
+  /// Returns the hint for a source file that is missing from the sdist.
+  BuildFailureHint explainMissingFile(String name) {
     return BuildFailureHint.of(
         "the source distribution lacks "
             + name
             + "; "
-            + (tools == Tools.PROJECT
+            + (toolSource == BuildToolSource.PROJECT
                 ? "include it, as with MANIFEST.in"
-                : "supply it with the setting 'sources' in " + table()));
+                : "supply it with the setting 'sources' in " + describeSettingsTable()));
   }
 
-  /// For a variable that a build asks for.
+  /// Returns the hint for an environment variable that the build requires.
   ///
-  /// @param alternative a sentence with a better way, or an empty text
-  BuildFailureHint unsetVariable(String name, String alternative) {
+  /// @param alternative a sentence that describes a better fix, or an empty string
+  BuildFailureHint explainUnsetVariable(String name, String alternative) {
     return environment.containsKey(name)
-        ? BuildFailureHint.followed("")
+        ? BuildFailureHint.alreadyApplied("")
         : BuildFailureHint.of(
             (alternative.isEmpty() ? "the build asks for the variable " + name : alternative)
                 + "; builds do not see the variables of your shell, so set "
                 + name
                 + " with the setting 'environment' in "
-                + table());
+                + describeSettingsTable());
   }
 
-  /// For a backend that asks git for the version.
-  BuildFailureHint version() {
-    return tools == Tools.PROJECT
+  /// Suggests setting the version explicitly, for a backend that failed to read it from git.
+  BuildFailureHint suggestVersionOverride() {
+    return toolSource == BuildToolSource.PROJECT
         ? BuildFailureHint.of(
             "the build asks git for its version; commit and tag the project, or set SETUPTOOLS_SCM_PRETEND_VERSION")
-        : advise(
+        : toHint(
             new SuggestedBuildSettings(
                 release.toString(),
                 "the build asks git for its version",
                 Map.of(),
-                environment.containsKey(PRETEND_VERSION)
+                environment.containsKey(PRETEND_VERSION_VARIABLE)
                     ? Map.of()
-                    : Map.of(PRETEND_VERSION, release.version().toString())));
+                    : Map.of(PRETEND_VERSION_VARIABLE, release.version().toString())));
   }
 
-  /// For a module or a project that a build uses, and does not declare. If the application has it,
-  /// the build gets that version.
-  BuildFailureHint undeclared(String name) {
-    String needs = "the build needs " + name;
-    Optional<BuildFailureHint> others = byOthers(needs);
-    if (others.isPresent()) {
-      return others.get();
+  /// Suggests an extra build requirement for a module or project that the build uses without
+  /// declaring it. If the application depends on that project, the suggestion uses the
+  /// application's version.
+  BuildFailureHint suggestBuildRequirement(String name) {
+    String message = "the build needs " + name;
+    Optional<BuildFailureHint> manualHint = findManualFixHint(message);
+    if (manualHint.isPresent()) {
+      return manualHint.get();
     }
-    ProjectName tool = projectOf(name).filter(found -> !found.equals(release.name())).orElse(null);
+    ProjectName tool = findProjectForModule(name).filter(project -> !project.equals(release.name())).orElse(null);
     if (tool == null) {
       return BuildFailureHint.of(
-          needs
+          message
               + ", which the package does not declare; add the project that has it to 'extra-build-requires' in "
-              + table());
+              + describeSettingsTable());
     }
-    return named().anyMatch(one -> one.name().equals(tool))
-        ? BuildFailureHint.followed(needs + ", which this version of " + tool + " does not bring")
-        : advise(
+    return configuredRequirements().anyMatch(requirement -> requirement.name().equals(tool))
+        ? BuildFailureHint.alreadyApplied(message + ", which this version of " + tool + " does not bring")
+        : toHint(
             new SuggestedBuildSettings(
-                project(),
+                projectName(),
                 "the build needs " + tool + ", which the package does not declare",
                 Map.of(
                     SuggestedBuildSettings.Setting.EXTRA_BUILD_REQUIRES,
-                    List.of(tool.value() + locked.getOrDefault(tool, SpecifierSet.ANY))),
+                    List.of(tool.value() + applicationPackages.getOrDefault(tool, SpecifierSet.ANY))),
                 Map.of()));
   }
 
-  private Optional<ProjectName> projectOf(String module) {
-    String plain = ProjectName.normalise(module);
-    return Optional.ofNullable(MODULES.get(module))
+  private Optional<ProjectName> findProjectForModule(String module) {
+    String normalizedName = ProjectName.normalise(module);
+    return Optional.ofNullable(PROJECTS_BY_MODULE.get(module))
         .or(() ->
             Stream.of(
-                    plain,
-                    "python-" + plain,
-                    "py" + plain,
-                    plain + "-python",
-                    plain + "-py",
-                    "django-" + plain)
-                .flatMap(name -> known().filter(project -> project.value().equals(name)))
+                    normalizedName,
+                    "python-" + normalizedName,
+                    "py" + normalizedName,
+                    normalizedName + "-python",
+                    normalizedName + "-py",
+                    "django-" + normalizedName)
+                .flatMap(name -> knownProjects().filter(project -> project.value().equals(name)))
                 .findFirst());
   }
 
-  private Stream<ProjectName> known() {
-    return Stream.concat(MODULES.values().stream(), locked.keySet().stream());
+  private Stream<ProjectName> knownProjects() {
+    return Stream.concat(PROJECTS_BY_MODULE.values().stream(), applicationPackages.keySet().stream());
   }
 
-  /// For a backend that is too new or too old. The next release may need another one, so this
-  /// advice is for one version.
+  /// Suggests a version bound for a build tool that is too new or too old. The suggestion applies
+  /// only to this release of the package, because the next may need a different bound.
   ///
-  /// @param bound is one of asaman's table
-  BuildFailureHint bound(Requirement bound) {
-    String needs = "the build needs " + bound;
-    return byOthers(needs)
+  /// @param bound a trusted value from `log-causes.tsv`, such as `cython<3`
+  BuildFailureHint suggestVersionBound(Requirement bound) {
+    String message = "the build needs " + bound;
+    return findManualFixHint(message)
         .orElseGet(() -> {
-          List<Requirement> all =
-              config.buildRequires().orElse(declared).stream().map(Requirement::parse).toList();
-          List<Requirement> fitting = all.stream().filter(one -> !contradict(one, bound)).toList();
-          if (named().anyMatch(one -> one.equals(bound) || contradict(one, bound))) {
-            return BuildFailureHint.followed(
-                needs + "; check 'build-requires' and 'extra-build-requires' in " + table());
+          List<Requirement> requirements =
+              config.buildRequires().orElse(declaredRequirements).stream().map(Requirement::parse).toList();
+          List<Requirement> compatibleRequirements = requirements.stream().filter(requirement -> !areIncompatible(requirement, bound)).toList();
+          if (configuredRequirements().anyMatch(requirement -> requirement.equals(bound) || areIncompatible(requirement, bound))) {
+            return BuildFailureHint.alreadyApplied(
+                message + "; check 'build-requires' and 'extra-build-requires' in " + describeSettingsTable());
           }
-          if (fitting.size() == all.size()) {
-            return advise(
+          if (compatibleRequirements.size() == requirements.size()) {
+            return toHint(
                 new SuggestedBuildSettings(
                     release.toString(),
-                    needs,
+                    message,
                     Map.of(SuggestedBuildSettings.Setting.EXTRA_BUILD_REQUIRES, List.of(bound.toString())),
                     Map.of()));
           }
-          String reason = needs + ", and its source rules that out";
-          return fitting.stream().allMatch(this::isPlain)
-              ? advise(
+          String reason = message + ", and its source rules that out";
+          return compatibleRequirements.stream().allMatch(this::isSafeToCopy)
+              ? toHint(
                   new SuggestedBuildSettings(
                       release.toString(),
                       reason,
                       Map.of(
                           SuggestedBuildSettings.Setting.BUILD_REQUIRES,
-                          Stream.concat(fitting.stream(), Stream.of(bound))
+                          Stream.concat(compatibleRequirements.stream(), Stream.of(bound))
                               .map(Requirement::toString)
                               .toList()),
                       Map.of()))
-              : BuildFailureHint.of(reason + "; list all its build tools as 'build-requires' in " + table());
+              : BuildFailureHint.of(reason + "; list all its build tools as 'build-requires' in " + describeSettingsTable());
         });
   }
 
-  /// Whether a requirement of the source is a known name, with nothing but versions and the extra
-  /// toml.
-  private boolean isPlain(Requirement one) {
-    return known().anyMatch(one.name()::equals)
-        && one.toString()
-            .substring(one.name().value().length())
+  /// Returns true if a requirement from the sdist may be copied into the user's settings. It must
+  /// name a known project, followed only by version specifiers or the `toml` extra.
+  private boolean isSafeToCopy(Requirement requirement) {
+    return knownProjects().anyMatch(requirement.name()::equals)
+        && requirement.toString()
+            .substring(requirement.name().value().length())
             .matches("(\\[toml])?[<>=!~,.*0-9]*");
   }
 
-  private Stream<Requirement> named() {
+  private Stream<Requirement> configuredRequirements() {
     return config.allBuildRequires().stream().map(Requirement::parse);
   }
 
-  /// Whether no version meets both. One that does lies at a limit, just above it, or at an end.
-  private static boolean contradict(Requirement one, Requirement other) {
-    SpecifierSet both = one.specifier().and(other.specifier());
-    return one.name().equals(other.name())
+  /// Returns true if two requirements name the same project and no version satisfies both. It is
+  /// enough to test each boundary version, a version just above it, and the two extremes.
+  private static boolean areIncompatible(Requirement first, Requirement second) {
+    SpecifierSet intersection = first.specifier().and(second.specifier());
+    return first.name().equals(second.name())
         && Stream.concat(
                 Stream.of("0", "99999"),
-                both.clauses().stream()
+                intersection.clauses().stream()
                     .map(clause -> clause.version().replace(".*", ""))
-                    .flatMap(limit -> Stream.of(limit, limit + ".0.0.1")))
-            .noneMatch(both::contains);
+                    .flatMap(boundary -> Stream.of(boundary, boundary + ".0.0.1")))
+            .noneMatch(intersection::contains);
   }
 
-  /// The hint if no setting of a package names the build tools.
-  private Optional<BuildFailureHint> byOthers(String needs) {
-    return switch (tools) {
+  /// Returns a hint if package settings cannot supply the build tool, as for the user's own project
+  /// or with `--no-isolation`.
+  private Optional<BuildFailureHint> findManualFixHint(String message) {
+    return switch (toolSource) {
       case PACKAGE -> Optional.empty();
       case PROJECT ->
           Optional.of(
               BuildFailureHint.of(
-                  needs
+                  message
                       + ", which the project does not declare: add it to 'requires' in [build-system]"));
       case INTERPRETER ->
           Optional.of(
               BuildFailureHint.of(
-                  needs
+                  message
                       + ", and --no-isolation installs no build tools; install it, or leave that option out"));
     };
   }
 
-  private BuildFailureHint advise(SuggestedBuildSettings advice) {
-    return advise(advice.reason(), advice);
+  private BuildFailureHint toHint(SuggestedBuildSettings suggestion) {
+    return toHint(suggestion.reason(), suggestion);
   }
 
-  /// Advice that the settings already follow is none. Only a source names a build tool of its own,
-  /// so that gets a hint alone.
-  private BuildFailureHint advise(String sentence, SuggestedBuildSettings advice) {
-    return advice.lists().isEmpty() && advice.environment().isEmpty()
-        ? BuildFailureHint.followed(sentence + ", though it has the setting for that")
+  /// Converts suggested settings into a hint. An empty suggestion means that the fix is already
+  /// applied.
+  ///
+  /// An unknown package, such as a build tool whose name comes only from an untrusted sdist, gets
+  /// the text but no automatic fix.
+  private BuildFailureHint toHint(String message, SuggestedBuildSettings suggestion) {
+    return suggestion.lists().isEmpty() && suggestion.environment().isEmpty()
+        ? BuildFailureHint.alreadyApplied(message + ", though it has the setting for that")
         : BuildFailureHint.of(
-            sentence + config.file().formatHint(advice),
-            Optional.of(advice).filter(_ -> known().anyMatch(release.name()::equals)));
+            message + config.file().formatHint(suggestion),
+            Optional.of(suggestion).filter(_ -> knownProjects().anyMatch(release.name()::equals)));
   }
 }

@@ -27,141 +27,148 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
 
-/// The build frontend of PEP 517: it installs a package's build requirements and calls its backend,
-/// again as long as that asks for more.
+/// A PEP 517 build frontend. It installs a package's build requirements and calls the build
+/// backend, and repeats both steps while the backend reports additional requirements.
 public record BuildFrontend(
     CacheStore store,
     Map<String, String> markers,
-    BuildEnvironmentFactory environments,
-    BuildToolPinCheck pinnedTools,
-    CrateProvider crates,
-    BuildActionFactory actions,
+    BuildEnvironmentFactory environmentFactory,
+    BuildToolPinCheck pinCheck,
+    CrateProvider crateProvider,
+    BuildActionFactory actionFactory,
     ActionRunner runner,
     BuildLogs logs,
     ProgressListener listener) {
-  private static final int MOST = 4;
+  private static final int MAX_ATTEMPTS = 4;
 
   private static final ProjectName SETUPTOOLS = ProjectName.of("setuptools");
   private static final ProjectName WHEEL = ProjectName.of("wheel");
 
-  /// The first setuptools that makes wheels by itself.
-  private static final Version OWN_WHEELS = Version.parse("70.1");
+  /// The first version of setuptools that builds wheels without the `wheel` package.
+  private static final Version SETUPTOOLS_WITH_BDIST_WHEEL = Version.parse("70.1");
 
-  /// What is to be evaluated.
-  private record Order(
-      SourcePackage source, BuildRequirementProvider from, BuildActionFactory.Goal goal, BuildVariant variant) {
-    boolean onlyAsk() {
+  private record Request(
+      SourcePackage source, BuildRequirementProvider provider, BuildActionFactory.Goal goal, BuildVariant variant) {
+    boolean isQueryOnly() {
       return goal == BuildActionFactory.Goal.QUERY_REQUIREMENTS;
     }
   }
 
-  /// What the last attempt gave, with all that led to it.
+  /// The inputs and result of one call of the build backend.
   ///
-  /// @param pure the action without the toolchain: the key of a wheel that no toolchain touched
-  /// @param environment what it was built in; empty for the interpreter's own packages
-  /// @param known the requirements that the environment was known to meet, and the names of what is
-  ///   in it; empty for any
-  /// @param dynamic what the backend asked for beside what was known, as it worded it
-  /// @param earlier what came before, where the backend asked for more
+  /// @param pureAction the action without the system toolchain's fingerprint, which is the cache
+  ///   key for pure wheels
+  /// @param toolchainAction the action with that fingerprint, or `pureAction` if the result was
+  ///   cached under that key
+  /// @param environment the build environment, or empty if the interpreter's installed packages
+  ///   were used
+  /// @param satisfiedRequirements the requirement strings and project names that the environment
+  ///   was known to satisfy, or an empty `Optional` if every requirement counted as satisfied
+  /// @param dynamicRequirements the additional requirements that the backend reported, verbatim
+  /// @param previousAttempts the earlier calls, in which the backend reported missing requirements
   public record Attempt(
-      Action pure,
-      Action withToolchain,
+      Action pureAction,
+      Action toolchainAction,
       ActionResult result,
       boolean cached,
       ResolvedBuildRequirements requirements,
       Optional<PreparedEnvironment> environment,
       Optional<VendoredCrates> crates,
-      Optional<List<String>> known,
-      List<String> dynamic,
-      List<Attempt> earlier) {
+      Optional<List<String>> satisfiedRequirements,
+      List<String> dynamicRequirements,
+      List<Attempt> previousAttempts) {
 
-    public List<BuildToolWheel> wheels() {
+    public List<BuildToolWheel> toolWheels() {
       return environment.map(PreparedEnvironment::wheels).orElse(List.of());
     }
   }
 
-  /// Evaluates the action that builds the wheel, as a variant of an ordinary build.
-  public Attempt build(SourcePackage source, BuildRequirementProvider from, BuildVariant variant)
+  /// Builds a package, or reuses a cached result, and returns the final attempt. The caller must
+  /// check whether that attempt succeeded.
+  public Attempt build(SourcePackage source, BuildRequirementProvider provider, BuildVariant variant)
       throws InterruptedException {
-    return run(new Order(source, from, BuildActionFactory.Goal.BUILD, variant));
+    return run(new Request(source, provider, BuildActionFactory.Goal.BUILD, variant));
   }
 
-  /// Asks the backend for its requirements until the environment has them all, and builds nothing.
-  public Attempt ask(SourcePackage source, BuildRequirementProvider from) throws InterruptedException {
+  /// Queries the backend for its build requirements until the environment satisfies them all.
+  /// Builds no wheel.
+  public Attempt queryRequirements(SourcePackage source, BuildRequirementProvider provider) throws InterruptedException {
     Attempt attempt =
-        run(new Order(source, from, BuildActionFactory.Goal.QUERY_REQUIREMENTS, BuildVariant.NONE));
-    return switch (BackendResponse.answer(attempt.result(), store)) {
+        run(new Request(source, provider, BuildActionFactory.Goal.QUERY_REQUIREMENTS, BuildVariant.NONE));
+    return switch (BackendResponse.fromResult(attempt.result(), store)) {
       case BackendResponse.Requires _ -> attempt;
-      case BackendResponse.Failed(String what) -> throw logs.failed(source, attempt.result(), what);
+      case BackendResponse.Failed(String message) -> throw logs.buildError(source, attempt.result(), message);
       case BackendResponse.Built _ ->
-          throw logs.failed(
+          throw logs.buildError(
               source,
               attempt.result(),
               "its build backend built where it was only asked what it requires");
     };
   }
 
-  private Attempt run(Order order) throws InterruptedException {
-    if (order.from() instanceof BuildRequirementProvider.Resolved) {
-      listener.onEvent(new ProgressEvent.Phase(order.source().subject(), "resolve"));
+  private Attempt run(Request request) throws InterruptedException {
+    if (request.provider() instanceof BuildRequirementProvider.Resolved) {
+      listener.onEvent(new ProgressEvent.Phase(request.source().subject(), "resolve"));
     }
-    if (order.from() instanceof BuildRequirementProvider.Locked locked) {
-      check(order.source(), locked, BuildVariant.NONE);
+    if (request.provider() instanceof BuildRequirementProvider.Locked locked) {
+      checkPinnedTools(request.source(), locked, BuildVariant.NONE);
     }
-    List<String> expected = expected(order.source(), order.from());
-    Attempt attempt = run(order, expected);
-    boolean wrong =
-        !expected.isEmpty()
-            && BackendResponse.requires(attempt.result(), store)
-                .filter(asked -> !asked.containsAll(expected))
+    List<String> predictedRequirements = predictDynamicRequirements(request.source(), request.provider());
+    Attempt attempt = runUntilSatisfied(request, predictedRequirements);
+    boolean isPredictionWrong =
+        !predictedRequirements.isEmpty()
+            && BackendResponse.readRequirements(attempt.result(), store)
+                .filter(actualRequirements -> !actualRequirements.containsAll(predictedRequirements))
                 .isPresent();
-    return wrong ? run(order, List.of()) : attempt;
+    return isPredictionWrong ? runUntilSatisfied(request, List.of()) : attempt;
   }
 
-  /// Refuses pinned tools that the source and the settings do not lead to.
-  public void check(SourcePackage source, BuildRequirementProvider.Locked from, BuildVariant variant)
+  /// Throws if a required build tool is not pinned, or if a pinned tool is required by neither the
+  /// package nor the settings.
+  public void checkPinnedTools(SourcePackage source, BuildRequirementProvider.Locked provider, BuildVariant variant)
       throws InterruptedException {
-    List<PinnedBuildRequirement> pins = from.requirements().pins();
-    List<String> allowed = new ArrayList<>(from.allowed());
-    if (usesSetuptools(source) && needsWheel(pins)) {
-      allowed.add("wheel");
+    List<PinnedBuildRequirement> pins = provider.requirements().pins();
+    List<String> allowedRequirements = new ArrayList<>(provider.allowedRequirements());
+    if (usesSetuptools(source) && needsWheelPackage(pins)) {
+      allowedRequirements.add("wheel");
     }
-    pinnedTools.check(
+    pinCheck.check(
         source,
-        from,
-        from.wheels().fetchAll(source.subject(), pins),
-        parse(source, allowed),
+        provider,
+        provider.wheelProvider().fetchAll(source.subject(), pins),
+        parseRequirements(source, allowedRequirements),
         variant,
-        (installed, asked) -> {
-          Set<ProjectName> names =
-              installed.stream().map(BuildToolWheel::name).collect(Collectors.toSet());
+        (installedTools, queryVariant) -> {
+          Set<ProjectName> installedNames =
+              installedTools.stream().map(BuildToolWheel::name).collect(Collectors.toSet());
           Attempt attempt =
-              attempt(
-                  new Order(source, from, BuildActionFactory.Goal.QUERY_REQUIREMENTS, asked),
+              runAttempt(
+                  new Request(source, provider, BuildActionFactory.Goal.QUERY_REQUIREMENTS, queryVariant),
                   ResolvedBuildRequirements.of(
-                      pins.stream().filter(pin -> names.contains(pin.name())).toList()),
+                      pins.stream().filter(pin -> installedNames.contains(pin.name())).toList()),
                   Optional.of(List.of()),
                   List.of(),
                   List.of());
           if (attempt.result().exitCode() == 0) {
-            remember(attempt.withToolchain(), attempt);
-          } else if (asked.equals(variant)
+            cacheResult(attempt.toolchainAction(), attempt);
+          } else if (queryVariant.equals(variant)
               && !source.isFolder()
-              && BackendResponse.answer(attempt.result(), store) instanceof BackendResponse.Failed(String what)) {
-            throw logs.failed(source, attempt.result(), what);
+              && BackendResponse.fromResult(attempt.result(), store) instanceof BackendResponse.Failed(String message)) {
+            throw logs.buildError(source, attempt.result(), message);
           }
-          return parse(source, BackendResponse.requires(attempt.result(), store).orElse(List.of()));
+          return parseRequirements(source, BackendResponse.readRequirements(attempt.result(), store).orElse(List.of()));
         });
   }
 
-  /// What a backend asks for as soon as it is asked, known from its version: an environment that
-  /// has it from the start need not be made twice. Whether it did ask is looked at afterwards.
-  private List<String> expected(SourcePackage source, BuildRequirementProvider from) {
-    if (!(from instanceof BuildRequirementProvider.Resolved) || !usesSetuptools(source)) {
+  /// Predicts the requirements that the backend will report: old versions of setuptools request
+  /// `wheel`. Installing them up front avoids creating the environment twice. [#run] verifies the
+  /// prediction afterwards.
+  private List<String> predictDynamicRequirements(SourcePackage source, BuildRequirementProvider provider) {
+    if (!(provider instanceof BuildRequirementProvider.Resolved) || !usesSetuptools(source)) {
       return List.of();
     }
-    List<PinnedBuildRequirement> pins = requirements(source, List.of(), from).pins();
-    return needsWheel(pins) && pins.stream().noneMatch(pin -> pin.name().equals(WHEEL))
+    List<PinnedBuildRequirement> pins = resolveRequirements(source, List.of(), provider).pins();
+    return needsWheelPackage(pins) && pins.stream().noneMatch(pin -> pin.name().equals(WHEEL))
         ? List.of("wheel")
         : List.of();
   }
@@ -171,178 +178,184 @@ public record BuildFrontend(
         && source.buildSystem().backend().startsWith("setuptools.build_meta");
   }
 
-  private static boolean needsWheel(List<PinnedBuildRequirement> pins) {
+  private static boolean needsWheelPackage(List<PinnedBuildRequirement> pins) {
     return pins.stream()
-        .anyMatch(pin -> pin.name().equals(SETUPTOOLS) && pin.version().compareTo(OWN_WHEELS) < 0);
+        .anyMatch(pin -> pin.name().equals(SETUPTOOLS) && pin.version().compareTo(SETUPTOOLS_WITH_BDIST_WHEEL) < 0);
   }
 
-  /// Resolves and fetches the tools of a package's first attempt.
-  public List<BuildToolWheel> firstTools(SourcePackage source, BuildRequirementProvider from) {
-    return from.wheels()
-        .fetchAll(source.subject(), requirements(source, expected(source, from), from).pins());
+  /// Resolves and fetches the build tools for the first call of a package's backend.
+  public List<BuildToolWheel> fetchInitialTools(SourcePackage source, BuildRequirementProvider provider) {
+    return provider.wheelProvider()
+        .fetchAll(source.subject(), resolveRequirements(source, predictDynamicRequirements(source, provider), provider).pins());
   }
 
-  /// @param expected what the backend will ask for, which saves asking it in a smaller environment
-  private Attempt run(Order order, List<String> expected) throws InterruptedException {
-    SourcePackage source = order.source();
-    BuildRequirementProvider from = order.from();
-    List<String> dynamic = new ArrayList<>(expected);
-    List<Attempt> earlier = new ArrayList<>();
-    if (from instanceof BuildRequirementProvider.Locked locked) {
-      dynamic.addAll(locked.dynamic());
+  /// Calls the backend repeatedly, adding the requirements that it reports, until none are missing.
+  ///
+  /// @param predictedRequirements installed from the start, to save one call of the backend
+  private Attempt runUntilSatisfied(Request request, List<String> predictedRequirements) throws InterruptedException {
+    SourcePackage source = request.source();
+    BuildRequirementProvider provider = request.provider();
+    List<String> dynamicRequirements = new ArrayList<>(predictedRequirements);
+    List<Attempt> previousAttempts = new ArrayList<>();
+    if (provider instanceof BuildRequirementProvider.Locked locked) {
+      dynamicRequirements.addAll(locked.dynamicRequirements());
     }
-    Set<String> known = new LinkedHashSet<>(source.requires());
-    known.addAll(dynamic);
-    ResolvedBuildRequirements requirements = requirements(source, dynamic, from);
-    for (int i = 0; i < MOST; i++) {
-      Optional<List<String>> met =
-          from instanceof BuildRequirementProvider.Installed || !source.heedsBackend()
+    Set<String> seenRequirements = new LinkedHashSet<>(source.requires());
+    seenRequirements.addAll(dynamicRequirements);
+    ResolvedBuildRequirements requirements = resolveRequirements(source, dynamicRequirements, provider);
+    for (int i = 0; i < MAX_ATTEMPTS; i++) {
+      Optional<List<String>> satisfiedRequirements =
+          provider instanceof BuildRequirementProvider.Preinstalled || !source.heedsBackend()
               ? Optional.empty()
-              : Optional.of(met(known, requirements));
+              : Optional.of(listSatisfiedRequirements(seenRequirements, requirements));
       Attempt attempt =
-          attempt(order, requirements, met, List.copyOf(dynamic), List.copyOf(earlier));
-      if (!(BackendResponse.answer(attempt.result(), store) instanceof BackendResponse.Requires asked)) {
+          runAttempt(request, requirements, satisfiedRequirements, List.copyOf(dynamicRequirements), List.copyOf(previousAttempts));
+      if (!(BackendResponse.fromResult(attempt.result(), store) instanceof BackendResponse.Requires response)) {
         return attempt;
       }
-      remember(attempt.withToolchain(), attempt);
-      earlier.add(attempt);
-      List<String> fresh = asked.missing().stream().filter(known::add).toList();
-      if (fresh.isEmpty() || met.isEmpty()) {
-        if (order.onlyAsk()) {
+      cacheResult(attempt.toolchainAction(), attempt);
+      previousAttempts.add(attempt);
+      List<String> newRequirements = response.missing().stream().filter(seenRequirements::add).toList();
+      if (newRequirements.isEmpty() || satisfiedRequirements.isEmpty()) {
+        if (request.isQueryOnly()) {
           return attempt;
         }
-        throw failed(source, "its build backend asks again for what is installed");
+        throw backendError(source, "its build backend asks again for what is installed");
       }
-      dynamic.addAll(fresh);
-      if (from instanceof BuildRequirementProvider.Locked locked) {
+      dynamicRequirements.addAll(newRequirements);
+      if (provider instanceof BuildRequirementProvider.Locked locked) {
         throw new AsamanException(
             new Problem.StaleLock(
-                locked.file(),
-                source.subject() + ": its backend asks for more: " + BackendResponse.shown(fresh),
+                locked.pinFile(),
+                source.subject() + ": its backend asks for more: " + BackendResponse.abbreviate(newRequirements),
                 source.name().value()));
       }
-      if (!requirements.satisfiesAll(parse(source, fresh), markers)) {
+      if (!requirements.satisfiesAll(parseRequirements(source, newRequirements), markers)) {
         listener.onEvent(new ProgressEvent.Phase(source.subject(), "resolve"));
-        requirements = requirements(source, dynamic, from);
+        requirements = resolveRequirements(source, dynamicRequirements, provider);
       }
     }
-    throw failed(
+    throw backendError(
         source,
         "its build backend keeps asking for other build requirements: "
-            + BackendResponse.shown(dynamic.getLast()));
+            + BackendResponse.abbreviate(dynamicRequirements.getLast()));
   }
 
-  /// What the environment has: the requirements as they are worded, and the names of all projects.
-  private static List<String> met(Set<String> known, ResolvedBuildRequirements requirements) {
+  /// Returns the requirement strings that the environment satisfies, followed by the names of all
+  /// installed projects.
+  private static List<String> listSatisfiedRequirements(Set<String> seenRequirements, ResolvedBuildRequirements requirements) {
     return Stream.concat(
-            known.stream(), requirements.pins().stream().map(pin -> pin.name().value()))
+            seenRequirements.stream(), requirements.pins().stream().map(pin -> pin.name().value()))
         .distinct()
         .toList();
   }
 
-  private static AsamanException failed(SourcePackage source, String what) {
-    return BuildLogs.withoutLog(source, what, "tell its maintainers");
+  private static AsamanException backendError(SourcePackage source, String message) {
+    return BuildLogs.errorWithoutLog(source, message, "tell its maintainers");
   }
 
-  private void remember(Action action, Attempt attempt) throws InterruptedException {
+  private void cacheResult(Action action, Attempt attempt) throws InterruptedException {
     if (!attempt.cached()) {
       runner.cache().put(action, attempt.result());
     }
   }
 
-  /// Remembers what gave a wheel, and returns the action that it stands under: with the toolchain,
-  /// unless the wheel is pure. Then that had no say in what the backend asked for before either.
-  public Action remember(Attempt attempt, boolean pure) throws InterruptedException {
-    Action action = pure ? attempt.pure() : attempt.withToolchain();
-    remember(action, attempt);
-    for (Attempt before : pure ? attempt.earlier() : List.<Attempt>of()) {
-      if (!before.withToolchain().equals(before.pure())) {
-        runner.cache().put(before.pure(), before.result());
+  /// Caches a successful build and returns the action used as its cache key.
+  ///
+  /// The key includes the system toolchain unless the wheel is pure. For a pure wheel, the
+  /// toolchain did not affect the earlier requirement queries either, so they are also cached
+  /// without it.
+  public Action cacheResult(Attempt attempt, boolean isPure) throws InterruptedException {
+    Action action = isPure ? attempt.pureAction() : attempt.toolchainAction();
+    cacheResult(action, attempt);
+    for (Attempt previousAttempt : isPure ? attempt.previousAttempts() : List.<Attempt>of()) {
+      if (!previousAttempt.toolchainAction().equals(previousAttempt.pureAction())) {
+        runner.cache().put(previousAttempt.pureAction(), previousAttempt.result());
       }
     }
     return action;
   }
 
-  private ResolvedBuildRequirements requirements(
-      SourcePackage source, List<String> dynamic, BuildRequirementProvider from) {
-    return switch (from) {
-      case BuildRequirementProvider.Installed _ -> ResolvedBuildRequirements.NONE;
+  private ResolvedBuildRequirements resolveRequirements(
+      SourcePackage source, List<String> dynamicRequirements, BuildRequirementProvider provider) {
+    return switch (provider) {
+      case BuildRequirementProvider.Preinstalled _ -> ResolvedBuildRequirements.NONE;
       case BuildRequirementProvider.Locked locked -> locked.requirements();
       case BuildRequirementProvider.Resolved resolved -> {
-        List<Requirement> all = new ArrayList<>(parse(source, source.requires()));
-        all.addAll(parse(source, dynamic));
-        yield resolved.resolver().apply(all);
+        List<Requirement> requirements = new ArrayList<>(parseRequirements(source, source.requires()));
+        requirements.addAll(parseRequirements(source, dynamicRequirements));
+        yield resolved.resolver().apply(requirements);
       }
     };
   }
 
-  private Attempt attempt(
-      Order order,
+  private Attempt runAttempt(
+      Request request,
       ResolvedBuildRequirements requirements,
-      Optional<List<String>> known,
-      List<String> dynamic,
-      List<Attempt> earlier)
+      Optional<List<String>> satisfiedRequirements,
+      List<String> dynamicRequirements,
+      List<Attempt> previousAttempts)
       throws InterruptedException {
-    SourcePackage source = order.source();
+    SourcePackage source = request.source();
     Optional<PreparedEnvironment> environment =
-        order.from() instanceof BuildRequirementProvider.Installed
+        request.provider() instanceof BuildRequirementProvider.Preinstalled
             ? Optional.empty()
-            : Optional.of(environment(order, requirements));
-    Optional<VendoredCrates> vendored =
-        crates.of(
-            source, order.from(), environment.map(PreparedEnvironment::wheels), order.variant());
-    Action pure =
-        actions.action(
+            : Optional.of(prepareEnvironment(request, requirements));
+    Optional<VendoredCrates> crates =
+        crateProvider.vendorIfNeeded(
+            source, request.provider(), environment.map(PreparedEnvironment::wheels), request.variant());
+    Action pureAction =
+        actionFactory.create(
             source,
             environment.map(PreparedEnvironment::directoryDigest),
-            vendored,
-            known,
-            order.goal(),
-            order.variant());
-    Action action = pure;
-    Optional<ActionResult> remembered = runner.cache().get(action);
-    if (remembered.isEmpty()) {
-      action = actions.with(runner.toolchains(), pure);
-      remembered = runner.cache().get(action);
+            crates,
+            satisfiedRequirements,
+            request.goal(),
+            request.variant());
+    Action action = pureAction;
+    Optional<ActionResult> cachedResult = runner.cache().get(action);
+    if (cachedResult.isEmpty()) {
+      action = actionFactory.withToolchain(runner.systemToolchain(), pureAction);
+      cachedResult = runner.cache().get(action);
     }
-    if (remembered.isEmpty() && !order.onlyAsk() && source.looksLong()) {
+    if (cachedResult.isEmpty() && !request.isQueryOnly() && source.looksLong()) {
       listener.onEvent(new ProgressEvent.LongBuild(source.release()));
     }
     ActionResult result =
-        remembered.isPresent()
-            ? remembered.get()
-            : order.onlyAsk()
+        cachedResult.isPresent()
+            ? cachedResult.get()
+            : request.isQueryOnly()
                 ? runner.execute(source, ActionExecutor.RUNS, action, environment)
-                : runner.build(source, action, environment);
+                : runner.executeBuild(source, action, environment);
     return new Attempt(
-        pure,
+        pureAction,
         action,
         result,
-        remembered.isPresent(),
+        cachedResult.isPresent(),
         requirements,
         environment,
-        vendored,
-        known,
-        dynamic,
-        earlier);
+        crates,
+        satisfiedRequirements,
+        dynamicRequirements,
+        previousAttempts);
   }
 
-  private PreparedEnvironment environment(Order order, ResolvedBuildRequirements requirements) {
-    String subject = order.source().subject();
+  private PreparedEnvironment prepareEnvironment(Request request, ResolvedBuildRequirements requirements) {
+    String subject = request.source().subject();
     listener.onEvent(new ProgressEvent.Phase(subject, "environment"));
-    return environments.prepare(subject, order.from().wheels().fetchAll(subject, requirements.pins()));
+    return environmentFactory.prepare(subject, request.provider().wheelProvider().fetchAll(subject, requirements.pins()));
   }
 
-  static List<Requirement> parse(SourcePackage source, List<String> texts) {
+  static List<Requirement> parseRequirements(SourcePackage source, List<String> texts) {
     List<Requirement> requirements = new ArrayList<>();
     for (String text : texts) {
       try {
-        requirements.add(BackendResponse.parse(text));
+        requirements.add(BackendResponse.parseRequirement(text));
       } catch (IllegalArgumentException e) {
-        throw failed(
+        throw backendError(
             source,
             "its build backend asks for what is not a requirement: "
-                + BackendResponse.shown(String.valueOf(e.getMessage())));
+                + BackendResponse.abbreviate(String.valueOf(e.getMessage())));
       }
     }
     return requirements;

@@ -19,30 +19,30 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.SpecifierSet;
 
-/// What builds said: kept where it can be read, and what of it explains a failure.
+/// Saves build logs for the user to read, and turns failed builds into errors with a log excerpt
+/// and a hint.
 ///
-/// @param isolation whether build tools are installed for each build
-/// @param locked the projects of the application
+/// @param isolation true if each build gets its own environment of build tools
+/// @param applicationPackages the application's dependencies, each with its allowed versions
 public record BuildLogs(
     CacheStore store,
-    Supplier<DistroPackageNames> system,
+    Supplier<DistroPackageNames> distro,
     boolean isolation,
-    Supplier<Map<ProjectName, SpecifierSet>> locked,
-    PlatformBuildStrategy method) {
+    Supplier<Map<ProjectName, SpecifierSet>> applicationPackages,
+    PlatformBuildStrategy buildStrategy) {
 
-  /// What a build says, as text.
-  public String text(ActionResult result) {
+  public String read(ActionResult result) {
     return store.readText(result.log());
   }
 
-  /// Why a build failed, as far as its log tells.
+  /// Searches the log of a failed build for the cause of the failure.
   public BuildFailureExplanation explain(SourcePackage source, ActionResult result) {
-    return explain(source, text(result));
+    return explain(source, read(result));
   }
 
-  /// The same for any text about its build.
+  /// Searches any diagnostic text, such as a load test's error, for a known cause of failure.
   public BuildFailureExplanation explain(SourcePackage source, String log) {
-    return BuildFailureExplanation.of(
+    return BuildFailureExplanation.fromLog(
         log,
         new BuildFixAdvisor(
             source.release(),
@@ -50,81 +50,82 @@ public record BuildLogs(
             source.environment(),
             source.buildSystem().requires(),
             !isolation
-                ? BuildFixAdvisor.Tools.INTERPRETER
-                : source.isFolder() ? BuildFixAdvisor.Tools.PROJECT : BuildFixAdvisor.Tools.PACKAGE,
-            system.get(),
-            locked.get()));
+                ? BuildFixAdvisor.BuildToolSource.INTERPRETER
+                : source.isFolder() ? BuildFixAdvisor.BuildToolSource.PROJECT : BuildFixAdvisor.BuildToolSource.PACKAGE,
+            distro.get(),
+            applicationPackages.get()));
   }
 
-  /// The wheel that a build gave, or its failure.
-  public BackendResponse.Built built(SourcePackage source, ActionResult result) {
-    return switch (BackendResponse.answer(result, store)) {
+  /// Returns the wheel that an action built, or throws if the build failed.
+  public BackendResponse.Built requireWheel(SourcePackage source, ActionResult result) {
+    return switch (BackendResponse.fromResult(result, store)) {
       case BackendResponse.Built built -> built;
-      case BackendResponse.Failed(String what) -> throw failed(source, result, what);
+      case BackendResponse.Failed(String message) -> throw buildError(source, result, message);
       case BackendResponse.Requires _ -> throw new IllegalStateException("attempts ended too early");
     };
   }
 
-  /// A failed build, with the lines of its log that say why.
-  public AsamanException failed(SourcePackage source, ActionResult result, String what) {
-    if (OperatingSystem.isWindows() && result.exitCode() == BackendResponse.NATIVE_CODE) {
-      return nativeCode(source);
+  /// Returns the error for a failed build, including the log lines that show the cause.
+  public AsamanException buildError(SourcePackage source, ActionResult result, String message) {
+    if (OperatingSystem.isWindows() && result.exitCode() == BackendResponse.NATIVE_CODE_EXIT_CODE) {
+      return nativeCodeError(source);
     }
     BuildFailureExplanation explanation = explain(source, result);
     return new AsamanException(
         new Problem.BuildFailed(
             source.subject(),
-            method.describeFailure(what),
+            buildStrategy.describeFailure(message),
             explanation.lines(),
-            keep(source, result).toString(),
+            save(source, result).toString(),
             explanation.hint().text(),
-            explanation.hint().advice()));
+            explanation.hint().suggestedSettings()));
   }
 
-  /// A build that ended well, and gave a wheel for another platform.
-  public AsamanException wrongPlatform(SourcePackage source, String what) {
-    return withoutLog(source, method.describeFailure(what), wayAround(source));
+  /// Returns the error for a build that succeeded but produced a wheel for the wrong platform.
+  public AsamanException wrongPlatformError(SourcePackage source, String message) {
+    return errorWithoutLog(source, buildStrategy.describeFailure(message), workaroundHint(source));
   }
 
-  /// The advice for a package that gives no wheel that works.
-  public String wayAround(SourcePackage source) {
-    return source.isOwnProject() ? "correct its build" : method.onlyBinaryHint(source.name());
+  /// Returns the hint for a package whose build produces no usable wheel.
+  public String workaroundHint(SourcePackage source) {
+    return source.isOwnProject() ? "correct its build" : buildStrategy.onlyBinaryHint(source.name());
   }
 
-  public static AsamanException nativeCode(SourcePackage source) {
-    return withoutLog(
+  public static AsamanException nativeCodeError(SourcePackage source) {
+    return errorWithoutLog(
         source,
         "has machine code, and on Windows asaman builds only pure wheels",
         "build it on Linux, such as in the Windows Subsystem for Linux");
   }
 
-  /// The error for a build that failed for a reason that no log shows.
-  public static AsamanException withoutLog(SourcePackage source, String what, String hint) {
+  /// Returns a build error without a log excerpt, for failures that the log does not explain.
+  public static AsamanException errorWithoutLog(SourcePackage source, String message, String hint) {
     return new AsamanException(
-        new Problem.BuildFailed(source.subject(), what, List.of(), "", hint));
+        new Problem.BuildFailed(source.subject(), message, List.of(), "", hint));
   }
 
-  /// Where the whole log of a build can be read; builds with other logs have other files.
-  public Path keep(SourcePackage source, ActionResult result) {
-    return source.isFolder() ? keep("sdist-", result) : keep(source.release(), result);
+  /// Saves a build's full log in the cache's `logs` folder and returns its path. The file name
+  /// includes a hash of the content, so different logs do not overwrite each other.
+  public Path save(SourcePackage source, ActionResult result) {
+    return source.isFolder() ? save("sdist-", result) : save(source.release(), result);
   }
 
-  public Path keep(Release release, ActionResult result) {
-    return keep(release.name() + "-" + release.version() + "-", result);
+  public Path save(Release release, ActionResult result) {
+    return save(release.name() + "-" + release.version() + "-", result);
   }
 
-  private Path keep(String name, ActionResult result) {
-    Path log =
-        store.root().resolve("logs").resolve(name + result.log().hash().substring(0, 8) + ".log");
+  private Path save(String prefix, ActionResult result) {
+    Path logFile =
+        store.root().resolve("logs").resolve(prefix + result.log().hash().substring(0, 8) + ".log");
     try {
-      if (!Files.exists(log)) {
-        store.place(result.log(), log);
+      if (!Files.exists(logFile)) {
+        store.place(result.log(), logFile);
       }
     } catch (FileAlreadyExistsException _) {
-      // Another run was faster.
+      // A concurrent run has already saved this log.
     } catch (IOException e) {
-      throw AsamanException.badFile(log, "cannot be written", e, "");
+      throw AsamanException.badFile(logFile, "cannot be written", e, "");
     }
-    return log;
+    return logFile;
   }
 }

@@ -9,28 +9,30 @@ import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Requirement;
 
-/// Where the build requirements of one package come from.
+/// Determines how a package gets its build requirements: preinstalled, resolved or locked.
 public sealed interface BuildRequirementProvider {
-  BuildToolWheelProvider wheels();
+  BuildToolWheelProvider wheelProvider();
 
-  /// Nothing is installed: the interpreter's own packages are used.
-  record Installed(BuildToolWheelProvider wheels) implements BuildRequirementProvider {}
+  /// Uses the packages already installed in the interpreter, as with `--no-isolation`.
+  record Preinstalled(BuildToolWheelProvider wheelProvider) implements BuildRequirementProvider {}
 
-  /// They are resolved, and again if the backend asks for more.
-  record Resolved(Function<List<Requirement>, ResolvedBuildRequirements> resolver, BuildToolWheelProvider wheels)
+  /// Resolves the build requirements, and resolves again if the backend reports additional ones.
+  record Resolved(Function<List<Requirement>, ResolvedBuildRequirements> resolver, BuildToolWheelProvider wheelProvider)
       implements BuildRequirementProvider {}
 
-  /// They are in a lock, a record or a recipe, and nothing else is taken.
+  /// Uses only the build tools pinned in a build lock, build record or recipe.
   ///
-  /// @param dynamic what the backend asked for when the lock was made, as it worded it
-  /// @param allowed requirements that may lead to tools, beside those of the source and its backend
-  /// @param crates that the lock names; empty where the source's own Cargo.lock is to do
+  /// @param dynamicRequirements the requirements that the backend reported at locking time,
+  ///   verbatim
+  /// @param allowedRequirements requirements that may justify a pinned tool, in addition to those
+  ///   of the package and its backend
+  /// @param crates the pinned Rust crates, or empty to rely on the package's own `Cargo.lock`
   record Locked(
       ResolvedBuildRequirements requirements,
-      List<String> dynamic,
-      List<String> allowed,
-      PinFile file,
+      List<String> dynamicRequirements,
+      List<String> allowedRequirements,
+      PinFile pinFile,
       Optional<LockedCrates> crates,
-      BuildToolWheelProvider wheels)
+      BuildToolWheelProvider wheelProvider)
       implements BuildRequirementProvider {}
 }

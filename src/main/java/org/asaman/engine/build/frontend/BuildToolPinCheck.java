@@ -16,121 +16,129 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Requirement;
 
-/// Checks the build tools that a lock, a record or a recipe pins for a package. Each must be one
-/// that the source, its backend or the user's settings ask for, and none may be missing.
+/// Validates the build tools that a build lock, build record or recipe pins for a package. Each
+/// pinned tool must be required by the package, its backend or the user's settings, and every
+/// requirement must be satisfied.
 public final class BuildToolPinCheck {
   private final CacheStore store;
   private final Map<String, String> markers;
-  private final List<String> statedPythons;
-  private final OnceMap<Digest, List<Requirement>> dependencies = new OnceMap<>();
+  private final List<String> configuredPythonVersions;
+  private final OnceMap<Digest, List<Requirement>> dependencyCache = new OnceMap<>();
 
-  /// @param statedPythons the full versions that the settings let markers see; empty for any
-  public BuildToolPinCheck(CacheStore store, Map<String, String> markers, List<String> statedPythons) {
-    this.statedPythons = statedPythons;
+  /// @param configuredPythonVersions the values of `python_full_version` that the settings imply,
+  ///   or an empty list to accept any version
+  public BuildToolPinCheck(CacheStore store, Map<String, String> markers, List<String> configuredPythonVersions) {
+    this.configuredPythonVersions = configuredPythonVersions;
     this.store = store;
     this.markers = markers;
   }
 
-  /// Asks a package's backend what it requires, with only these tools installed.
-  interface Question {
-    List<Requirement> ask(List<BuildToolWheel> installed, BuildVariant variant)
+  /// Queries a package's backend for its build requirements, with only the given tools installed.
+  interface RequirementQuery {
+    List<Requirement> queryRequirements(List<BuildToolWheel> installedTools, BuildVariant variant)
         throws InterruptedException;
   }
 
-  /// @param allowed may be there, though the source does not name them
-  /// @param variant has the variables that the build gets
+  /// Throws if a pinned tool is not required, or if a requirement or build constraint is not
+  /// satisfied.
+  ///
+  /// @param allowedRequirements tools that may be pinned although the package does not declare them
+  /// @param variant supplies the build's environment variables
   void check(
       SourcePackage source,
-      BuildRequirementProvider.Locked from,
-      List<BuildToolWheel> pinned,
-      List<Requirement> allowed,
+      BuildRequirementProvider.Locked provider,
+      List<BuildToolWheel> pinnedTools,
+      List<Requirement> allowedRequirements,
       BuildVariant variant,
-      Question backend)
+      RequirementQuery backend)
       throws InterruptedException {
-    BuildToolGraph graph = new BuildToolGraph(pinned, this::dependencies, markers);
-    graph.addRequired(BuildFrontend.parse(source, source.requires()));
-    boolean _ = graph.addOptional(allowed);
+    BuildToolGraph graph = new BuildToolGraph(pinnedTools, this::readDependencies, markers);
+    graph.addRequired(BuildFrontend.parseRequirements(source, source.requires()));
+    boolean _ = graph.addOptional(allowedRequirements);
     if ((source.heedsBackend() || source.kind() == SourcePackage.Kind.PROJECT_SDIST)
         && graph.unsatisfiedRequirements().isEmpty()) {
-      // Many backends ask for CMake or Ninja only where the system lacks them. A project's lock
-      // also has the tools for its sdist.
-      for (BuildVariant asked :
+      // Also query without the system's programs, because many backends request CMake or Ninja only
+      // if it is not installed. Query for an sdist build too, because a project's lock includes
+      // those tools.
+      for (BuildVariant queryVariant :
           List.of(
               variant, BuildEnvironmentVariables.withoutSystemPrograms(source, variant), variant.forSdist())) {
-        // A tool could forge the answer that explains it, so it is installed only after that
-        // answer.
-        boolean more = true;
-        while (more && !graph.unreachableTools().isEmpty()) {
-          more = graph.addOptional(backend.ask(graph.reachableTools(), asked));
+        // Install a tool only after the backend has requested it. Otherwise a malicious tool could
+        // forge the response that justifies its own pin.
+        boolean madeProgress = true;
+        while (madeProgress && !graph.unreachableTools().isEmpty()) {
+          madeProgress = graph.addOptional(backend.queryRequirements(graph.reachableTools(), queryVariant));
         }
       }
     }
     if (graph.unsatisfiedRequirements().isEmpty() && !graph.unreachableTools().isEmpty()) {
-      throw from.file()
+      throw provider.pinFile()
           .refuse(
               source.subject()
                   + ": no requirement and no setting leads to the build tool "
-                  + BackendResponse.shown(
+                  + BackendResponse.abbreviate(
                       graph.unreachableTools().stream()
                           .map(tool -> tool.toPin().release().subject())
                           .toList()));
     }
-    graph.addRequired(BuildFrontend.parse(source, from.dynamic()));
-    if (from.file().strict()) {
-      requireStatedMarkers(source, from.file(), graph);
+    graph.addRequired(BuildFrontend.parseRequirements(source, provider.dynamicRequirements()));
+    if (provider.pinFile().strict()) {
+      requireSameMarkerResults(source, provider.pinFile(), graph);
     }
-    List<Requirement> unmet = new ArrayList<>(graph.unsatisfiedRequirements());
+    List<Requirement> unmetRequirements = new ArrayList<>(graph.unsatisfiedRequirements());
     source.installer().constraints(markers).stream()
-        .filter(limit -> pinned.stream().anyMatch(tool -> forbids(limit, tool)))
-        .forEach(limit -> unmet.add(limit.requirement()));
-    if (!unmet.isEmpty()) {
-      throw from.file()
+        .filter(constraint -> pinnedTools.stream().anyMatch(tool -> forbids(constraint, tool)))
+        .forEach(constraint -> unmetRequirements.add(constraint.requirement()));
+    if (!unmetRequirements.isEmpty()) {
+      throw provider.pinFile()
           .refuse(
               source.subject()
                   + ": its build tools do not meet "
-                  + BackendResponse.shown(unmet.stream().map(Requirement::toString).toList()));
+                  + BackendResponse.abbreviate(unmetRequirements.stream().map(Requirement::toString).toList()));
     }
   }
 
-  /// A hermetic lock chooses the patch release of Python. That choice must not add or drop a build
-  /// requirement or a build constraint through a marker.
-  private void requireStatedMarkers(SourcePackage source, PinFile file, BuildToolGraph graph) {
+  /// Throws if the Python patch release that a hermetic build lock pins adds or drops a build
+  /// requirement or constraint through an environment marker, compared with the Python version in
+  /// the settings.
+  private void requireSameMarkerResults(SourcePackage source, PinFile pinFile, BuildToolGraph graph) {
     List<List<String>> differences =
-        statedPythons.stream().map(version -> differingIn(version, source, graph)).toList();
+        configuredPythonVersions.stream().map(version -> findMarkerDifferences(version, source, graph)).toList();
     if (!differences.isEmpty() && differences.stream().noneMatch(List::isEmpty)) {
-      String pinned = markers.getOrDefault("python_full_version", "");
-      throw file.refuse(
+      String pinnedVersion = markers.getOrDefault("python_full_version", "");
+      throw pinFile.refuse(
           "%s: only the lock chooses Python %s, which decides the marker of %s"
-              .formatted(source.subject(), pinned, BackendResponse.shown(differences.getFirst())),
-          "name " + pinned + " in the setting 'python'");
+              .formatted(source.subject(), pinnedVersion, BackendResponse.abbreviate(differences.getFirst())),
+          "name " + pinnedVersion + " in the setting 'python'");
     }
   }
 
-  private List<String> differingIn(String python, SourcePackage source, BuildToolGraph graph) {
+  private List<String> findMarkerDifferences(String pythonVersion, SourcePackage source, BuildToolGraph graph) {
     Map<String, String> otherMarkers =
         PackageConfig.mergeMaps(
-            markers, Map.of("python_full_version", python, "implementation_version", python));
-    List<InstallerSettings.Constraint> applied = source.installer().constraints(markers);
-    Stream<Requirement> dropped =
+            markers, Map.of("python_full_version", pythonVersion, "implementation_version", pythonVersion));
+    List<InstallerSettings.Constraint> activeConstraints = source.installer().constraints(markers);
+    Stream<Requirement> droppedConstraints =
         source.installer().constraints(otherMarkers).stream()
-            .filter(constraint -> !applied.contains(constraint))
+            .filter(constraint -> !activeConstraints.contains(constraint))
             .map(InstallerSettings.Constraint::requirement);
-    return Stream.concat(graph.requirementsDifferingIn(otherMarkers), dropped)
+    return Stream.concat(graph.requirementsDifferingIn(otherMarkers), droppedConstraints)
         .map(Requirement::toString)
         .distinct()
         .toList();
   }
 
-  /// The sdist of a tool that asaman built was checked when it was fetched.
-  private boolean forbids(InstallerSettings.Constraint limit, BuildToolWheel tool) {
-    return !limit.allows(
+  /// Returns true if a tool violates a build constraint. Hashes are not compared for a tool built
+  /// from source, because its sdist was checked when it was fetched.
+  private boolean forbids(InstallerSettings.Constraint constraint, BuildToolWheel tool) {
+    return !constraint.allows(
         tool.toPin().release(),
         hashes ->
             tool.origin() == BuildToolWheel.Origin.SOURCE
                 || FileHasher.hasAny(store.path(tool.digest()), hashes));
   }
 
-  private List<Requirement> dependencies(BuildToolWheel tool) {
-    return dependencies.get(tool.digest(), () -> BuildToolGraph.readDependencies(store.path(tool.digest())));
+  private List<Requirement> readDependencies(BuildToolWheel tool) {
+    return dependencyCache.get(tool.digest(), () -> BuildToolGraph.readDependencies(store.path(tool.digest())));
   }
 }

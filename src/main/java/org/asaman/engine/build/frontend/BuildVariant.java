@@ -7,90 +7,89 @@ import java.util.TreeMap;
 import org.asaman.engine.source.crates.CrateVersionConstraints;
 import org.asaman.engine.execution.action.ExecutionProperties;
 
-/// What a build has that differs from every ordinary build: to see whether it matters, or to
-/// imitate somebody else's build.
+/// Deviations from the default build conditions, such as a different path or umask. Variants test
+/// whether a condition affects the wheel, or imitate a publisher's build.
 ///
-/// @param folder below which the build has its path, relative to the root of all
-/// @param variables of the environment that are set differently or in addition; empty ones are
-///   unset
-/// @param runner what `variant.py` does differently, by name
-/// @param conditions all that is not inside the action
+/// @param buildRoot the parent of the build's working directory, relative to the action's input
+///   root
+/// @param variables overrides of environment variables; an empty `Optional` unsets the variable
+/// @param runnerOptions options for `variant.py`, which changes how the backend is called
+/// @param executionProperties conditions that the executor applies, such as the clock or the CPU
+///   count
 public record BuildVariant(
-    String folder,
+    String buildRoot,
     SortedMap<String, Optional<String>> variables,
-    SortedMap<String, Object> runner,
-    ExecutionProperties conditions) {
+    SortedMap<String, Object> runnerOptions,
+    ExecutionProperties executionProperties) {
   public static final BuildVariant NONE =
-      new BuildVariant(BuildEnvironmentVariables.FOLDER, new TreeMap<>(), new TreeMap<>(), ExecutionProperties.USUAL);
+      new BuildVariant(BuildEnvironmentVariables.BUILD_ROOT, new TreeMap<>(), new TreeMap<>(), ExecutionProperties.USUAL);
 
-  private static final String UMASK = "umask";
-  private static final String CRATES = "crates";
+  private static final String UMASK_OPTION = "umask";
+  private static final String CRATES_OPTION = "crates";
 
   public BuildVariant {
     variables = Collections.unmodifiableSortedMap(new TreeMap<>(variables));
-    runner = Collections.unmodifiableSortedMap(new TreeMap<>(runner));
+    runnerOptions = Collections.unmodifiableSortedMap(new TreeMap<>(runnerOptions));
   }
 
-  public BuildVariant in(String otherFolder) {
-    return new BuildVariant(otherFolder, variables, runner, conditions);
+  public BuildVariant withBuildRoot(String newBuildRoot) {
+    return new BuildVariant(newBuildRoot, variables, runnerOptions, executionProperties);
   }
 
   public BuildVariant withVariable(String name, String value) {
-    return with(name, Optional.of(value));
+    return withOverride(name, Optional.of(value));
   }
 
-  /// What a variable is set to, if it differs.
+  /// Returns the value that this variant assigns to an environment variable, if any.
   public Optional<String> variable(String name) {
     return variables.getOrDefault(name, Optional.empty());
   }
 
   public BuildVariant withoutVariable(String name) {
-    return with(name, Optional.empty());
+    return withOverride(name, Optional.empty());
   }
 
   public void applyTo(SortedMap<String, String> environment) {
     variables.forEach((name, value) ->
-        value.ifPresentOrElse(set -> environment.put(name, set), () -> environment.remove(name)));
+        value.ifPresentOrElse(newValue -> environment.put(name, newValue), () -> environment.remove(name)));
   }
 
-  private BuildVariant with(String name, Optional<String> value) {
-    SortedMap<String, Optional<String>> more = new TreeMap<>(variables);
-    more.put(name, value);
-    return new BuildVariant(folder, more, runner, conditions);
+  private BuildVariant withOverride(String name, Optional<String> value) {
+    SortedMap<String, Optional<String>> newVariables = new TreeMap<>(variables);
+    newVariables.put(name, value);
+    return new BuildVariant(buildRoot, newVariables, runnerOptions, executionProperties);
   }
 
-  /// Has the runner do something differently.
-  public BuildVariant telling(String what, Object value) {
-    SortedMap<String, Object> more = new TreeMap<>(runner);
-    more.put(what, value);
-    return new BuildVariant(folder, variables, more, conditions);
+  /// Returns a copy that passes an additional option to the script `variant.py`.
+  public BuildVariant withRunnerOption(String name, Object value) {
+    SortedMap<String, Object> newOptions = new TreeMap<>(runnerOptions);
+    newOptions.put(name, value);
+    return new BuildVariant(buildRoot, variables, newOptions, executionProperties);
   }
 
-  /// Sets what files may be made with, in octal, such as `077`.
   public BuildVariant withUmask(String octal) {
-    return telling(UMASK, octal);
+    return withRunnerOption(UMASK_OPTION, octal);
   }
 
   public String umask() {
-    return String.valueOf(runner.getOrDefault(UMASK, "022"));
+    return String.valueOf(runnerOptions.getOrDefault(UMASK_OPTION, "022"));
   }
 
-  /// Makes the source distribution, and no wheel.
+  /// Returns a copy that builds an sdist instead of a wheel.
   public BuildVariant forSdist() {
-    return telling("sdist", true);
+    return withRunnerOption("sdist", true);
   }
 
-  /// For a source without `Cargo.lock`.
-  public BuildVariant with(CrateVersionConstraints crates) {
-    return telling(CRATES, crates);
+  /// Returns a copy that constrains the crate versions chosen for a package without a `Cargo.lock`.
+  public BuildVariant withCrateConstraints(CrateVersionConstraints constraints) {
+    return withRunnerOption(CRATES_OPTION, constraints);
   }
 
-  CrateVersionConstraints crates() {
-    return runner.get(CRATES) instanceof CrateVersionConstraints wanted ? wanted : CrateVersionConstraints.NEWEST;
+  CrateVersionConstraints crateConstraints() {
+    return runnerOptions.get(CRATES_OPTION) instanceof CrateVersionConstraints constraints ? constraints : CrateVersionConstraints.NEWEST;
   }
 
-  /// Changes one of the [ExecutionProperties].
-  public BuildVariant under(String property, String value) {
-    return new BuildVariant(folder, variables, runner, conditions.with(property, value));
+  public BuildVariant withExecutionProperty(String property, String value) {
+    return new BuildVariant(buildRoot, variables, runnerOptions, executionProperties.with(property, value));
   }
 }

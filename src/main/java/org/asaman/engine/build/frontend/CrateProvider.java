@@ -23,67 +23,68 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
 
-/// The crates of the packages of one run, each package's brought into the store once.
+/// Vendors the Rust crates that packages need into the cache, once per package and run.
 public final class CrateProvider {
-  /// What calls Cargo to build a wheel.
-  private static final List<String> CALLERS = List.of("maturin", "setuptools-rust");
+  /// The Python build tools that invoke Cargo.
+  private static final List<String> RUST_BUILD_TOOLS = List.of("maturin", "setuptools-rust");
 
   private final CacheStore store;
-  private final Function<SourcePackage, CrateVendorer> crates;
-  private final boolean pinned;
+  private final Function<SourcePackage, CrateVendorer> vendorerFactory;
+  private final boolean writesLock;
   private final ProgressListener listener;
-  private final Map<CrateVendorer.Order, VendoredCrates> vendored = new ConcurrentHashMap<>();
-  private final Set<String> warned = ConcurrentHashMap.newKeySet();
+  private final Map<CrateVendorer.Order, VendoredCrates> cratesByRequest = new ConcurrentHashMap<>();
+  private final Set<String> warnedPackages = ConcurrentHashMap.newKeySet();
 
-  /// @param pinned whether this run writes the crates that it chooses into a lock
+  /// @param writesLock true if this run pins the crate versions that it chooses in the build lock
   public CrateProvider(
-      CacheStore store, Function<SourcePackage, CrateVendorer> crates, boolean pinned, ProgressListener listener) {
-    this.pinned = pinned;
+      CacheStore store, Function<SourcePackage, CrateVendorer> vendorerFactory, boolean writesLock, ProgressListener listener) {
+    this.writesLock = writesLock;
     this.store = store;
-    this.crates = crates;
+    this.vendorerFactory = vendorerFactory;
     this.listener = listener;
   }
 
-  public static boolean callsCargo(List<BuildToolWheel> wheels) {
-    return wheels.stream().anyMatch(wheel -> CALLERS.contains(wheel.name().toString()));
+  public static boolean hasRustBuildTool(List<BuildToolWheel> toolWheels) {
+    return toolWheels.stream().anyMatch(wheel -> RUST_BUILD_TOOLS.contains(wheel.name().toString()));
   }
 
-  /// What Cargo gets, if the package has something for it and its environment something that calls
-  /// it.
+  /// Returns the vendored crates for a build, or empty if the package has no Cargo project or none
+  /// of its build tools invokes Cargo.
   ///
-  /// @param installed empty where it is not known what is installed
-  Optional<VendoredCrates> of(
+  /// @param installedTools an empty `Optional` if the installed build tools are unknown
+  Optional<VendoredCrates> vendorIfNeeded(
       SourcePackage source,
-      BuildRequirementProvider requirements,
-      Optional<List<BuildToolWheel>> installed,
+      BuildRequirementProvider provider,
+      Optional<List<BuildToolWheel>> installedTools,
       BuildVariant variant)
       throws InterruptedException {
     boolean needsCrates =
-        !source.cargo().isEmpty() && installed.map(CrateProvider::callsCargo).orElse(true);
+        !source.cargo().isEmpty() && installedTools.map(CrateProvider::hasRustBuildTool).orElse(true);
     // Locked crates are checked even if the build does not use them, as the SBOM lists them.
-    if (requirements instanceof BuildRequirementProvider.Locked locked
+    if (provider instanceof BuildRequirementProvider.Locked locked
         && locked
             .crates()
-            .filter(listed -> needsCrates || !listed.crates().isEmpty())
+            .filter(lockedCrates -> needsCrates || !lockedCrates.crates().isEmpty())
             .isPresent()) {
-      return Optional.of(vendored(source, locked.crates().get(), locked.file()))
+      return Optional.of(vendorLocked(source, locked.crates().get(), locked.pinFile()))
           .filter(_ -> needsCrates);
     }
     if (!needsCrates) {
       return Optional.empty();
     }
-    VendoredCrates found = vendored(source, LockedCrates.NONE.madeLocks(), variant.crates());
-    if (!pinned && !found.madeLocks().isEmpty() && warned.add(source.subject())) {
+    VendoredCrates vendoredCrates = vendor(source, LockedCrates.NONE.madeLocks(), variant.crateConstraints());
+    if (!writesLock && !vendoredCrates.madeLocks().isEmpty() && warnedPackages.add(source.subject())) {
       listener.warn(
           source.subject()
               + ": has no Cargo.lock, so asaman chose the versions of its crates; "
-              + howToPin(source));
+              + pinningHint(source));
     }
-    return Optional.of(found);
+    return Optional.of(vendoredCrates);
   }
 
-  /// A project's lock holds for later commits, so it leaves crates to Cargo.
-  private static String howToPin(SourcePackage source) {
+  /// Returns advice on pinning crate versions. The user's own project must use `Cargo.lock`: its
+  /// build lock pins no crates, because it has to stay valid for later commits.
+  private static String pinningHint(SourcePackage source) {
     return switch (source.kind()) {
       case ARCHIVE, COMMIT, UNVERSIONED_COMMIT ->
           "pin them with asaman lock and a requirements file";
@@ -92,82 +93,83 @@ public final class CrateProvider {
     };
   }
 
-  public Map<Crate, Digest> files(SourcePackage source, LockedCrates locked, PinFile lock)
+  public Map<Crate, Digest> fetchCrateArchives(SourcePackage source, LockedCrates lockedCrates, PinFile pinFile)
       throws InterruptedException {
     Map<Crate, Digest> files = new TreeMap<>();
-    VendoredCrates found = vendored(source, locked, lock);
-    if (found.usesGit()) {
+    VendoredCrates vendoredCrates = vendorLocked(source, lockedCrates, pinFile);
+    if (vendoredCrates.usesGit()) {
       throw AsamanException.badFile(
           source.subject(),
           "has a crate from git, which a bundle cannot hold",
           "leave it out, and build it with a network");
     }
-    found.crates().forEach(crate -> files.put(crate, store.named(crate.sha256()).orElseThrow()));
+    vendoredCrates.crates().forEach(crate -> files.put(crate, store.named(crate.sha256()).orElseThrow()));
     return files;
   }
 
-  private VendoredCrates vendored(SourcePackage source, LockedCrates locked, PinFile lock)
+  private VendoredCrates vendorLocked(SourcePackage source, LockedCrates lockedCrates, PinFile pinFile)
       throws InterruptedException {
-    CrateVendorer.Order order = order(source, locked.madeLocks(), CrateVersionConstraints.NEWEST);
-    if (lock.strict()
-        && lock.kind() == PinFile.Kind.REQUIREMENTS_LOCK
-        && !vendored.containsKey(order)) {
-      crates.apply(source).fetchAgain(order);
+    CrateVendorer.Order request = createRequest(source, lockedCrates.madeLocks(), CrateVersionConstraints.NEWEST);
+    if (pinFile.strict()
+        && pinFile.kind() == PinFile.Kind.REQUIREMENTS_LOCK
+        && !cratesByRequest.containsKey(request)) {
+      vendorerFactory.apply(source).fetchAgain(request);
     }
-    VendoredCrates found = vendored(source, locked.madeLocks(), CrateVersionConstraints.NEWEST);
-    if (!found.crates().equals(locked.crates())) {
+    VendoredCrates vendoredCrates = vendor(source, lockedCrates.madeLocks(), CrateVersionConstraints.NEWEST);
+    if (!vendoredCrates.crates().equals(lockedCrates.crates())) {
       throw new AsamanException(
           new Problem.StaleLock(
-              lock,
+              pinFile,
               source.subject() + ": its Cargo.lock has different crates",
               source.name().value()));
     }
-    return found;
+    return vendoredCrates;
   }
 
-  private VendoredCrates vendored(
-      SourcePackage source, SortedMap<String, String> madeLocks, CrateVersionConstraints wanted)
+  private VendoredCrates vendor(
+      SourcePackage source, SortedMap<String, String> generatedLocks, CrateVersionConstraints constraints)
       throws InterruptedException {
-    CrateVendorer.Order order = order(source, madeLocks, wanted);
-    VendoredCrates known = vendored.get(order);
-    if (known == null) {
+    CrateVendorer.Order request = createRequest(source, generatedLocks, constraints);
+    VendoredCrates vendoredCrates = cratesByRequest.get(request);
+    if (vendoredCrates == null) {
       listener.onEvent(new ProgressEvent.Phase(source.subject(), "crates"));
       try {
-        known = crates.apply(source).vendor(order);
+        vendoredCrates = vendorerFactory.apply(source).vendor(request);
       } catch (AsamanException e) {
-        // The user cannot edit a file of Cargo's inside an sdist, so the sdist counts as refused.
-        throw e.problem() instanceof Problem.BadPlace place && !source.isOwnProject()
+        // The user cannot edit a Cargo file inside a dependency's sdist, so report the sdist itself
+        // as invalid.
+        throw e.problem() instanceof Problem.BadPlace invalidInput && !source.isOwnProject()
             ? AsamanException.badArchive(
-                place.file() + ":" + place.line(),
+                invalidInput.file() + ":" + invalidInput.line(),
                 "",
-                place.what() + (place.hint().isEmpty() ? "" : "; " + place.hint()))
+                invalidInput.what() + (invalidInput.hint().isEmpty() ? "" : "; " + invalidInput.hint()))
             : e;
       }
-      vendored.put(order, known);
+      cratesByRequest.put(request, vendoredCrates);
     }
-    return known;
+    return vendoredCrates;
   }
 
-  private CrateVendorer.Order order(
-      SourcePackage source, SortedMap<String, String> madeLocks, CrateVersionConstraints wanted) {
-    SortedMap<String, Digest> locks = new TreeMap<>();
-    madeLocks.forEach((path, text) -> locks.put(path, store.putText(text)));
+  private CrateVendorer.Order createRequest(
+      SourcePackage source, SortedMap<String, String> generatedLocks, CrateVersionConstraints constraints) {
+    SortedMap<String, Digest> lockDigests = new TreeMap<>();
+    generatedLocks.forEach((path, text) -> lockDigests.put(path, store.putText(text)));
     return new CrateVendorer.Order(
         source.subject(),
         source.sdist().fileName(),
         source.tree(),
         source.cargo(),
-        locks,
-        wanted,
+        lockDigests,
+        constraints,
         BuildEnvironmentVariables.rustFlags(source.release()));
   }
 
-  /// What is to be written down of a package's crates, if it has some.
-  public static LockedCrates locked(Optional<VendoredCrates> vendored, CacheStore store) {
-    SortedMap<String, String> texts = new TreeMap<>();
-    vendored
+  /// Converts vendored crates to the form stored in build locks and build records.
+  public static LockedCrates toLockedCrates(Optional<VendoredCrates> vendoredCrates, CacheStore store) {
+    SortedMap<String, String> lockContents = new TreeMap<>();
+    vendoredCrates
         .map(VendoredCrates::madeLocks)
-        .ifPresent(locks -> locks.forEach((path, lock) -> texts.put(path, store.readText(lock))));
-    return new LockedCrates(vendored.map(VendoredCrates::crates).orElse(List.of()), texts);
+        .ifPresent(lockDigests -> lockDigests.forEach((path, digest) -> lockContents.put(path, store.readText(digest))));
+    return new LockedCrates(vendoredCrates.map(VendoredCrates::crates).orElse(List.of()), lockContents);
   }
 }

@@ -66,7 +66,7 @@ public record LoadTestAction(CacheStore store, TargetSystem system, BuildActionF
       return new Wheel(
           wheel.release(),
           wheel.digest(),
-          wheel.copied(),
+          wheel.prebuiltBinaries(),
           system.bundlesLibraries(),
           system.unbundledLibraryPatterns(wheel.source()));
     }
@@ -114,14 +114,14 @@ public record LoadTestAction(CacheStore store, TargetSystem system, BuildActionF
             system
                 .python()
                 .libraryPath()
-                .addTo(actions.fixed().usual(wheel.release(), BuildVariant.NONE)),
+                .addTo(actions.variables().baseVariables(wheel.release(), BuildVariant.NONE)),
             work,
-            List.of(BuildActionFactory.OUTPUT));
+            List.of(BuildActionFactory.OUTPUT_DIRECTORY));
     return new Action(
         store.put(command.toBytes()),
         root.store(store),
         actions.salt(tools),
-        actions.conditions(PackagePins.NONE, BuildVariant.NONE),
+        actions.executionProperties(PackagePins.NONE, BuildVariant.NONE),
         IMPORT_LIMIT.multipliedBy(5));
   }
 }

@@ -71,7 +71,7 @@ public record WheelLoadTester(
             .get(PackageSettings.IMPORTS);
     LoadTestAction.Wheel built = LoadTestAction.Wheel.built(wheel, system);
     Answer answer =
-        ask(wheel.release(), actions.of(built, dependencies, imports, runner.toolchains()));
+        ask(wheel.release(), actions.of(built, dependencies, imports, runner.systemToolchain()));
     if (answer.obstacle().isPresent()) {
       return notTried(
           source.release(),
@@ -95,7 +95,7 @@ public record WheelLoadTester(
               LoadTestResult.Status.FAILS,
               fault.get().toString(),
               imported,
-              advised.flatMap(BuildFailureHint::advice));
+              advised.flatMap(BuildFailureHint::suggestedSettings));
       String what = "does not load: " + fault.get();
       if (system.rules().requiresLoadTest() && !switchedOff) {
         BuildFailureHint hint = advised.orElseGet(() -> BuildFailureHint.of(byHand(fault.get(), source)));
@@ -108,7 +108,7 @@ public record WheelLoadTester(
                     List.of(),
                     answer.log(),
                     hint.text(),
-                    hint.advice())));
+                    hint.suggestedSettings())));
       }
 
       listener.warn(
@@ -160,7 +160,7 @@ public record WheelLoadTester(
       return;
     }
     LoadTestAction.Wheel published = LoadTestAction.Wheel.published(release, wheel);
-    Answer answer = ask(release, actions.of(published, dependencies, imports, runner.toolchains()));
+    Answer answer = ask(release, actions.of(published, dependencies, imports, runner.systemToolchain()));
     listener.onEvent(new ProgressEvent.Waiting(release.subject()));
     answer.obstacle().ifPresent(why -> notTried(release, why, List.of(), Severity.NOTE));
     answer.findings().stream()
@@ -193,7 +193,7 @@ public record WheelLoadTester(
                 LoadTestAction.Wheel.published(release, wheel),
                 dependencies,
                 imports,
-                runner.toolchains()));
+                runner.systemToolchain()));
     listener.onEvent(new ProgressEvent.Waiting(release.subject()));
     answer.obstacle().ifPresent(why -> notTried(release, why, List.of(), Severity.WARNING));
     String python = "Python " + system.python().target().python();
@@ -258,10 +258,10 @@ public record WheelLoadTester(
       // A run that takes all wheels from a server's cache needs no sandbox.
       return Answer.none("this machine has no sandbox", "");
     }
-    JsonNode answer = BackendResponse.json(result, LoadTestAction.ANSWER, store).orElse(null);
+    JsonNode answer = BackendResponse.readJson(result, LoadTestAction.ANSWER, store).orElse(null);
     if (answer == null) {
       listener.onEvent(new ProgressEvent.UncacheableRun());
-      String log = logs.keep(release, result).toString();
+      String log = logs.save(release, result).toString();
       return Answer.none(
           "the test itself ended with the exit code " + result.exitCode() + "; see " + log, log);
     }
@@ -283,7 +283,7 @@ public record WheelLoadTester(
         Optional.empty(),
         findings.isEmpty() || result.log().size() == 0
             ? ""
-            : logs.keep(release, result).toString());
+            : logs.save(release, result).toString());
   }
 
   private static String absent(CompletedWheels.Dependencies dependencies) {
@@ -361,11 +361,11 @@ public record WheelLoadTester(
                 || one.kind() == LoadTestFailure.Kind.SHARED_SYMBOL
                 || one.kind() == LoadTestFailure.Kind.LOADER)
         .map(one -> logs.explain(source, one.toString()).hint())
-        .filter(hint -> hint.advice().isPresent());
+        .filter(hint -> hint.suggestedSettings().isPresent());
   }
 
   private String byHand(LoadTestFailure fault, SourcePackage source) {
-    String published = logs.wayAround(source);
+    String published = logs.workaroundHint(source);
     String leave = "system-libraries = " + TomlLiterals.array(List.of(fault.what()));
     return switch (fault.kind()) {
       case EMBEDS_PYTHON ->

@@ -65,7 +65,7 @@ public final class IncompleteWheelCheck {
   WheelCheckResults check(BuiltWheel wheel) {
     PublishedWheelPaths published = published(wheel.source());
     if (published.paths().isEmpty()) {
-      return new WheelCheckResults(Optional.empty(), List.of(), wheel.copied(), Optional.empty());
+      return new WheelCheckResults(Optional.empty(), List.of(), wheel.prebuiltBinaries(), Optional.empty());
     }
     List<String> paths = ZipArchive.listFileNames(store.path(wheel.digest())).orElseThrow();
     WheelContents ours = WheelContents.of(paths);
@@ -77,7 +77,7 @@ public final class IncompleteWheelCheck {
               + " of the published wheel: "
               + ProblemFormatter.some(lacks, MOST_SHOWN);
       if (ours.files().isEmpty()) {
-        throw BuildLogs.withoutLog(
+        throw BuildLogs.errorWithoutLog(
             wheel.source(), "its wheel is empty, and " + what, advice(wheel, lacks));
       }
       listener.warn(wheel.subject() + ": " + what + "; " + advice(wheel, lacks));
@@ -97,7 +97,7 @@ public final class IncompleteWheelCheck {
             listener.note(
                 "%s: only the published wheel bundles %s; %s"
                     .formatted(wheel.subject(), ProblemFormatter.some(names, 3 * MOST_SHOWN), advice)));
-    return new WheelCheckResults(Optional.of(lacks), libraries, wheel.copied(), Optional.empty());
+    return new WheelCheckResults(Optional.of(lacks), libraries, wheel.prebuiltBinaries(), Optional.empty());
   }
 
   /// The setting `libraries` helps only where the package itself would link a library that its

@@ -164,12 +164,12 @@ public record WheelOutputHandler(
     wheels.add(made.release(), made.digest());
     boolean tried = WheelLoadTester.covers(made, reduced.published(made.source()));
     if (tried && !wheels.of(made).absent().isEmpty()) {
-      long spent = System.nanoTime() - made.began();
+      long spent = System.nanoTime() - made.startNanos();
       listener.onEvent(new ProgressEvent.Waiting(made.subject()));
       return () -> tryAndHandOut(made, checks, System.nanoTime() - spent);
     }
     PackageOutcome outcome =
-        tried ? tryAndHandOut(made, checks, made.began()) : handOut(made, checks, made.began());
+        tried ? tryAndHandOut(made, checks, made.startNanos()) : handOut(made, checks, made.startNanos());
     return () -> outcome;
   }
 
@@ -198,7 +198,7 @@ public record WheelOutputHandler(
 
   private PackageOutcome handOut(BuiltWheel made, WheelCheckResults checks, long began) {
     SourcePackage source = made.source();
-    Digest record = store.put(builder.record(made).toBytes());
+    Digest record = store.put(builder.createRecord(made).toBytes());
     output.replacing(made.fileName(), made.digest()).ifPresent(listener::onEvent);
     Path file = output.place(made.fileName(), made.digest(), record);
     if (layout != OutputLayout.WHEELS) {

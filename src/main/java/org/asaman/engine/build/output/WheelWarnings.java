@@ -50,11 +50,11 @@ public record WheelWarnings(
           "was built with network access (allow-network): nobody checked what it downloaded");
     }
 
-    warnings.addAll(made.remarks());
-    if (!made.copied().isEmpty()) {
+    warnings.addAll(made.warnings());
+    if (!made.prebuiltBinaries().isEmpty()) {
       warnings.add(
           "its build only copied machine code from the sdist, so nobody here compiled it: "
-              + ProblemFormatter.some(made.copied(), MOST_SHOWN));
+              + ProblemFormatter.some(made.prebuiltBinaries(), MOST_SHOWN));
     }
     PackageConfig settings = made.source().config();
     if (!rules.bundlesExtraFiles()
@@ -70,13 +70,13 @@ public record WheelWarnings(
             && !settings.get(PackageSettings.BUILD_TAG).equals(name.build())) {
       warnings.add("'build-tag' changes nothing in a raw wheel");
     }
-    bundled(made, RepairedWheel.Bundled::isGpl)
+    bundled(made, RepairedWheel.BundledPackage::isGpl)
         .ifPresent(names ->
             warnings.add(
                 "bundles code under the GPL, whose terms apply if you pass the wheel on: "
                     + names));
     warnings.forEach(warning -> listener.warn(made.subject() + ": " + warning));
-    bundled(made, RepairedWheel.Bundled::lacksText)
+    bundled(made, RepairedWheel.BundledPackage::isMissingLicenseText)
         .map(names ->
             new ProgressEvent.Warning(
                 made.subject()
@@ -85,12 +85,12 @@ public record WheelWarnings(
         .ifPresent(warning -> listener.onEvent(new ProgressEvent.VerboseMessage(warning)));
   }
 
-  private static Optional<String> bundled(BuiltWheel made, Predicate<RepairedWheel.Bundled> which) {
+  private static Optional<String> bundled(BuiltWheel made, Predicate<RepairedWheel.BundledPackage> which) {
     return made.repaired()
         .map(done ->
-            done.bundled().stream()
+            done.bundledPackages().stream()
                 .filter(which)
-                .map(RepairedWheel.Bundled::subject)
+                .map(RepairedWheel.BundledPackage::displayName)
                 .collect(Collectors.joining(", ")))
         .filter(names -> !names.isEmpty());
   }

@@ -30,66 +30,68 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
 
-/// Has a build backend make a source distribution in the sandbox, and writes it canonically.
+/// Builds an sdist by calling the build backend in the sandbox, and rewrites the archive in
+/// canonical, reproducible form.
 public record BackendSdistBuilder(
     CacheStore store, TargetSystem system, BuildSettings settings, BuildFrontend frontend, BuildLogs logs) {
   private static final String SDIST = "sdist";
 
-  public BuiltWheel make(SourcePackage source, BuildRequirementProvider tools, BuildVariant variant)
+  public BuiltWheel build(SourcePackage source, BuildRequirementProvider provider, BuildVariant variant)
       throws InterruptedException {
-    long began = System.nanoTime();
-    BuildFrontend.Attempt attempt = frontend.build(source, tools, variant.forSdist());
-    BuiltDistribution sdist = read(source, attempt.result(), attempt.requirements());
+    long startNanos = System.nanoTime();
+    BuildFrontend.Attempt attempt = frontend.build(source, provider, variant.forSdist());
+    BuiltDistribution sdist = readSdist(source, attempt.result(), attempt.requirements());
     return new BuiltWheel(
         source,
         sdist.fileName(),
         sdist.digest(),
-        sdist.raw(),
+        sdist.rawDigest(),
         new BackendResponse.Built(sdist.fileName(), sdist.digest()),
         /* pure= */ true,
-        /* copied= */ List.of(),
+        /* prebuiltBinaries= */ List.of(),
         /* changes= */ List.of(),
-        /* remarks= */ List.of(),
-        attempt.withToolchain(),
+        /* warnings= */ List.of(),
+        attempt.toolchainAction(),
         attempt.cached(),
         attempt,
         /* repaired= */ Optional.empty(),
-        began);
+        startNanos);
   }
 
-  /// The source distribution that an action left.
-  public BuiltDistribution read(SourcePackage source, ActionResult result, ResolvedBuildRequirements tools) {
-    String name =
-        BackendResponse.json(result, "result.json", store)
-            .map(answer -> answer.path(SDIST).asString(""))
+  /// Reads the sdist from an action's outputs and stores its canonical form in the cache. Throws if
+  /// the action produced no sdist.
+  public BuiltDistribution readSdist(SourcePackage source, ActionResult result, ResolvedBuildRequirements requirements) {
+    String fileName =
+        BackendResponse.readJson(result, "result.json", store)
+            .map(json -> json.path(SDIST).asString(""))
             .filter(text -> text.matches("[^/]+\\.tar\\.gz"))
             .orElse("");
-    Digest raw =
+    Digest rawDigest =
         result
-            .output(BuildActionFactory.OUTPUT + "/" + name)
+            .output(BuildActionFactory.OUTPUT_DIRECTORY + "/" + fileName)
             .orElseThrow(() ->
-                logs.failed(
+                logs.buildError(
                     source,
                     result,
                     result.exitCode() != 0
-                            && BackendResponse.answer(result, store) instanceof BackendResponse.Failed(String why)
-                        ? why
+                            && BackendResponse.fromResult(result, store) instanceof BackendResponse.Failed(String reason)
+                        ? reason
                         : "the build backend made no source distribution"))
             .digest();
     Path folder = store.temporaryFolder(SDIST);
     try {
-      store.place(raw, folder.resolve(name));
-      Path canonical =
+      store.place(rawDigest, folder.resolve(fileName));
+      Path canonicalFile =
           CanonicalSdist.write(
-                  folder.resolve(name),
+                  folder.resolve(fileName),
                   Files.createDirectory(folder.resolve("canonical")),
-                  fileTime(tools),
-                  pins(source))
+                  archiveTimestamp(requirements),
+                  extraFiles(source))
               .file();
-      return new BuiltDistribution(name, store.putFile(canonical), raw);
+      return new BuiltDistribution(fileName, store.putFile(canonicalFile), rawDigest);
     } catch (AsamanException e) {
-      throw e.problem() instanceof Problem.BadArchive(_, String member, String what)
-          ? new AsamanException(new Problem.BadArchive(name, member, what), e)
+      throw e.problem() instanceof Problem.BadArchive(_, String member, String message)
+          ? new AsamanException(new Problem.BadArchive(fileName, member, message), e)
           : e;
     } catch (IOException e) {
       throw AsamanException.badFile(folder, "cannot be written", e, "");
@@ -98,8 +100,9 @@ public record BackendSdistBuilder(
     }
   }
 
-  /// A verifier needs the lock of a hermetic build, and few backends would include it.
-  private Map<String, Path> pins(SourcePackage source) {
+  /// Returns the files to add to the sdist: the project's build lock, if the build is hermetic.
+  /// Verifiers need that lock, and few backends would include it.
+  private Map<String, Path> extraFiles(SourcePackage source) {
     return new MerkleTreeStore(store)
         .file(source.tree(), source.inProject(BuildLockFile.OF_PROJECT))
         .filter(_ -> system.locksLibraries())
@@ -107,27 +110,28 @@ public record BackendSdistBuilder(
         .orElse(Map.of());
   }
 
-  /// Gives it its name in a temporary folder.
-  public Path place(BuiltWheel sdist, Path folder) {
+  /// Materializes a cached sdist in `folder` under its file name, and returns its path.
+  public Path materialize(BuiltWheel sdist, Path folder) {
     Path file = folder.resolve(sdist.fileName());
     ExceptionTranslator.write(file, "", () -> store.place(sdist.digest(), file));
     return file;
   }
 
-  /// The files of a release carry the date that its commit chose for the build tools, so that a
-  /// verifier can take the same tools.
-  private long fileTime(ResolvedBuildRequirements tools) {
+  /// Returns the modification time for the sdist's entries, in epoch seconds. A release uses the
+  /// cutoff date of its build tools, normally derived from its commit, so that a verifier can
+  /// resolve the same tools.
+  private long archiveTimestamp(ResolvedBuildRequirements requirements) {
 
     if (settings.layout() != OutputLayout.RELEASE || settings.epoch() != BuildSettings.DEFAULT_EPOCH) {
       return settings.epoch();
     }
-    return tools
+    return requirements
         .cutoff()
-        .filter(date ->
-            date.reason() == ResolutionCutoff.Reason.COMMIT
-                || date.reason() == ResolutionCutoff.Reason.INSTALLER
-                || date.reason() == ResolutionCutoff.Reason.INTERPRETER_RELEASE)
-        .map(date -> date.instant().getEpochSecond())
+        .filter(cutoff ->
+            cutoff.reason() == ResolutionCutoff.Reason.COMMIT
+                || cutoff.reason() == ResolutionCutoff.Reason.INSTALLER
+                || cutoff.reason() == ResolutionCutoff.Reason.INTERPRETER_RELEASE)
+        .map(cutoff -> cutoff.instant().getEpochSecond())
         .orElse(settings.epoch());
   }
 }

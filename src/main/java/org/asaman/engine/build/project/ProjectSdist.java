@@ -5,13 +5,12 @@ import org.asaman.engine.source.fetch.SdistRequest;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.PinSource;
 
-/// The source distribution of a project's folder.
+/// An sdist built from a project folder.
 ///
-/// @param built its build, whose source is the folder
-/// @param file where it lies, under its name
-/// @param pins what the sdist was built with, and its wheel will be
-public record ProjectSdist(BuiltWheel built, SdistRequest file, PinSource.Project pins) {
-  public PackagePlan wheel() {
+/// @param file the sdist's location on disk
+/// @param pins the pins that the sdist was built with, which its wheel will also use
+public record ProjectSdist(BuiltWheel buildResult, SdistRequest file, PinSource.Project pins) {
+  public PackagePlan wheelPlan() {
     return new PackagePlan(file, pins, pins.plan().installer());
   }
 }

@@ -32,94 +32,97 @@ import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.ProblemFormatter;
 
-/// Turns a project's folder into a source distribution, and warns of what another clone would build
-/// differently.
+/// Builds an sdist from a project folder. For a release, warns about local changes and settings
+/// that would keep another clone from reproducing it.
 public record ProjectSdistBuilder(
-    BuildContext host,
+    BuildContext context,
     BuildSettings settings,
     Interpreter python,
-    SourceFetcher archives,
-    SourcePreparer sources,
-    BuildToolSelector tools,
-    BackendSdistBuilder maker,
-    WheelBuilder builder,
+    SourceFetcher sourceFetcher,
+    SourcePreparer sourcePreparer,
+    BuildToolSelector toolSelector,
+    BackendSdistBuilder sdistBuilder,
+    WheelBuilder wheelBuilder,
     ProgressListener listener) {
-  private static final int MOST_NAMED = 50;
+  private static final int MAX_LISTED_FILES = 50;
 
-  /// A project's files in the store.
-  public record Folder(ProjectCheckout checkout, SourcePackage source) {}
+  /// A copy of a project's files in the cache.
+  public record ProjectSnapshot(ProjectCheckout checkout, SourcePackage source) {}
 
-  public Folder read(Path project) {
+  public ProjectSnapshot readProject(Path projectFolder) {
     ProjectCheckout checkout =
         ProjectCheckout.read(
-            project,
+            projectFolder,
             settings.output(),
             isRelease(),
-            host.store(),
-            host.environment(),
+            context.store(),
+            context.environment(),
             listener,
             OperatingSystem.current());
-    return new Folder(
+    return new ProjectSnapshot(
         checkout,
-        archives.get(
+        sourceFetcher.get(
             checkout.files(),
-            project,
-            ProjectSdistSettings.forSdist(project, checkout.directory(), host.environment())));
+            projectFolder,
+            ProjectSdistSettings.read(projectFolder, checkout.directory(), context.environment())));
   }
 
-  /// Makes the source distribution, unless an earlier Python of this run has `made` it.
-  public ProjectSdist sdist(ProjectPlan plan, Optional<ProjectSdist> made)
+  /// Builds the project's sdist, or reuses `existingSdist` if this run has already built it for
+  /// another Python.
+  public ProjectSdist buildOrReuse(ProjectPlan plan, Optional<ProjectSdist> existingSdist)
       throws InterruptedException {
-    Folder folder = read(plan.folder());
-    ResolutionCutoff date = plan.date().orElseGet(() -> date(plan, folder, made));
-    if (made.isPresent()) {
+    ProjectSnapshot snapshot = readProject(plan.folder());
+    ResolutionCutoff cutoff = plan.date().orElseGet(() -> chooseCutoff(plan, snapshot, existingSdist));
+    if (existingSdist.isPresent()) {
       return new ProjectSdist(
-          made.get().built(),
-          made.get().file(),
-          new PinSource.Project(plan, date, sources.withPins(plan, folder.source()).pins()));
+          existingSdist.get().buildResult(),
+          existingSdist.get().file(),
+          new PinSource.Project(plan, cutoff, sourcePreparer.withPins(plan, snapshot.source()).pins()));
     }
-    ProjectSdist sdist = sdist(plan, folder, date);
+    ProjectSdist sdist = build(plan, snapshot, cutoff);
     if (isRelease()) {
-      warnOfLocalFiles(folder.checkout(), sdist.built());
-      warnOfSettings(sources.read(sdist.wheel()));
+      warnAboutLocalChanges(snapshot.checkout(), sdist.buildResult());
+      warnAboutUnverifiableSettings(sourcePreparer.fetch(sdist.wheelPlan()));
     }
     return sdist;
   }
 
-  /// The same with the build tools of a date, unless the plan has a lock.
-  public ProjectSdist sdist(ProjectPlan plan, Folder folder, ResolutionCutoff date)
+  /// Builds the project's sdist. The build tools come from the plan's lock, or are resolved as of
+  /// `cutoff` if there is none.
+  public ProjectSdist build(ProjectPlan plan, ProjectSnapshot snapshot, ResolutionCutoff cutoff)
       throws InterruptedException {
-    SourcePackage source = sources.withPins(plan, folder.source());
-    PinSource.Project pins = new PinSource.Project(plan, date, source.pins());
-    BuiltWheel built = maker.make(source, tools(pins, source), BuildVariant.NONE);
+    SourcePackage source = sourcePreparer.withPins(plan, snapshot.source());
+    PinSource.Project pins = new PinSource.Project(plan, cutoff, source.pins());
+    BuiltWheel buildResult = sdistBuilder.build(source, selectTools(pins, source), BuildVariant.NONE);
     listener.onEvent(new ProgressEvent.Waiting(source.subject()));
     return new ProjectSdist(
-        built,
+        buildResult,
         new SdistRequest.File(
-            maker.place(built, host.store().temporaryFolder("project")),
+            sdistBuilder.materialize(buildResult, context.store().temporaryFolder("project")),
             plan.installer().config(),
             SourcePackage.Kind.PROJECT_SDIST),
         pins);
   }
 
-  /// Builds a wheel straight from the folder, as uv does for a build tool.
-  public BuiltWheel asTool(Path project, InstallerConfig ofUser) throws InterruptedException {
+  /// Builds a wheel directly from a project folder, without an sdist, as uv does for a local build
+  /// dependency.
+  public BuiltWheel buildToolWheel(Path projectFolder, InstallerConfig installerConfig) throws InterruptedException {
     ProjectPlan plan =
         ProjectPlan.unlocked(
-            project,
-            ofUser.withSourcesOf(
-                InstallerConfigReader.readForProject(project, host.environment(), python.markers())));
-    Folder folder = read(project);
-    SourcePackage source = sources.withPins(plan, folder.source());
-    return builder.build(
+            projectFolder,
+            installerConfig.withSourcesOf(
+                InstallerConfigReader.readForProject(projectFolder, context.environment(), python.markers())));
+    ProjectSnapshot snapshot = readProject(projectFolder);
+    SourcePackage source = sourcePreparer.withPins(plan, snapshot.source());
+    return wheelBuilder.build(
         source,
-        tools(new PinSource.Project(plan, date(plan, folder, Optional.empty()), source.pins()), source),
+        selectTools(new PinSource.Project(plan, chooseCutoff(plan, snapshot, Optional.empty()), source.pins()), source),
         WheelRepairSettings.NONE);
   }
 
-  private BuildRequirementProvider tools(PinSource.Project pins, SourcePackage source) {
+  private BuildRequirementProvider selectTools(PinSource.Project pins, SourcePackage source) {
     ProjectPlan plan = pins.plan();
-    return tools.of(
+    return toolSelector.select(
         new PackagePlan(
             new SdistRequest.File(plan.folder(), Config.NONE, source.kind()),
             pins,
@@ -131,32 +134,32 @@ public record ProjectSdistBuilder(
     return settings.layout() == OutputLayout.RELEASE;
   }
 
-  /// The date of the build tools of a project without a lock.
-  private ResolutionCutoff date(ProjectPlan plan, Folder folder, Optional<ProjectSdist> made) {
-    ResolutionCutoff date =
+  /// Returns the cutoff date for resolving the build tools of a project that has no build lock.
+  private ResolutionCutoff chooseCutoff(ProjectPlan plan, ProjectSnapshot snapshot, Optional<ProjectSdist> existingSdist) {
+    ResolutionCutoff cutoff =
         settings
             .asOf()
             .or(() ->
                 isRelease()
-                    ? folder.checkout().commitTime().map(time -> ResolutionCutoff.ofCommit(time, python))
+                    ? snapshot.checkout().commitTime().map(commitTime -> ResolutionCutoff.ofCommit(commitTime, python))
                     : Optional.empty())
             .orElse(ResolutionCutoff.today(Instant.now()));
-    // A verifier takes the date from the source distribution, so no wheel gets older tools.
-    if (made.isPresent() && !made.get().pins().date().instant().isBefore(date.instant())) {
-      return made.get().pins().date();
+    // A verifier reads the cutoff date from the sdist, so no wheel may use an earlier one.
+    if (existingSdist.isPresent() && !existingSdist.get().pins().date().instant().isBefore(cutoff.instant())) {
+      return existingSdist.get().pins().date();
     }
-    if (date.reason() == ResolutionCutoff.Reason.TODAY
+    if (cutoff.reason() == ResolutionCutoff.Reason.TODAY
         && settings.isolation()
-        && !folder.source().requires().isEmpty()) {
+        && !snapshot.source().requires().isEmpty()) {
       listener.warn(
-          folder.source().subject()
+          snapshot.source().subject()
               + " uses today's build tools; to pin them, run asaman lock "
               + plan.folder());
     }
-    return date;
+    return cutoff;
   }
 
-  private void warnOfSettings(SourcePackage source) {
+  private void warnAboutUnverifiableSettings(SourcePackage source) {
     if (!source.environment().isEmpty()
         || !source.configSettings().isEmpty()
         || !source.config().wheelLockLines().isEmpty()
@@ -166,29 +169,29 @@ public record ProjectSdistBuilder(
     }
   }
 
-  private void warnOfLocalFiles(ProjectCheckout checkout, BuiltWheel sdist) {
+  private void warnAboutLocalChanges(ProjectCheckout checkout, BuiltWheel sdist) {
     if (checkout.commitTime().isEmpty()) {
       listener.warn(
           sdist.subject()
               + " has no git commit, so nobody can compare this release with a repository");
       return;
     }
-    name("uncommitted changes", checkout.uncommitted(), "commit or undo them");
-    name(
+    warnAboutFiles("uncommitted changes", checkout.uncommitted(), "commit or undo them");
+    warnAboutFiles(
         "untracked files in " + sdist.fileName(),
-        checkout.untrackedIn(SdistListing.read(sdist.fileName(), sdist.digest(), host.store())),
+        checkout.untrackedIn(SdistListing.read(sdist.fileName(), sdist.digest(), context.store())),
         "commit or remove them");
   }
 
-  private void name(String what, List<String> files, String remedy) {
+  private void warnAboutFiles(String description, List<String> files, String hint) {
     if (!files.isEmpty()) {
 
       listener.warn(
-          what
+          description
               + ": "
-              + ProblemFormatter.some(files, MOST_NAMED)
+              + ProblemFormatter.some(files, MAX_LISTED_FILES)
               + "; "
-              + remedy
+              + hint
               + ", or another clone may give other bytes");
     }
   }

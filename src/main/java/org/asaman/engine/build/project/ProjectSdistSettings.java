@@ -16,32 +16,33 @@ import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// The settings for making a project's source distribution, before its version is known.
+/// Reads the settings for building a project's sdist, at a point when the project's version is not
+/// yet known.
 public final class ProjectSdistSettings {
 
   private ProjectSdistSettings() {}
 
-  static PackageConfig forSdist(Path project, String directory, Map<String, String> caller) {
-    Path file = project.resolve("pyproject.toml");
-    Config config = FileOwnership.settings(file);
-    PackageConfig own =
+  static PackageConfig read(Path projectFolder, String directory, Map<String, String> hostEnvironment) {
+    Path pyproject = projectFolder.resolve("pyproject.toml");
+    Config config = FileOwnership.settings(pyproject);
+    PackageConfig packageConfig =
         config.forPackage(
-            Optional.of(file)
+            Optional.of(pyproject)
                 .filter(_ -> !config.entries().isEmpty())
                 .filter(Files::isRegularFile)
                 .flatMap(_ ->
-                    TomlTableReader.read(file, 1L << 20, "")
+                    TomlTableReader.read(pyproject, 1L << 20, "")
                         .tableOrEmpty("project")
                         .parsedIfAny("name", ProjectName::of))
                 .orElse(SourcePackage.FOLDER.name()),
             SourcePackage.FOLDER.version());
-    SortedMap<String, String> variables = new TreeMap<>(caller);
+    SortedMap<String, String> variables = new TreeMap<>(hostEnvironment);
     variables
         .keySet()
         .removeIf(
-            name -> !BuildEnvironmentVariables.VERSION_VARIABLES.contains(name.replaceFirst("_FOR_.*", "")));
-    variables.putAll(own.environment());
-    return own.filterByStage(PackageSetting.Stage.BUILD)
+            name -> !BuildEnvironmentVariables.VERSION_OVERRIDE_VARIABLES.contains(name.replaceFirst("_FOR_.*", "")));
+    variables.putAll(packageConfig.environment());
+    return packageConfig.filterByStage(PackageSetting.Stage.BUILD)
         .reset(PackageSettings.BUILD_REQUIRES)
         .reset(PackageSettings.EXTRA_BUILD_REQUIRES)
         .reset(PackageSettings.CONFIG_SETTINGS)

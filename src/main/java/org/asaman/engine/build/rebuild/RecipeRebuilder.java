@@ -55,48 +55,49 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Release;
 
-/// Rebuilds published wheels from recipes, with one Python. They keep the bytes that the backend
-/// wrote.
+/// Rebuilds published wheels with one Python interpreter, following recipes that list the build
+/// tools and conditions. By default, a rebuilt wheel keeps the bytes that the backend wrote.
 ///
-/// @param forPlan gives the same for a plan with another system
+/// @param rebuilderFactory creates a rebuilder for a plan with a different target system
 public record RecipeRebuilder(
     BuildPlan plan,
-    BuildContext host,
+    BuildContext context,
     UvRunner uv,
-    SourceFetcher sources,
-    BuildToolSelector buildTools,
+    SourceFetcher sourceFetcher,
+    BuildToolSelector toolSelector,
     BuildFrontend frontend,
-    WheelBuilder builder,
-    BackendSdistBuilder maker,
-    Supplier<SystemToolchain> toolchains,
-    TargetSystemFactory systems,
-    Function<BuildPlan, RecipeRebuilder> forPlan) {
+    WheelBuilder wheelBuilder,
+    BackendSdistBuilder sdistBuilder,
+    Supplier<SystemToolchain> systemToolchain,
+    TargetSystemFactory systemFactory,
+    Function<BuildPlan, RecipeRebuilder> rebuilderFactory) {
 
-  /// What a wheel is built with.
-  public sealed interface Tools {
-    /// What the source asks for, and these pins beside it, resolved as of a moment.
-    record Resolved(List<String> pins, Instant asOf) implements Tools {}
+  /// Specifies the build tools for a rebuild.
+  public sealed interface ToolSelection {
+    /// Resolves the package's build requirements together with the additional `pins`, as of a
+    /// cutoff date.
+    record Resolved(List<String> pins, Instant cutoff) implements ToolSelection {}
 
-    /// Exactly these, as a recipe names them; nobody is asked for more.
+    /// Installs exactly the tools that a recipe pins, ignoring the requirements of the package and
+    /// its backend.
     ///
-    /// @param from the recipe's file, for messages
-    record Exact(List<PinnedBuildRequirement> pins, Path from) implements Tools {}
+    /// @param recipeFile used only in error messages
+    record Exact(List<PinnedBuildRequirement> pins, Path recipeFile) implements ToolSelection {}
   }
 
-  /// A wheel that was made.
+  /// A rebuilt wheel in the cache, with the inputs of its build.
   ///
-  /// @param action the digest of the action that gave it
-  /// @param crates of Rust, as `NAME VERSION sha256:HASH`
-  /// @param libraries what a hermetic build bundled
-  public record Made(
+  /// @param crates the Rust crates, each as `NAME VERSION sha256:HASH`
+  /// @param libraries the shared libraries that a hermetic build bundled into the wheel
+  public record RebuiltWheel(
       String fileName,
-      Digest wheel,
-      List<BuildToolWheel> installed,
-      Digest action,
+      Digest digest,
+      List<BuildToolWheel> toolWheels,
+      Digest actionDigest,
       List<String> crates,
       List<BuildRecord.Graft> libraries) {
-    public Made named(String other) {
-      return new Made(other, wheel, installed, action, crates, libraries);
+    public RebuiltWheel withFileName(String newFileName) {
+      return new RebuiltWheel(newFileName, digest, toolWheels, actionDigest, crates, libraries);
     }
   }
 
@@ -104,140 +105,140 @@ public record RecipeRebuilder(
     return plan.python();
   }
 
-  /// The root file system that builds run in, if it is not this machine's.
-  public Optional<RootfsDirectory> root() {
+  /// Returns the root file system that builds run in, or empty if they use the host's.
+  public Optional<RootfsDirectory> rootfs() {
     return plan.system().rootfs().map(RootfsExecutionContext::root);
   }
 
-  /// What identifies the compilers and libraries that builds use.
-  public String toolchain() {
-    return toolchains.get().fingerprint();
+  /// Returns a fingerprint of the system compilers and libraries that builds use.
+  public String toolchainFingerprint() {
+    return systemToolchain.get().fingerprint();
   }
 
-  /// The toolchains on offer, with their versions and download sizes.
-  public CondaToolchainProvider condaForge() {
-    return systems.channel(plan);
+  /// Returns the provider of conda toolchains, which lists their versions and download sizes.
+  public CondaToolchainProvider toolchainProvider() {
+    return systemFactory.channel(plan);
   }
 
-  /// Builds that use this toolchain. The first one downloads it.
-  public RecipeRebuilder with(PinnedToolchain toolchain) {
-    return forPlan.apply(systems.pin(plan, toolchain));
+  /// Returns a rebuilder that uses `toolchain`. Its first build downloads the toolchain.
+  public RecipeRebuilder withToolchain(PinnedToolchain toolchain) {
+    return rebuilderFactory.apply(systemFactory.pin(plan, toolchain));
   }
 
-  /// Builds that see only these packages, whatever root was named.
-  public RecipeRebuilder hermetic(PinnedToolchain toolchain, long epoch) {
-    return forPlan.apply(
-        systems.pin(plan.with(plan.request().settings().withEpoch(epoch)), toolchain));
+  /// Returns a rebuilder whose builds see only the toolchain's packages, even if the user specified
+  /// a rootfs.
+  public RecipeRebuilder withHermeticToolchain(PinnedToolchain toolchain, long epoch) {
+    return rebuilderFactory.apply(
+        systemFactory.pin(plan.with(plan.request().settings().withEpoch(epoch)), toolchain));
   }
 
-  /// Where a build has its source.
+  /// Returns the absolute path of a package's source inside the sandbox.
   public static String sourceFolder(SourcePackage source) {
     return "/" + BuildEnvironmentVariables.workingDirectory(source.release(), BuildVariant.NONE) + "/src";
   }
 
-  /// Fetches and reads an sdist.
-  public SourcePackage source(SdistRequest wanted) {
-    return sources.get(wanted);
+  public SourcePackage fetchSdist(SdistRequest request) {
+    return sourceFetcher.get(request);
   }
 
-  /// Reads a folder as the source of a release. Temporary files go to `work`.
-  public SourcePackage source(Path project, Release release, PackageConfig config, Path work) {
-    String name = "repository.tar.gz";
-    return sources.get(
+  /// Reads a folder as the source of a release. Temporary files go to `workDirectory`.
+  public SourcePackage readFolder(Path projectFolder, Release release, PackageConfig config, Path workDirectory) {
+    String archiveName = "repository.tar.gz";
+    return sourceFetcher.get(
         new CommitArchive(plan.request().settings().epoch(), GeneratedDirectories::includes)
-            .pack(project, work, name),
+            .pack(projectFolder, workDirectory, archiveName),
         release,
         config);
   }
 
-  /// Reads a commit with its `.git` folder as the source of a release. The cache keeps it by the
-  /// commit's id.
-  public SourcePackage source(CommitTree commit, Release release, PackageConfig config) {
-    String name = "commit.tar.gz";
+  /// Reads a commit, including a `.git` folder, as the source of a release. The archive is cached
+  /// by commit ID and tag.
+  public SourcePackage readCommit(CommitTree commit, Release release, PackageConfig config) {
+    String archiveName = "commit.tar.gz";
     List<String> tags = List.of(commit.tag().orElse("v" + release.version()));
     Digest key = Digest.ofUtf8("checkout 1\n" + commit.commit() + tags);
     Digest archive = store().cachedDigest(key).filter(store()::has).orElse(null);
     if (archive == null) {
-      CommitArchive.Packed<Boolean> packed =
+      CommitArchive.Packed<Boolean> packedCommit =
           CommitArchive.ofCommit(
               store(),
               BuildSettings.DEFAULT_EPOCH,
               CommitArchive.GitDirectory.INCLUDE,
               tree -> commit.checkOut(tree, tags));
-      archive = packed.archive();
-      // A submodule that is missing today may be there tomorrow.
-      if (packed.result()) {
+      archive = packedCommit.archive();
+      // Cache only complete checkouts, because a missing submodule may become available later.
+      if (packedCommit.result()) {
         store().cache(key, archive);
       }
     }
-    return sources.get(
+    return sourceFetcher.get(
         SourcePackage.Kind.COMMIT,
-        new SourcePackage.SdistFile(name, archive, Optional.empty(), Optional.of(commit.time())),
+        new SourcePackage.SdistFile(archiveName, archive, Optional.empty(), Optional.of(commit.time())),
         release,
         config);
   }
 
-  /// Reads an sdist that is in the store.
-  public SourcePackage source(
+  public SourcePackage readCachedSdist(
       String filename, Digest sdist, Release release, PackageConfig config) {
-    return sources.get(
+    return sourceFetcher.get(
         SourcePackage.Kind.ARCHIVE,
         new SourcePackage.SdistFile(filename, sdist, Optional.empty(), Optional.empty()),
         release,
         config);
   }
 
-  /// Has the backend make a source distribution, and places it in `work`.
-  public Path sdist(SourcePackage source, Tools.Resolved tools, BuildVariant variant, Path work)
+  /// Builds an sdist with the package's backend, and returns its path in `workDirectory`.
+  public Path buildSdist(SourcePackage source, ToolSelection.Resolved tools, BuildVariant variant, Path workDirectory)
       throws InterruptedException {
-    SourcePackage pinned = with(source, tools);
-    return maker.place(
-        maker.make(
-            pinned,
-            buildTools.asOf(pinned, tools.asOf(), Instant.now().truncatedTo(ChronoUnit.DAYS)),
+    SourcePackage pinnedSource = applyToolSelection(source, tools);
+    return sdistBuilder.materialize(
+        sdistBuilder.build(
+            pinnedSource,
+            toolSelector.selectAsOf(pinnedSource, tools.cutoff(), Instant.now().truncatedTo(ChronoUnit.DAYS)),
             variant),
-        work);
+        workDirectory);
   }
 
   public CacheStore store() {
-    return sources.store();
+    return sourceFetcher.store();
   }
 
-  /// Refuses the tools of a stranger's recipe, unless the source asks for them and the index has
-  /// them.
+  /// Throws unless each build tool in a third party's recipe is required by the package and listed
+  /// on the index.
   ///
-  /// @param allowed what this way of building needs beside the source's requirements
-  public void check(
-      SourcePackage source, Tools.Exact tools, Set<String> allowed, BuildVariant variant)
+  /// @param allowedRequirements the tools that the recipe's build method needs in addition to the
+  ///   package's requirements
+  public void checkUntrustedTools(
+      SourcePackage source, ToolSelection.Exact tools, Set<String> allowedRequirements, BuildVariant variant)
       throws InterruptedException {
-    frontend.check(
+    frontend.checkPinnedTools(
         source,
-        buildTools.ofUntrustedRecipe(tools.from(), tools.pins(), List.copyOf(allowed)),
+        toolSelector.fromUntrustedRecipe(tools.recipeFile(), tools.pins(), List.copyOf(allowedRequirements)),
         new BuildVariant(
-            variant.folder(), variant.variables(), new TreeMap<>(), variant.conditions()));
+            variant.buildRoot(), variant.variables(), new TreeMap<>(), variant.executionProperties()));
   }
 
-  /// Builds; what was built the same way before is not built again.
-  public Made build(SourcePackage original, Tools tools, BuildVariant variant)
+  /// Builds a wheel, or reuses the cached result of an identical build.
+  public RebuiltWheel build(SourcePackage originalSource, ToolSelection tools, BuildVariant variant)
       throws InterruptedException {
-    SourcePackage source = with(original, tools);
-    BuildFrontend.Attempt attempt = frontend.build(source, requirements(source, tools), variant);
-    BackendResponse.Built built = frontend.logs().built(source, attempt.result());
-    Action action = frontend.remember(attempt, built.isForAnyPlatform());
-    Made made = made(built, attempt, action, List.of());
+    SourcePackage source = applyToolSelection(originalSource, tools);
+    BuildFrontend.Attempt attempt = frontend.build(source, requirementProvider(source, tools), variant);
+    BackendResponse.Built response = frontend.logs().requireWheel(source, attempt.result());
+    Action action = frontend.cacheResult(attempt, response.isForAnyPlatform());
+    RebuiltWheel rebuiltWheel = toRebuiltWheel(response, attempt, action, List.of());
     return source.buildSystem().canonical()
-        ? canonical(
+        ? canonicalize(
             source,
-            made,
+            rebuiltWheel,
             variant.variable("SOURCE_DATE_EPOCH").map(Long::valueOf).orElse(BuildSettings.DEFAULT_EPOCH))
-        : made;
+        : rebuiltWheel;
   }
 
-  /// Builds and repairs as `asaman build` does.
-  public Made release(SourcePackage source, Tools tools, WheelRepairSettings repair)
+  /// Builds, canonicalizes and repairs a wheel with the same steps as `asaman build`.
+  public RebuiltWheel buildAndRepair(SourcePackage source, ToolSelection tools, WheelRepairSettings repairSettings)
       throws InterruptedException {
-    SourcePackage pinned =
-        new MesonWrapFetcher(sources, with(source, tools), MesonWrapFetcher.AllowedHosts.PUBLIC)
+    SourcePackage pinnedSource =
+        new MesonWrapFetcher(sourceFetcher, applyToolSelection(source, tools), MesonWrapFetcher.AllowedHosts.PUBLIC)
             .fetchPinned(
                 new PinFile(Path.of(BuildLockFile.OF_PROJECT), PinFile.Kind.RECORD_OR_RECIPE),
                 new NativeDependencyScanner(source, store())
@@ -245,40 +246,40 @@ public record RecipeRebuilder(
                     .map(lock -> lock.nearest(plan.python().target()).project().pins().wraps())
                     .orElse(List.of()));
     BuiltWheel wheel =
-        host.withSourceLock(source.tree(), () -> builder.build(pinned, requirements(pinned, tools), repair));
-    return made(
+        context.withSourceLock(source.tree(), () -> wheelBuilder.build(pinnedSource, requirementProvider(pinnedSource, tools), repairSettings));
+    return toRebuiltWheel(
         new BackendResponse.Built(wheel.fileName(), wheel.digest()),
         wheel.attempt(),
         wheel.action(),
-        wheel.repaired().map(RepairedWheel::grafted).orElse(List.of()));
+        wheel.repaired().map(RepairedWheel::graftedLibraries).orElse(List.of()));
   }
 
-  private Made made(
-      BackendResponse.Built built,
+  private RebuiltWheel toRebuiltWheel(
+      BackendResponse.Built response,
       BuildFrontend.Attempt attempt,
       Action action,
       List<BuildRecord.Graft> libraries) {
-    return new Made(
-        built.fileName(),
-        built.wheel(),
-        attempt.wheels(),
+    return new RebuiltWheel(
+        response.fileName(),
+        response.digest(),
+        attempt.toolWheels(),
         action.digest(),
-        CrateProvider.locked(attempt.crates(), store()).crates().stream()
+        CrateProvider.toLockedCrates(attempt.crates(), store()).crates().stream()
             .map(Object::toString)
             .toList(),
         libraries);
   }
 
-  private BuildRequirementProvider requirements(SourcePackage source, Tools tools) {
+  private BuildRequirementProvider requirementProvider(SourcePackage source, ToolSelection tools) {
     return switch (tools) {
-      case Tools.Resolved resolved -> buildTools.asOf(source, resolved.asOf());
-      case Tools.Exact(List<PinnedBuildRequirement> pins, Path from) ->
-          buildTools.ofTrustedRecipe(
-              from, pins, pins.stream().map(pin -> pin.name().value()).toList());
+      case ToolSelection.Resolved resolved -> toolSelector.selectAsOf(source, resolved.cutoff());
+      case ToolSelection.Exact(List<PinnedBuildRequirement> pins, Path recipeFile) ->
+          toolSelector.fromTrustedRecipe(
+              recipeFile, pins, pins.stream().map(pin -> pin.name().value()).toList());
     };
   }
 
-  private static SourcePackage with(SourcePackage source, Tools tools) {
+  private static SourcePackage applyToolSelection(SourcePackage source, ToolSelection tools) {
     PackageConfig config =
         source
             .config()
@@ -288,27 +289,27 @@ public record RecipeRebuilder(
                 PackageSetting.Stage.BUILD);
     return source.with(
         switch (tools) {
-          case Tools.Resolved(List<String> pins, Instant _) ->
+          case ToolSelection.Resolved(List<String> pins, Instant _) ->
               config.with(PackageSettings.EXTRA_BUILD_REQUIRES, pins);
-          case Tools.Exact _ ->
+          case ToolSelection.Exact _ ->
               config
                   .with(PackageSettings.BUILD_REQUIRES, Optional.of(List.of()))
                   .reset(PackageSettings.EXTRA_BUILD_REQUIRES);
         });
   }
 
-  /// The date for build tools that the user named.
-  public Optional<Instant> askedDate() {
+  /// Returns the cutoff date for build tools, if the user specified one.
+  public Optional<Instant> requestedCutoff() {
     return plan.request().settings().asOf().map(ResolutionCutoff::instant);
   }
 
-  /// The canonical form of a rebuilt wheel.
-  public Made canonical(SourcePackage source, Made made, long epoch) {
-    Digest wheel =
+  /// Rewrites a rebuilt wheel in canonical form, with `epoch` as the timestamp of its files.
+  public RebuiltWheel canonicalize(SourcePackage source, RebuiltWheel rebuiltWheel, long epoch) {
+    Digest digest =
         new CanonicalWheelCache(store(), epoch)
-            .of(source, new BackendResponse.Built(made.fileName(), made.wheel()))
+            .canonicalize(source, new BackendResponse.Built(rebuiltWheel.fileName(), rebuiltWheel.digest()))
             .digest();
-    return new Made(
-        made.fileName(), wheel, made.installed(), made.action(), made.crates(), made.libraries());
+    return new RebuiltWheel(
+        rebuiltWheel.fileName(), digest, rebuiltWheel.toolWheels(), rebuiltWheel.actionDigest(), rebuiltWheel.crates(), rebuiltWheel.libraries());
   }
 }

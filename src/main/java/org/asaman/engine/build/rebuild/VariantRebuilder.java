@@ -35,134 +35,139 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 
-/// Builds again what was built, as variants of its build.
+/// Rebuilds wheels under varied conditions, such as another path or clock, so that `asaman stress`
+/// can test their reproducibility.
 ///
-/// @param cachePolicy whether earlier rebuilds are ignored
-/// @param clockFault says why no rebuild can have another clock
+/// @param fakeClockProbe supplies the reason why libfaketime cannot be used, or empty if it can
+/// @param cachePolicy controls whether cached rebuilds are reused
 public record VariantRebuilder(
     CacheStore store,
     TargetSystem system,
-    BuildActionFactory actions,
+    BuildActionFactory actionFactory,
     ActionRunner runner,
-    WheelBuilder builder,
-    BackendSdistBuilder sdists,
-    List<ProjectSdist> projects,
-    Supplier<Optional<String>> clockFault,
+    WheelBuilder wheelBuilder,
+    BackendSdistBuilder sdistBuilder,
+    List<ProjectSdist> projectSdists,
+    Supplier<Optional<String>> fakeClockProbe,
     CachePolicy cachePolicy) {
-  private static final BuildVariant ONCE_MORE = BuildVariant.NONE.under(ExecutionProperties.TURN, "1");
+  private static final BuildVariant UNCHANGED_REBUILD = BuildVariant.NONE.withExecutionProperty(ExecutionProperties.TURN, "1");
 
-  public sealed interface Rebuilt {
-    /// A wheel: as it would be handed out, and as the backend wrote it.
-    record Wheel(String fileName, Digest digest, Digest raw) implements Rebuilt {}
+  public sealed interface RebuildResult {
+    /// A successful rebuild. `digest` identifies the final file, and `rawDigest` the file that the
+    /// backend wrote.
+    record Wheel(String fileName, Digest digest, Digest rawDigest) implements RebuildResult {}
 
-    /// None, and why, in one line.
-    record Nothing(String why) implements Rebuilt {}
+    /// A failed rebuild, with a one-line reason.
+    record Failure(String reason) implements RebuildResult {}
   }
 
-  /// A rebuild with another clock did not end: it says nothing about the wheel.
-  public static final class ClockHangs extends RuntimeException {
+  /// Thrown when a rebuild with a fake clock times out. That is no evidence for or against the
+  /// wheel's reproducibility.
+  public static final class FakeClockTimeoutException extends RuntimeException {
     private static final long serialVersionUID = 1;
   }
 
-  /// The source distribution of a wheel, if this run made it of a project's folder.
-  public Optional<BuiltWheel> sdistOf(BuiltWheel wheel) {
-    return projects.stream()
-        .map(ProjectSdist::built)
+  /// Returns the sdist that a wheel was built from, if this run built that sdist from a project
+  /// folder.
+  public Optional<BuiltWheel> findProjectSdist(BuiltWheel wheel) {
+    return projectSdists.stream()
+        .map(ProjectSdist::buildResult)
         .filter(sdist -> sdist.digest().equals(wheel.source().sdist().digest()))
         .findFirst();
   }
 
-  /// Why no rebuild can have another clock; empty if they can.
-  public Optional<String> noClock() {
-    return clockFault.get();
+  /// Returns the reason why rebuilds cannot use a fake clock (libfaketime), or empty if they can.
+  public Optional<String> fakeClockUnavailableReason() {
+    return fakeClockProbe.get();
   }
 
-  public boolean hasTerminals(BuiltWheel wheel) {
-    return !(runner.executor(wheel.source()) instanceof LocalExecutor here) || here.hasTerminals();
+  public boolean supportsTerminal(BuiltWheel wheel) {
+    return !(runner.executorFor(wheel.source()) instanceof LocalExecutor localExecutor) || localExecutor.hasTerminals();
   }
 
-  /// The record that the wheel has where it is built here.
-  public BuildRecord record(BuiltWheel wheel) {
-    return builder.record(wheel);
+  /// Returns the build record for the wheel's original build.
+  public BuildRecord createRecord(BuiltWheel wheel) {
+    return wheelBuilder.createRecord(wheel);
   }
 
-  /// The record that the wheel has where it is built on other machines.
-  public BuildRecord record(BuiltWheel wheel, RemoteCluster cluster) {
-    return builder
-        .records()
-        .of(wheel, () -> cluster.toolchains(system.workerRequirements(wheel.source().pins())));
+  /// Returns the build record that the wheel would have if built with the toolchain of `cluster`.
+  public BuildRecord createRecord(BuiltWheel wheel, RemoteCluster cluster) {
+    return wheelBuilder
+        .recordFactory()
+        .create(wheel, () -> cluster.toolchains(system.workerRequirements(wheel.source().pins())));
   }
 
-  /// Builds a wheel again. A result is remembered under the digest of its action.
-  public Rebuilt again(BuiltWheel wheel, BuildVariant variant) throws InterruptedException {
-    Action action = actions.with(runner.toolchains(), action(wheel, variant));
-    Optional<ActionResult> remembered =
+  /// Rebuilds a wheel under the variant's conditions. Successful results are cached by action
+  /// digest.
+  public RebuildResult rebuild(BuiltWheel wheel, BuildVariant variant) throws InterruptedException {
+    Action action = actionFactory.withToolchain(runner.systemToolchain(), createAction(wheel, variant));
+    Optional<ActionResult> cachedResult =
         cachePolicy == CachePolicy.REFRESH ? Optional.empty() : runner.cache().get(action);
     ActionResult result =
-        remembered.isPresent() ? remembered.get() : evaluate(wheel, variant, action);
-    return rebuilt(wheel, result, variant);
+        cachedResult.isPresent() ? cachedResult.get() : execute(wheel, variant, action);
+    return toRebuildResult(wheel, result, variant);
   }
 
-  /// The first rebuild in which nothing is varied.
-  public Rebuilt onceMore(BuiltWheel wheel) throws InterruptedException {
-    return again(wheel, ONCE_MORE);
+  /// Rebuilds a wheel under unchanged conditions. The rebuild has its own cache key, so it does not
+  /// just return the original build's result.
+  public RebuildResult rebuildUnchanged(BuiltWheel wheel) throws InterruptedException {
+    return rebuild(wheel, UNCHANGED_REBUILD);
   }
 
-  /// Lets later calls of [#onceMore] take the wheel's own build, which was a rebuild itself.
-  public void countAsOnceMore(BuiltWheel wheel) throws InterruptedException {
+  /// Caches the wheel's own build as the result of [#rebuildUnchanged]. Use this when that build
+  /// was itself a rebuild.
+  public void cacheAsUnchangedRebuild(BuiltWheel wheel) throws InterruptedException {
     runner
         .cache()
-        .put(actions.with(runner.toolchains(), action(wheel, ONCE_MORE)), wheel.attempt().result());
+        .put(actionFactory.withToolchain(runner.systemToolchain(), createAction(wheel, UNCHANGED_REBUILD)), wheel.attempt().result());
   }
 
-  private Action action(BuiltWheel wheel, BuildVariant variant) {
+  private Action createAction(BuiltWheel wheel, BuildVariant variant) {
     BuildFrontend.Attempt attempt = wheel.attempt();
-    return actions.action(
+    return actionFactory.create(
         wheel.source(),
         attempt.environment().map(PreparedEnvironment::directoryDigest),
         attempt.crates(),
-        attempt.known(),
+        attempt.satisfiedRequirements(),
         BuildActionFactory.Goal.BUILD,
         wheel.source().isFolder() ? variant.forSdist() : variant);
   }
 
-  private ActionResult evaluate(BuiltWheel wheel, BuildVariant variant, Action action)
+  private ActionResult execute(BuiltWheel wheel, BuildVariant variant, Action action)
       throws InterruptedException {
-    boolean otherClock = variant.conditions().clock().isPresent();
+    boolean usesFakeClock = variant.executionProperties().clock().isPresent();
     ActionResult result =
-        runner.evaluate(
+        runner.executeWithObserver(
             wheel.source(),
-            otherClock ? action.withTimeout(limit(wheel, variant, action)) : action,
+            usesFakeClock ? action.withTimeout(fakeClockTimeout(wheel, variant, action)) : action,
             wheel.attempt().environment(),
             _ -> {});
     if (result.exitCode() == 0) {
       runner.cache().put(action, result);
-    } else if (otherClock && result.exitCode() == ActionExecutor.TIMED_OUT) {
-      throw new ClockHangs();
+    } else if (usesFakeClock && result.exitCode() == ActionExecutor.TIMED_OUT) {
+      throw new FakeClockTimeoutException();
     }
     return result;
   }
 
-  /// Some programs hang when their clock is another one: they need not be waited for as long as a
-  /// build may take.
-  private static Duration limit(BuiltWheel wheel, BuildVariant variant, Action action) {
-    long seconds = wheel.attempt().result().seconds();
-    int slower =
-        variant.conditions().processors() == 1 ? Runtime.getRuntime().availableProcessors() : 1;
-    Duration enough =
-        Duration.ofSeconds(slower * (seconds == 0 ? 600 : Math.max(120, 10 * seconds)));
-    return Collections.min(List.of(enough, action.limit().total()));
+  /// Returns a timeout based on the original build's duration. Some programs hang under a fake
+  /// clock, and waiting for the full build timeout would waste time.
+  private static Duration fakeClockTimeout(BuiltWheel wheel, BuildVariant variant, Action action) {
+    long originalSeconds = wheel.attempt().result().seconds();
+    int slowdownFactor =
+        variant.executionProperties().processors() == 1 ? Runtime.getRuntime().availableProcessors() : 1;
+    Duration timeout =
+        Duration.ofSeconds(slowdownFactor * (originalSeconds == 0 ? 600 : Math.max(120, 10 * originalSeconds)));
+    return Collections.min(List.of(timeout, action.limit().total()));
   }
 
-  /// Builds a wheel again on other machines, whatever they have built before; nothing is remembered
-  /// of it.
-  ///
-  /// @param phases is told what happens there, as [ActionExecutor#execute] does
-  public Rebuilt on(RemoteCluster cluster, BuiltWheel wheel, ActionExecutor.Observer phases)
+  /// Rebuilds a wheel on a remote cluster, without reusing or caching the build's result.
+  public RebuildResult rebuildOn(RemoteCluster cluster, BuiltWheel wheel, ActionExecutor.Observer observer)
       throws InterruptedException {
-    if (runner.executesElsewhere() && wheel.repaired().isPresent()) {
-      // The first server would repair what the others built, and decide what comes out.
-      return new Rebuilt.Nothing("a repaired wheel can be compared with one server at a time only");
+    if (runner.executesRemotely() && wheel.repaired().isPresent()) {
+      // The primary cluster would repair the wheel that this cluster builds, and so would control
+      // both sides of the comparison.
+      return new RebuildResult.Failure("a repaired wheel can be compared with one server at a time only");
     }
     if (wheel.source().config().allowsNetwork()) {
       throw new AsamanException(
@@ -172,50 +177,51 @@ public record VariantRebuilder(
               "run asaman stress without --remote"));
     }
 
-    SystemToolchain there = cluster.toolchains(system.workerRequirements(wheel.source().pins()));
+    SystemToolchain remoteToolchain = cluster.toolchains(system.workerRequirements(wheel.source().pins()));
     ActionExecutor executor = cluster.executor(system.workerRequirements(wheel.source().pins()));
-    runner.offer(executor, wheel.source(), wheel.attempt().environment());
+    runner.offerInputs(executor, wheel.source(), wheel.attempt().environment());
     ActionResult result =
-        executor.execute(actions.with(there, action(wheel, BuildVariant.NONE)), phases);
-    return rebuilt(wheel, result, BuildVariant.NONE);
+        executor.execute(actionFactory.withToolchain(remoteToolchain, createAction(wheel, BuildVariant.NONE)), observer);
+    return toRebuildResult(wheel, result, BuildVariant.NONE);
   }
 
-  private Rebuilt rebuilt(BuiltWheel before, ActionResult result, BuildVariant variant)
+  private RebuildResult toRebuildResult(BuiltWheel original, ActionResult result, BuildVariant variant)
       throws InterruptedException {
-    if (before.source().isFolder() && result.exitCode() == 0) {
+    if (original.source().isFolder() && result.exitCode() == 0) {
       try {
-        BuiltDistribution sdist = sdists.read(before.source(), result, before.attempt().requirements());
-        return new Rebuilt.Wheel(sdist.fileName(), sdist.digest(), sdist.raw());
+        BuiltDistribution sdist = sdistBuilder.readSdist(original.source(), result, original.attempt().requirements());
+        return new RebuildResult.Wheel(sdist.fileName(), sdist.digest(), sdist.rawDigest());
       } catch (AsamanException e) {
-        return new Rebuilt.Nothing(ProblemFormatter.oneLine(e.problem()));
+        return new RebuildResult.Failure(ProblemFormatter.oneLine(e.problem()));
       }
     }
-    return switch (BackendResponse.answer(result, store)) {
-      case BackendResponse.Built built -> checked(before, built, variant);
+    return switch (BackendResponse.fromResult(result, store)) {
+      case BackendResponse.Built rawWheel -> postProcess(original, rawWheel, variant);
       case BackendResponse.Requires(var requirements) ->
-          new Rebuilt.Nothing(
-              "its backend asks for other build tools: " + BackendResponse.shown(requirements));
-      case BackendResponse.Failed(String what) -> {
-        List<String> lines = builder.logs().explain(before.source(), result).lines();
-        yield new Rebuilt.Nothing(lines.isEmpty() ? what : what + ": " + lines.getLast());
+          new RebuildResult.Failure(
+              "its backend asks for other build tools: " + BackendResponse.abbreviate(requirements));
+      case BackendResponse.Failed(String message) -> {
+        List<String> lines = wheelBuilder.logs().explain(original.source(), result).lines();
+        yield new RebuildResult.Failure(lines.isEmpty() ? message : message + ": " + lines.getLast());
       }
     };
   }
 
-  /// A wheel that was repaired is repaired again, as the same variant.
-  private Rebuilt checked(BuiltWheel before, BackendResponse.Built built, BuildVariant variant)
+  /// Validates and canonicalizes a rebuilt wheel. If the original was repaired, repeats the repair
+  /// under the rebuild's variant.
+  private RebuildResult postProcess(BuiltWheel original, BackendResponse.Built rawWheel, BuildVariant variant)
       throws InterruptedException {
-    SourcePackage source = before.source();
+    SourcePackage source = original.source();
     try {
-      WheelRepairSettings repair = before.repaired().map(RepairedWheel::asked).orElse(WheelRepairSettings.NONE);
-      BackendResponse.Built handedOut =
-          builder
-              .finish(
-                  source, built, builder.forms().of(source, built), repair, variant, cachePolicy)
+      WheelRepairSettings repairSettings = original.repaired().map(RepairedWheel::settings).orElse(WheelRepairSettings.NONE);
+      BackendResponse.Built finalWheel =
+          wheelBuilder
+              .postProcess(
+                  source, rawWheel, wheelBuilder.canonicalWheels().canonicalize(source, rawWheel), repairSettings, variant, cachePolicy)
               .wheel();
-      return new Rebuilt.Wheel(handedOut.fileName(), handedOut.wheel(), built.wheel());
+      return new RebuildResult.Wheel(finalWheel.fileName(), finalWheel.digest(), rawWheel.digest());
     } catch (AsamanException e) {
-      return new Rebuilt.Nothing(ProblemFormatter.oneLine(e.problem()));
+      return new RebuildResult.Failure(ProblemFormatter.oneLine(e.problem()));
     }
   }
 }

@@ -28,76 +28,78 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Evaluates the actions that look at a wheel or repair it: the wheel, the tools, `repair.py` and
-/// its request below the build path.
+/// Executes the sandboxed actions that inspect or repair a wheel. Their inputs are the wheel, the
+/// repair tools, `repair.py` and its `request.json`.
 public record RepairActionRunner(
     CacheStore store,
     TargetSystem system,
-    BuildActionFactory actions,
+    BuildActionFactory actionFactory,
     ActionRunner runner,
     ActionTimeout timeout) {
 
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).build();
 
-  /// What an action gave.
-  record Given(ActionResult result, JsonNode answer, boolean cached) {}
+  /// The result of a repair action, with its parsed JSON output.
+  record Response(ActionResult result, JsonNode json, boolean cached) {}
 
-  /// Evaluates one action, whose answer is in a JSON file.
+  /// Executes one repair action, or reuses its cached result, and parses the JSON output
+  /// `responseFile`.
   ///
-  /// @param request what is asked, beside the wheel's name and what the variant says
-  /// @param holds whether a remembered result may be taken
-  Given evaluate(
+  /// @param parameters the fields of `request.json`; this method adds common ones such as the
+  ///   wheel's name and the umask
+  /// @param canReuse tests whether a cached result is still valid
+  Response execute(
       SourcePackage source,
       BackendResponse.Built wheel,
-      Map<String, Object> request,
-      String answer,
+      Map<String, Object> parameters,
+      String responseFile,
       BuildEnvironmentFactory.PreparedEnvironment environment,
       BuildVariant variant,
-      Predicate<ActionResult> holds)
+      Predicate<ActionResult> canReuse)
       throws InterruptedException {
-    Action action = action(source, wheel, request, environment, variant);
-    Optional<ActionResult> remembered = runner.cache().get(action).filter(holds);
+    Action action = createAction(source, wheel, parameters, environment, variant);
+    Optional<ActionResult> cachedResult = runner.cache().get(action).filter(canReuse);
     ActionResult result =
-        remembered.isPresent()
-            ? remembered.get()
+        cachedResult.isPresent()
+            ? cachedResult.get()
             : runner.execute(source, "repair", action, Optional.of(environment));
     if (result.exitCode() != 0) {
-      throw failed(
+      throw repairError(
           source,
           result.exitCode() == ActionExecutor.TIMED_OUT
               ? "timed out; allow more time with --timeout SECONDS"
               : "failed (exit code " + result.exitCode() + ")",
           result);
     }
-    if (remembered.isEmpty()) {
+    if (cachedResult.isEmpty()) {
       runner.cache().put(action, result);
     }
     JsonNode json =
-        BackendResponse.json(result, answer, store)
-            .orElseThrow(() -> failed(source, "gave no answer", result));
-    return new Given(result, json, remembered.isPresent());
+        BackendResponse.readJson(result, responseFile, store)
+            .orElseThrow(() -> repairError(source, "gave no answer", result));
+    return new Response(result, json, cachedResult.isPresent());
   }
 
-  private Action action(
+  private Action createAction(
       SourcePackage source,
       BackendResponse.Built wheel,
-      Map<String, Object> asked,
+      Map<String, Object> parameters,
       BuildEnvironmentFactory.PreparedEnvironment environment,
       BuildVariant variant) {
-    Map<String, Object> request = new TreeMap<>(asked);
+    Map<String, Object> request = new TreeMap<>(parameters);
     request.put("wheel", wheel.fileName());
     request.put("umask", variant.umask());
     if (system.rules().bundlesExtraFiles()) {
-      Map<String, String> included = new TreeMap<>(source.config().includedPaths());
-      included.replaceAll((_, path) -> system.buildStrategy().adaptIncludedPath(path));
-      request.put("include", included);
+      Map<String, String> includedPaths = new TreeMap<>(source.config().includedPaths());
+      includedPaths.replaceAll((_, path) -> system.buildStrategy().adaptIncludedPath(path));
+      request.put("include", includedPaths);
       request.put("system-libraries", system.unbundledLibraryPatterns(source));
     }
-    String work = BuildEnvironmentVariables.workingDirectory(source.release(), variant);
-    MerkleTreeBuilder root = new MerkleTreeBuilder();
-    system.compilers().ifPresent(tools -> tools.get().addTo(root, work));
-    root.file(work + "/" + wheel.fileName(), wheel.wheel());
+    String workingDirectory = BuildEnvironmentVariables.workingDirectory(source.release(), variant);
+    MerkleTreeBuilder inputRoot = new MerkleTreeBuilder();
+    system.compilers().ifPresent(toolchain -> toolchain.get().addTo(inputRoot, workingDirectory));
+    inputRoot.file(workingDirectory + "/" + wheel.fileName(), wheel.digest());
     List<String> scripts =
         system.rules().bundlesExtraFiles()
             ? List.of("shipping.py", "repair.py", "portable.py", "certificates.c")
@@ -105,34 +107,36 @@ public record RepairActionRunner(
                 ? List.of("repair.py", "portable.py")
                 : List.of("repair.py");
     scripts.forEach(name ->
-        root.file(work + "/" + name, store.putText(Resource.text("engine/repair/" + name))));
-    root.file(work + "/request.json", store.putText(JSON.writeValueAsString(request)));
-    root.directory(work + "/env", environment.directoryDigest());
-    SortedMap<String, String> variables = actions.fixed().usual(source.release(), variant);
-    variables.put("PYTHONUTF8", "1"); // auditwheel reads RECORD as the locale says
+        inputRoot.file(workingDirectory + "/" + name, store.putText(Resource.text("engine/repair/" + name))));
+    inputRoot.file(workingDirectory + "/request.json", store.putText(JSON.writeValueAsString(request)));
+    inputRoot.directory(workingDirectory + "/env", environment.directoryDigest());
+    SortedMap<String, String> variables = actionFactory.variables().baseVariables(source.release(), variant);
+    // auditwheel decodes RECORD with the locale's encoding.
+    variables.put("PYTHONUTF8", "1");
     variant.applyTo(variables);
     ActionCommand command =
         new ActionCommand(
-            system.buildStrategy().wrapCommand(List.of("/" + work + "/env/bin/python", scripts.getFirst())),
+            system.buildStrategy().wrapCommand(List.of("/" + workingDirectory + "/env/bin/python", scripts.getFirst())),
             system.python().libraryPath().addTo(variables),
-            work,
-            List.of(BuildActionFactory.OUTPUT));
+            workingDirectory,
+            List.of(BuildActionFactory.OUTPUT_DIRECTORY));
     return new Action(
         store.put(command.toBytes()),
-        root.store(store),
-        actions.salt(runner.toolchains()),
-        actions.conditions(source.pins(), variant),
+        inputRoot.store(store),
+        actionFactory.salt(runner.systemToolchain()),
+        actionFactory.executionProperties(source.pins(), variant),
         timeout);
   }
 
-  /// A repair that ended as none should.
-  AsamanException failed(SourcePackage source, String what, ActionResult result) {
-    List<String> lines = store.readText(result.log()).strip().lines().toList();
+  /// Returns the error for a repair action that failed unexpectedly, including the last lines of
+  /// its log.
+  AsamanException repairError(SourcePackage source, String description, ActionResult result) {
+    List<String> logLines = store.readText(result.log()).strip().lines().toList();
     return new AsamanException(
         new Problem.BuildFailed(
             source.subject(),
-            "repairing the wheel " + what,
-            lines.subList(Math.max(0, lines.size() - 5), lines.size()),
+            "repairing the wheel " + description,
+            logLines.subList(Math.max(0, logLines.size() - 5), logLines.size()),
             store.path(result.log()).toString(),
             ""));
   }

@@ -14,10 +14,11 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.resource.Resource;
 
-/// The tools that repair wheels: pinned with this program, each file by its hash.
+/// Provides auditwheel and the other tools that repair wheels. Their versions and hashes are pinned
+/// in the resource `repair-tools.txt`.
 public record RepairTools(
-    CacheStore store, TargetSystem system, BuildToolWheelProvider offered, Optional<String> offline) {
-  /// @param fileName of its wheel for x86-64
+    CacheStore store, TargetSystem system, BuildToolWheelProvider wheelProvider, Optional<String> offlineSource) {
+  /// A pinned repair tool, with the file name of its x86-64 wheel.
   private record Tool(PinnedBuildRequirement pin, String fileName) {}
 
   private static final List<Tool> TOOLS =
@@ -26,37 +27,37 @@ public record RepairTools(
           .map(parts -> new Tool(PinnedBuildRequirement.parse(parts[0]), parts[1]))
           .toList();
   public static final List<PinnedBuildRequirement> PINS = TOOLS.stream().map(Tool::pin).toList();
-  private static final Version OLDEST_PYTHON = Version.parse("3.10");
+  private static final Version MIN_PYTHON_VERSION = Version.parse("3.10");
 
-  private static Stream<BuildToolWheel> stored(Tool tool, CacheStore store) {
+  private static Stream<BuildToolWheel> findCachedWheel(Tool tool, CacheStore store) {
     PinnedBuildRequirement pin = tool.pin();
     return pin.hashes().stream()
         .flatMap(hash -> store.named(hash.hex()).stream())
-        .map(file ->
-            new BuildToolWheel(pin.name(), pin.version(), tool.fileName(), file, BuildToolWheel.Origin.INDEX))
+        .map(digest ->
+            new BuildToolWheel(pin.name(), pin.version(), tool.fileName(), digest, BuildToolWheel.Origin.INDEX))
         .limit(1);
   }
 
-  public List<BuildToolWheel> wheels() {
+  public List<BuildToolWheel> fetchWheels() {
     Interpreter interpreter = system.python();
     String subject = PINS.getFirst().name() + " " + PINS.getFirst().version();
-    if (Version.parse(interpreter.version()).compareTo(OLDEST_PYTHON) < 0) {
+    if (Version.parse(interpreter.version()).compareTo(MIN_PYTHON_VERSION) < 0) {
       throw interpreter.refusal(
-          "is too old for --repair: " + subject + " needs Python " + OLDEST_PYTHON,
+          "is too old for --repair: " + subject + " needs Python " + MIN_PYTHON_VERSION,
           "build without --repair, or with a newer --python");
     }
-    List<BuildToolWheel> bundled =
-        offline.isPresent() && system.bundlesLibraries()
-            ? TOOLS.stream().flatMap(tool -> stored(tool, store)).toList()
+    List<BuildToolWheel> cachedWheels =
+        offlineSource.isPresent() && system.bundlesLibraries()
+            ? TOOLS.stream().flatMap(tool -> findCachedWheel(tool, store)).toList()
             : List.of();
     try {
-      return bundled.size() == TOOLS.size() ? bundled : offered.fetchAll(subject, PINS);
+      return cachedWheels.size() == TOOLS.size() ? cachedWheels : wheelProvider.fetchAll(subject, PINS);
     } catch (AsamanException e) {
-      throw offline.isPresent() && !(e.problem() instanceof Problem.HashMismatch)
+      throw offlineSource.isPresent() && !(e.problem() instanceof Problem.HashMismatch)
           ? new AsamanException(
               new Problem.NotFound(
                   subject + " and what it needs",
-                  offline.get(),
+                  offlineSource.get(),
                   "use --repair once with an index and the same --cache-dir, which then has them"),
               e)
           : e;

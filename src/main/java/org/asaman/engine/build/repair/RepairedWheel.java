@@ -10,49 +10,50 @@ import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.PrintableText;
 
-/// What repairing made of a wheel, and of what.
+/// The result of repairing a wheel, with the settings, tools and libraries that were used.
 ///
-/// @param wheel what came out, not yet checked nor canonical
+/// @param wheel the repaired wheel, not yet validated or canonicalized
 public record RepairedWheel(
-    WheelRepairSettings asked,
-    String before,
+    WheelRepairSettings settings,
+    String originalFileName,
     BackendResponse.Built wheel,
     List<BuildToolWheel> tools,
-    List<String> stripped,
-    List<BuildRecord.Graft> grafted,
-    List<Bundled> bundled,
+    List<String> strippedFiles,
+    List<BuildRecord.Graft> graftedLibraries,
+    List<BundledPackage> bundledPackages,
     boolean cached) {
-  /// A package of conda-forge that gave files to the wheel.
+  /// A conda package whose files were bundled into the wheel.
   ///
-  /// @param hasText whether the wheel got the text of its licence
-  public record Bundled(BuildRecord.Owner owner, boolean hasText) {
-    private static final Pattern BRACKETS = Pattern.compile("\\(([^()]*)\\)");
-    private static final Pattern GPL = Pattern.compile("(?i)\\bA?GPL|GNU (Affero )?General");
+  /// @param hasLicenseText true if the package's license text was also copied into the wheel
+  public record BundledPackage(BuildRecord.Owner owner, boolean hasLicenseText) {
+    private static final Pattern INNERMOST_PARENTHESES = Pattern.compile("\\(([^()]*)\\)");
+    private static final Pattern GPL_PATTERN = Pattern.compile("(?i)\\bA?GPL|GNU (Affero )?General");
 
-    /// Whether its SPDX expression leaves no choice but the GPL. The LGPL does not count, nor a GPL
-    /// with an exception.
+    /// Returns true if every alternative in the package's SPDX license expression includes the GPL
+    /// or AGPL. The LGPL and a GPL with an exception do not count.
     public boolean isGpl() {
-      String text = PrintableText.cut(owner.license().orElse(""), 2000);
-      for (Matcher inner = BRACKETS.matcher(text); inner.find(); inner.reset(text)) {
-        text = inner.replaceFirst(isGpl(inner.group(1)) ? " GPL" : " other");
+      String expression = PrintableText.cut(owner.license().orElse(""), 2000);
+      for (Matcher matcher = INNERMOST_PARENTHESES.matcher(expression); matcher.find(); matcher.reset(expression)) {
+        expression = matcher.replaceFirst(isGpl(matcher.group(1)) ? " GPL" : " other");
       }
-      return isGpl(text);
+      return isGpl(expression);
     }
 
-    private static boolean isGpl(String withoutBrackets) {
-      return Stream.of(withoutBrackets.split("(?i) or (?!later)"))
-          .allMatch(choice ->
-              Stream.of(choice.split("(?i) and "))
-                  .anyMatch(one -> GPL.matcher(one).find() && !one.matches("(?i).*\\bwith\\b.*")));
+    private static boolean isGpl(String flatExpression) {
+      return Stream.of(flatExpression.split("(?i) or (?!later)"))
+          .allMatch(alternative ->
+              Stream.of(alternative.split("(?i) and "))
+                  .anyMatch(license -> GPL_PATTERN.matcher(license).find() && !license.matches("(?i).*\\bwith\\b.*")));
     }
 
-    /// Code in the public domain, such as SQLite, needs none.
-    public boolean lacksText() {
-      return !hasText
+    /// Returns true if the wheel needs this package's license text but lacks it. Public domain
+    /// code, such as SQLite, needs none.
+    public boolean isMissingLicenseText() {
+      return !hasLicenseText
           && !owner.license().orElse("").matches("(?i)blessing|unlicense|.*public.domain.*");
     }
 
-    public String subject() {
+    public String displayName() {
       return owner.name()
           + " "
           + owner.version()

@@ -24,30 +24,32 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import tools.jackson.databind.JsonNode;
 
-/// Repairs and strips platform wheels, in an action of its own after the build's.
+/// Repairs platform wheels with auditwheel and strips their binaries, in separate actions after the
+/// build.
 ///
-/// A first action finds the libraries of the system that have to be grafted. They are inputs of the
-/// second one, by their digests and packages, so that no other library is ever taken for them.
+/// A first action finds the system libraries that must be bundled ("grafted") into the wheel. Their
+/// hashes and owning packages are inputs of the second action, which does the repair, so that no
+/// other library can be substituted for them.
 public record WheelRepairer(
     TargetSystem target,
     RepairTools tools,
-    BuildEnvironmentFactory environments,
-    RepairActionRunner actions,
+    BuildEnvironmentFactory environmentFactory,
+    RepairActionRunner runner,
     ProgressListener listener) {
 
   private record Library(
-      String path, String sha256, List<String> sonames, Optional<BuildRecord.Owner> from) {
+      String path, String sha256, List<String> sonames, Optional<BuildRecord.Owner> owner) {
 
-    Map<String, Object> request() {
+    Map<String, Object> toJson() {
       Map<String, Object> request = new TreeMap<>();
       request.put("path", path);
       request.put("sha256", sha256);
-      request.put("package", from.map(Library::request).orElse(null));
+      request.put("package", owner.map(Library::toJson).orElse(null));
       return request;
     }
 
-    /// As auditwheel's SBOM words it.
-    private static Map<String, String> request(BuildRecord.Owner owner) {
+    /// Describes a library's owning package with the field names that auditwheel uses for its SBOM.
+    private static Map<String, String> toJson(BuildRecord.Owner owner) {
       return Map.of(
           "package_type", owner.type(),
           "distro", owner.distribution(),
@@ -56,57 +58,57 @@ public record WheelRepairer(
     }
   }
 
-  /// What the first action found.
+  /// The result of inspecting a wheel for the system libraries that it needs.
   ///
-  /// @param asked the tag to ask for, as auditwheel spells it; empty if there is nothing to repair
-  private record Look(Optional<String> asked, List<Library> libraries, boolean cached) {}
+  /// @param platformTag the tag to pass to auditwheel, or empty if there is nothing to repair
+  private record Inspection(Optional<String> platformTag, List<Library> libraries, boolean cached) {}
 
-  /// Repairs a platform wheel, if the user or the target system asks for that. The first rules go
-  /// by its tag, and later ones also by its content.
-  public Optional<RepairedWheel> ifNeeded(
+  /// Repairs a platform wheel if the user or the target system requires it. From revision 2 of the
+  /// build rules, a wheel tagged `any` is also repaired if it has compiled code or uses the
+  /// `include` setting.
+  public Optional<RepairedWheel> repairIfNeeded(
       SourcePackage source,
       BackendResponse.Built wheel,
-      boolean compiled,
-      WheelRepairSettings asked,
+      boolean hasCompiledCode,
+      WheelRepairSettings requestedSettings,
       BuildVariant variant,
       CachePolicy cachePolicy)
       throws InterruptedException {
-    WheelRepairSettings repair = target.bundlesLibraries() ? asked.withLibraryBundling() : asked;
-    boolean byContent =
-        target.rules().bundlesExtraFiles() && (compiled || !source.config().includedPaths().isEmpty());
-    return repair.isNone() || (wheel.isForAnyPlatform() && !byContent)
+    WheelRepairSettings settings = target.bundlesLibraries() ? requestedSettings.withLibraryBundling() : requestedSettings;
+    boolean contentNeedsRepair =
+        target.rules().bundlesExtraFiles() && (hasCompiledCode || !source.config().includedPaths().isEmpty());
+    return settings.isNone() || (wheel.isForAnyPlatform() && !contentNeedsRepair)
         ? Optional.empty()
-        : Optional.of(of(source, wheel, repair, variant, cachePolicy));
+        : Optional.of(repair(source, wheel, settings, variant, cachePolicy));
   }
 
-  /// Repairs a wheel in the store.
+  /// Repairs a cached wheel.
   ///
-  /// @param wheel a canonical one, which is checked
-  /// @param variant how this differs from an ordinary repair
-  /// @throws AsamanException when the wheel cannot be repaired: it says why
-  private RepairedWheel of(
+  /// @param wheel must already be validated and in canonical form
+  /// @throws AsamanException if the wheel cannot be repaired
+  private RepairedWheel repair(
       SourcePackage source,
       BackendResponse.Built wheel,
-      WheelRepairSettings repair,
+      WheelRepairSettings settings,
       BuildVariant variant,
       CachePolicy cachePolicy)
       throws InterruptedException {
     listener.onEvent(new ProgressEvent.Phase(source.subject(), "repair"));
-    boolean grafts = repair.platform().isPresent();
+    boolean bundlesLibraries = settings.platform().isPresent();
     BuildEnvironmentFactory.PreparedEnvironment environment =
-        environments.prepare(source.subject(), grafts ? tools.wheels() : List.of());
-    Look look =
-        grafts
-            ? look(source, wheel, repair, environment)
-            : new Look(Optional.empty(), List.of(), /* cached= */ true);
+        environmentFactory.prepare(source.subject(), bundlesLibraries ? tools.fetchWheels() : List.of());
+    Inspection inspection =
+        bundlesLibraries
+            ? inspect(source, wheel, settings, environment)
+            : new Inspection(Optional.empty(), List.of(), /* cached= */ true);
     Map<String, Object> request = new HashMap<>();
     request.put("goal", "repair");
-    request.put("platform", look.asked().orElse(null));
-    request.put("wanted", repair.platform().orElse(null));
-    request.put("strip", repair.strip());
-    request.put("libraries", look.libraries().stream().map(Library::request).toList());
-    RepairActionRunner.Given given =
-        actions.evaluate(
+    request.put("platform", inspection.platformTag().orElse(null));
+    request.put("wanted", settings.platform().orElse(null));
+    request.put("strip", settings.strip());
+    request.put("libraries", inspection.libraries().stream().map(Library::toJson).toList());
+    RepairActionRunner.Response response =
+        runner.execute(
             source,
             wheel,
             request,
@@ -114,77 +116,77 @@ public record WheelRepairer(
             environment,
             variant,
             _ -> cachePolicy == CachePolicy.USE);
-    String name = given.answer().path("wheel").asString("");
-    Digest made =
-        given
+    String fileName = response.json().path("wheel").asString("");
+    Digest repairedDigest =
+        response
             .result()
-            .output(BuildActionFactory.OUTPUT + "/" + name)
-            .filter(_ -> name.endsWith(".whl"))
+            .output(BuildActionFactory.OUTPUT_DIRECTORY + "/" + fileName)
+            .filter(_ -> fileName.endsWith(".whl"))
             .map(ActionResult.OutputFile::digest)
-            .orElseThrow(() -> actions.failed(source, "left no wheel", given.result()));
-    List<RepairedWheel.Bundled> bundled =
-        given
-            .answer()
+            .orElseThrow(() -> runner.repairError(source, "left no wheel", response.result()));
+    List<RepairedWheel.BundledPackage> bundledPackages =
+        response
+            .json()
             .path("packages")
             .valueStream()
-            .map(one ->
-                new RepairedWheel.Bundled(
+            .map(entry ->
+                new RepairedWheel.BundledPackage(
                     new BuildRecord.Owner(
                         "conda",
                         "conda-forge",
-                        one.path("name").asString(""),
-                        one.path("version").asString(""),
-                        Optional.of(one.path("license").asString(""))
+                        entry.path("name").asString(""),
+                        entry.path("version").asString(""),
+                        Optional.of(entry.path("license").asString(""))
                             .filter(text -> !text.isEmpty())),
-                    one.path("text").asBoolean(false)))
+                    entry.path("text").asBoolean(false)))
             .toList();
     return new RepairedWheel(
-        repair,
+        settings,
         wheel.fileName(),
-        new BackendResponse.Built(name, made),
+        new BackendResponse.Built(fileName, repairedDigest),
         environment.wheels(),
-        texts(given.answer().path("stripped")),
-        grafted(source, given.answer(), look.libraries(), bundled),
-        bundled,
-        given.cached() && look.cached());
+        toStrings(response.json().path("stripped")),
+        collectGrafts(source, response.json(), inspection.libraries(), bundledPackages),
+        bundledPackages,
+        response.cached() && inspection.cached());
   }
 
-  private Look look(
+  private Inspection inspect(
       SourcePackage source,
       BackendResponse.Built wheel,
-      WheelRepairSettings repair,
+      WheelRepairSettings settings,
       BuildEnvironmentFactory.PreparedEnvironment environment)
       throws InterruptedException {
-    String platform = repair.platform().orElseThrow();
-    SystemLibraries system = target.libraries(source.pins());
-    RepairActionRunner.Given given =
-        actions.evaluate(
+    String platform = settings.platform().orElseThrow();
+    SystemLibraries systemLibraries = target.libraries(source.pins());
+    RepairActionRunner.Response response =
+        runner.execute(
             source,
             wheel,
             Map.of("goal", "look", "platform", platform),
             "found.json",
             environment,
             BuildVariant.NONE,
-            remembered -> isStillSo(remembered, system));
-    JsonNode answer = given.answer();
-    if (answer.has("refused")) {
-      throw BuildLogs.withoutLog(
+            cachedResult -> isInspectionUpToDate(cachedResult, systemLibraries));
+    JsonNode json = response.json();
+    if (json.has("refused")) {
+      throw BuildLogs.errorWithoutLog(
           source,
           "cannot be repaired"
               + (platform.equals(WheelRepairSettings.AUTO) ? "" : " to " + platform)
               + ": "
-              + answer.path("refused").asString(""),
-          answer.path("hint").asString(""));
+              + json.path("refused").asString(""),
+          json.path("hint").asString(""));
     }
     List<Library> libraries = new ArrayList<>();
-    for (JsonNode library : answer.path("libraries")) {
+    for (JsonNode library : json.path("libraries")) {
       String path = library.path("path").asString("");
       libraries.add(
           new Library(
               path,
               library.path("sha256").asString(""),
-              texts(library.path("sonames")),
-              system
+              toStrings(library.path("sonames")),
+              systemLibraries
                   .owner(path)
                   .map(owner ->
                       new BuildRecord.Owner(
@@ -194,71 +196,73 @@ public record WheelRepairer(
                           owner.version(),
                           Optional.empty()))));
     }
-    return new Look(
-        Optional.of(answer.path("asked").asString("")).filter(tag -> !tag.isEmpty()),
+    return new Inspection(
+        Optional.of(json.path("asked").asString("")).filter(tag -> !tag.isEmpty()),
         List.copyOf(libraries),
-        given.cached());
+        response.cached());
   }
 
-  /// Whether the libraries that a remembered answer names would be found again as they were.
-  private boolean isStillSo(ActionResult remembered, SystemLibraries system) {
-    return BackendResponse.json(remembered, "found.json", actions.store())
-        .filter(answer -> !answer.has("refused"))
-        .filter(answer ->
-            answer.path("libraries").valueStream().allMatch(library -> isThere(library, system)))
+  /// Returns true if a cached inspection succeeded and every library that it found still exists
+  /// with the same hash.
+  private boolean isInspectionUpToDate(ActionResult cachedResult, SystemLibraries systemLibraries) {
+    return BackendResponse.readJson(cachedResult, "found.json", runner.store())
+        .filter(json -> !json.has("refused"))
+        .filter(json ->
+            json.path("libraries").valueStream().allMatch(library -> isLibraryUnchanged(library, systemLibraries)))
         .isPresent();
   }
 
-  private static boolean isThere(JsonNode library, SystemLibraries system) {
+  private static boolean isLibraryUnchanged(JsonNode library, SystemLibraries systemLibraries) {
     String sha256 = library.path("sha256").asString("");
     return library
         .path("found")
         .valueStream()
-        .map(path -> system.digest(path.asString("")))
+        .map(path -> systemLibraries.digest(path.asString("")))
         .allMatch(digest -> digest.isPresent() && digest.get().hash().equals(sha256));
   }
 
-  /// The libraries that auditwheel bundled, and then the machine code of the setting `include`.
-  private List<BuildRecord.Graft> grafted(
+  /// Returns the libraries that auditwheel bundled, followed by the native files that the `include`
+  /// setting added.
+  private List<BuildRecord.Graft> collectGrafts(
       SourcePackage source,
-      JsonNode answer,
+      JsonNode json,
       List<Library> libraries,
-      List<RepairedWheel.Bundled> bundled) {
-    Map<String, BuildRecord.Owner> licensed = new HashMap<>();
-    bundled.forEach(one -> licensed.put(one.owner().name(), one.owner()));
-    Map<String, Library> byPath = new HashMap<>();
-    libraries.forEach(library -> byPath.put(library.path(), library));
-    List<BuildRecord.Graft> grafted = new ArrayList<>();
-    for (JsonNode graft : answer.path("grafted")) {
-      Library library = byPath.get(graft.path("path").asString(""));
+      List<RepairedWheel.BundledPackage> bundledPackages) {
+    Map<String, BuildRecord.Owner> ownersWithLicense = new HashMap<>();
+    bundledPackages.forEach(bundledPackage -> ownersWithLicense.put(bundledPackage.owner().name(), bundledPackage.owner()));
+    Map<String, Library> librariesByPath = new HashMap<>();
+    libraries.forEach(library -> librariesByPath.put(library.path(), library));
+    List<BuildRecord.Graft> grafts = new ArrayList<>();
+    for (JsonNode graft : json.path("grafted")) {
+      Library library = librariesByPath.get(graft.path("path").asString(""));
       if (library != null) {
-        grafted.add(
+        grafts.add(
             new BuildRecord.Graft(
                 graft.path("file").asString(""),
                 library.sonames(),
                 library.path(),
                 library.sha256(),
-                library.from().map(owner -> licensed.getOrDefault(owner.name(), owner))));
+                library.owner().map(owner -> ownersWithLicense.getOrDefault(owner.name(), owner))));
       }
     }
-    for (JsonNode file : answer.path("included")) {
+    for (JsonNode file : json.path("included")) {
       String path = file.path("path").asString("");
       target
           .libraries(source.pins())
           .digest(path)
-          .ifPresent(content ->
-              grafted.add(
+          .ifPresent(digest ->
+              grafts.add(
                   new BuildRecord.Graft(
                       file.path("file").asString(""),
                       List.of(),
                       path,
-                      content.hash(),
-                      Optional.ofNullable(licensed.get(file.path("package").asString(""))))));
+                      digest.hash(),
+                      Optional.ofNullable(ownersWithLicense.get(file.path("package").asString(""))))));
     }
-    return List.copyOf(grafted);
+    return List.copyOf(grafts);
   }
 
-  private static List<String> texts(JsonNode array) {
-    return array.valueStream().map(text -> text.asString("")).toList();
+  private static List<String> toStrings(JsonNode array) {
+    return array.valueStream().map(node -> node.asString("")).toList();
   }
 }

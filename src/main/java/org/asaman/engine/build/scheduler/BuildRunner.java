@@ -68,11 +68,11 @@ public final class BuildRunner<T> implements PackagePipeline.Steps {
   public List<T> run(int atOnce) throws InterruptedException {
     int tasks = chain.plans().size();
     new PackagePipeline(
-            builder.sources(),
+            builder.sourcePreparer(),
             chain.plans(),
             chain.before(),
             this,
-            builder.executesElsewhere(),
+            builder.executesRemotely(),
             listener)
         .run(atOnce);
 
@@ -118,7 +118,7 @@ public final class BuildRunner<T> implements PackagePipeline.Steps {
     Set<String> binaries = new LinkedHashSet<>();
     for (Ended<T> end : all) {
       if (end instanceof Ended.Built<T> built) {
-        built.wheel().attempt().wheels().stream()
+        built.wheel().attempt().toolWheels().stream()
             .filter(wheel -> wheel.origin() != BuildToolWheel.Origin.SOURCE)
             .map(wheel -> wheel.name() + " " + wheel.version() + " (" + wheel.origin() + ")")
             .forEach(binaries::add);
@@ -139,9 +139,9 @@ public final class BuildRunner<T> implements PackagePipeline.Steps {
     requireBuiltBefore(task, source);
     // What nobody asked for is only built to build others, and stays as it is.
     BuiltWheel wheel =
-        builder.buildAlone(
+        builder.buildExclusively(
             source,
-            builder.tools().of(plan, source, newest, wheels(plan, source), OnMissingWheel.BUILD),
+            builder.toolSelector().select(plan, source, newest, wheels(plan, source), OnMissingWheel.BUILD),
             forBuild ? WheelRepairSettings.NONE : settings.repair());
     if (forBuild) {
       ProgressEvent.Outcome how = wheel.cached() ? ProgressEvent.Outcome.CACHED : ProgressEvent.Outcome.BUILT;
@@ -170,7 +170,7 @@ public final class BuildRunner<T> implements PackagePipeline.Steps {
       }
     }
     if (!failed.isEmpty()) {
-      throw BuildLogs.withoutLog(
+      throw BuildLogs.errorWithoutLog(
           source, "was not built, because it needs " + String.join(", ", failed), "fix that first");
     }
   }
@@ -178,7 +178,7 @@ public final class BuildRunner<T> implements PackagePipeline.Steps {
   /// The wheels of a package's build requirements. In a chain from source they are those built
   /// before it, and from an index only what the lock names a seed or allows.
   private BuildToolWheelProvider wheels(PackagePlan plan, SourcePackage source) {
-    BuildToolWheelProvider index = builder.tools().wheels(plan);
+    BuildToolWheelProvider index = builder.toolSelector().wheelProviderFor(plan);
     return chain
         .graph(plan)
         .<BuildToolWheelProvider>map(graph ->
@@ -186,7 +186,7 @@ public final class BuildRunner<T> implements PackagePipeline.Steps {
               BuildToolWheel.Origin origin = graph.origin(source.release(), pin.release());
               if (origin == BuildToolWheel.Origin.SOURCE
                   && end(chain.task(plan, pin.release())) instanceof Ended.Built<T> built) {
-                return SourceToolBuilder.asTool(built.wheel());
+                return SourceToolBuilder.toToolWheel(built.wheel());
               }
               return index.fetch(subject, pin).withOrigin(origin);
             })

@@ -38,13 +38,13 @@ public final class BuildToolPrefetcher implements AutoCloseable {
     Future<?> _ =
         downloads.submit(() -> {
           List<BuildToolWheel> first =
-              frontend.firstTools(
+              frontend.fetchInitialTools(
                   source,
-                  tools.of(plan, source, Optional::empty, tools.wheels(plan), OnMissingWheel.FAIL));
+                  tools.select(plan, source, Optional::empty, tools.wheelProviderFor(plan), OnMissingWheel.FAIL));
           if (unpacks) {
             Future<?> _ =
                 unpacking.submit(
-                    () -> frontend.environments().materializeIfNew(source.subject(), first));
+                    () -> frontend.environmentFactory().materializeIfNew(source.subject(), first));
           }
         });
   }

@@ -140,7 +140,7 @@ public final class PackagePipeline {
         return Optional.empty();
       }
       listener.onEvent(new ProgressEvent.Phase(plans.get(task).wanted().subject(), "fetch"));
-      SourcePackage source = sources.readFitting(plans.get(task));
+      SourcePackage source = sources.fetchCompatible(plans.get(task));
       source.sdist().uploadTime().ifPresent(uploads::add);
       return Optional.of(source);
     } finally {

@@ -24,35 +24,35 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 
-/// Writes down what a wheel was built from.
+/// Creates a wheel's build record, which lists every input of its build.
 public record BuildRecordFactory(
-    BuildContext host,
+    BuildContext context,
     TargetSystem system,
     BuildSettings settings,
     BuildEnvironmentVariables variables,
-    Supplier<SystemToolchain> usualTools) {
+    Supplier<SystemToolchain> defaultToolchain) {
   private static final String PATH = "PATH";
 
-  public BuildRecord of(BuiltWheel made) {
-    return of(made, usualTools);
+  public BuildRecord create(BuiltWheel wheel) {
+    return create(wheel, defaultToolchain);
   }
 
-  /// The record that it has on machines with these compilers.
-  public BuildRecord of(BuiltWheel made, Supplier<SystemToolchain> toolchains) {
-    SourcePackage source = made.source();
-    SortedMap<String, String> environment = variables.environment(source, BuildVariant.NONE);
+  /// Returns the build record that the wheel would have if built with the given system toolchain.
+  public BuildRecord create(BuiltWheel wheel, Supplier<SystemToolchain> systemToolchain) {
+    SourcePackage source = wheel.source();
+    SortedMap<String, String> environment = variables.forBuild(source, BuildVariant.NONE);
     String path = String.valueOf(environment.remove(PATH));
-    LockedCrates crates = CrateProvider.locked(made.attempt().crates(), host.store());
+    LockedCrates crates = CrateProvider.toLockedCrates(wheel.attempt().crates(), context.store());
     return new BuildRecord(
         new BuildRecord.WheelFile(
-            made.fileName(),
-            made.digest().hash(),
-            made.digest().size(),
-            made.pure(),
+            wheel.fileName(),
+            wheel.digest().hash(),
+            wheel.digest().size(),
+            wheel.pure(),
             !settings.raw()),
         new BuildRecord.Inputs(
-            made.name(),
-            made.version(),
+            wheel.name(),
+            wheel.version(),
             new BuildRecord.Sdist(
                 source.sdist().fileName(),
                 source.sdist().digest().hash(),
@@ -61,39 +61,40 @@ public record BuildRecordFactory(
                 source.buildSystem().backend(),
                 source.buildSystem().backendPath(),
                 source.requires().stream().map(text -> Requirement.parse(text).toString()).toList(),
-                made.attempt().dynamic(),
+                wheel.attempt().dynamicRequirements(),
                 source.configSettings(),
                 source.config().lockLinesWith(source.installer())),
-            requirements(made),
+            describeBuildTools(wheel),
             crates.crates().stream().map(Object::toString).toList(),
             crates.madeLocks(),
             new BuildRecord.Python(system.python().implementation(), system.python().version()),
             system.rootfsForRecord(),
-            made.pure() ? List.of() : system.toolsForRecord(toolchains),
+            wheel.pure() ? List.of() : system.toolsForRecord(systemToolchain),
             system
                 .toolchain()
-                .map(shared -> shared.with(source.pins()))
-                .map(pinned -> new BuildRecord.Compilers(pinned.spec().toString(), pinned.packageLines())),
+                .map(baseToolchain -> baseToolchain.with(source.pins()))
+                .map(toolchain -> new BuildRecord.Compilers(toolchain.spec().toString(), toolchain.packageLines())),
             source.config().allowsNetwork(),
             settings.epoch(),
             environment,
-            made.repaired().map(BuildRecordFactory::repair),
+            wheel.repaired().map(BuildRecordFactory::describeRepair),
             Optional.of(source.pins().wrapLines()).filter(lines -> !lines.isEmpty())),
-        run(made, path));
+        describeRun(wheel, path));
   }
 
-  /// In the order of their resolution.
-  private static List<BuildRecord.Requirement> requirements(BuiltWheel made) {
-    Map<ProjectName, BuildToolWheel> wheels =
-        made.attempt().wheels().stream()
+  /// Returns the record's entries for the installed build tools, in the order that the resolver
+  /// listed them.
+  private static List<BuildRecord.Requirement> describeBuildTools(BuiltWheel wheel) {
+    Map<ProjectName, BuildToolWheel> toolsByName =
+        wheel.attempt().toolWheels().stream()
             .collect(Collectors.toMap(BuildToolWheel::name, Function.identity()));
-    return made.attempt().requirements().pins().stream()
-        .flatMap(pin -> Optional.ofNullable(wheels.get(pin.name())).stream())
-        .map(BuildRecordFactory::requirement)
+    return wheel.attempt().requirements().pins().stream()
+        .flatMap(pin -> Optional.ofNullable(toolsByName.get(pin.name())).stream())
+        .map(BuildRecordFactory::describeTool)
         .toList();
   }
 
-  private static BuildRecord.Requirement requirement(BuildToolWheel wheel) {
+  private static BuildRecord.Requirement describeTool(BuildToolWheel wheel) {
     return new BuildRecord.Requirement(
         wheel.name().toString(),
         wheel.version().toString(),
@@ -102,33 +103,33 @@ public record BuildRecordFactory(
         wheel.origin().toString());
   }
 
-  private static BuildRecord.Repair repair(RepairedWheel repaired) {
+  private static BuildRecord.Repair describeRepair(RepairedWheel repairedWheel) {
     return new BuildRecord.Repair(
-        repaired.asked().platform(),
-        repaired.asked().strip(),
-        repaired.tools().stream().map(BuildRecordFactory::requirement).toList(),
-        repaired.grafted());
+        repairedWheel.settings().platform(),
+        repairedWheel.settings().strip(),
+        repairedWheel.tools().stream().map(BuildRecordFactory::describeTool).toList(),
+        repairedWheel.graftedLibraries());
   }
 
-  private BuildRecord.Run run(BuiltWheel made, String path) {
-    Optional<ResolutionCutoff> asOf = made.attempt().requirements().cutoff();
-    SourcePackage.SdistFile sdist = made.source().sdist();
+  private BuildRecord.Run describeRun(BuiltWheel wheel, String path) {
+    Optional<ResolutionCutoff> cutoff = wheel.attempt().requirements().cutoff();
+    SourcePackage.SdistFile sdist = wheel.source().sdist();
     return new BuildRecord.Run(
-        host.program(),
-        made.attempt().result().worker(),
-        made.action().digest().toString(),
+        context.program(),
+        wheel.attempt().result().worker(),
+        wheel.action().digest().toString(),
         Digest.ofUtf8(system.python().fingerprint()).hash(),
         system.python().platform(),
         path,
         sdist.url().map(Object::toString),
         sdist.uploadTime().map(Object::toString),
-        asOf.map(date -> date.instant().toString()),
-        asOf.map(date -> date.reason().toString()),
-        made.attempt().requirements().undatedProjects().stream().map(Object::toString).toList(),
-        made.raw().hash(),
-        made.changes(),
-        made.remarks(),
-        made.repaired().map(RepairedWheel::before),
-        made.repaired().map(RepairedWheel::stripped).orElse(List.of()));
+        cutoff.map(date -> date.instant().toString()),
+        cutoff.map(date -> date.reason().toString()),
+        wheel.attempt().requirements().undatedProjects().stream().map(Object::toString).toList(),
+        wheel.rawDigest().hash(),
+        wheel.changes(),
+        wheel.warnings(),
+        wheel.repaired().map(RepairedWheel::originalFileName),
+        wheel.repaired().map(RepairedWheel::strippedFiles).orElse(List.of()));
   }
 }

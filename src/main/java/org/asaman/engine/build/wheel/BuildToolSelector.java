@@ -28,59 +28,61 @@ import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.problem.PinFile;
 
-/// Chooses the build tools of a package: those that its plan pins, or else the newest as of a date.
+/// Selects a package's build tools: the pinned versions if its plan has pins, and otherwise the
+/// newest versions as of a cutoff date.
 public final class BuildToolSelector {
-  private final OnceMap<SourcePackage.SdistFile, Lazy<Optional<Instant>>> uploads = new OnceMap<>();
-  private final OnceMap<Path, BuildToolDownloader> locked = new OnceMap<>();
+  private final OnceMap<SourcePackage.SdistFile, Lazy<Optional<Instant>>> uploadTimes = new OnceMap<>();
+  private final OnceMap<Path, BuildToolDownloader> downloadersByLock = new OnceMap<>();
   private final TargetSystem system;
   private final BuildSettings settings;
-  private final SourceFetcher sources;
-  private final BuildToolDownloader offered;
-  private final PinnedFileCheck listed;
-  private final SourceToolBuilder sourceTools;
-  private final ExcludeNewerCheck excludeNewer;
+  private final SourceFetcher sourceFetcher;
+  private final BuildToolDownloader downloader;
+  private final PinnedFileCheck pinnedFileCheck;
+  private final SourceToolBuilder sourceToolBuilder;
+  private final ExcludeNewerCheck excludeNewerCheck;
 
   public BuildToolSelector(
       TargetSystem system,
       BuildSettings settings,
-      SourceFetcher sources,
-      BuildToolDownloader offered,
-      PinnedFileCheck listed,
-      SourceToolBuilder sourceTools,
-      ExcludeNewerCheck excludeNewer) {
+      SourceFetcher sourceFetcher,
+      BuildToolDownloader downloader,
+      PinnedFileCheck pinnedFileCheck,
+      SourceToolBuilder sourceToolBuilder,
+      ExcludeNewerCheck excludeNewerCheck) {
     this.system = system;
     this.settings = settings;
-    this.sources = sources;
-    this.offered = offered;
-    this.listed = listed;
-    this.sourceTools = sourceTools;
-    this.excludeNewer = excludeNewer;
+    this.sourceFetcher = sourceFetcher;
+    this.downloader = downloader;
+    this.pinnedFileCheck = pinnedFileCheck;
+    this.sourceToolBuilder = sourceToolBuilder;
+    this.excludeNewerCheck = excludeNewerCheck;
   }
 
-  public BuildRequirementProvider of(PackagePlan plan, SourcePackage source) {
-    return of(plan, source, Optional::empty, wheels(plan), OnMissingWheel.BUILD);
+  public BuildRequirementProvider select(PackagePlan plan, SourcePackage source) {
+    return select(plan, source, Optional::empty, wheelProviderFor(plan), OnMissingWheel.BUILD);
   }
 
-  /// The same within a run of many packages.
+  /// Selects the build tools for one package in a run that builds several.
   ///
-  /// @param newest the newest upload time of the run's sdists
-  public BuildRequirementProvider of(
+  /// @param newestUploadTime the latest upload time among the run's sdists
+  /// @param fallbackProvider supplies the wheels that [SourceToolBuilder] has not built
+  public BuildRequirementProvider select(
       PackagePlan plan,
       SourcePackage source,
-      Supplier<Optional<Instant>> newest,
-      BuildToolWheelProvider given,
+      Supplier<Optional<Instant>> newestUploadTime,
+      BuildToolWheelProvider fallbackProvider,
       OnMissingWheel onMissingWheel) {
-    BuildToolWheelProvider wheels = sourceTools.or(given);
+    BuildToolWheelProvider wheelProvider = sourceToolBuilder.withFallback(fallbackProvider);
     InstallerConfig installer = plan.installer();
     if (!settings.isolation()) {
-      return new BuildRequirementProvider.Installed(wheels);
+      return new BuildRequirementProvider.Preinstalled(wheelProvider);
     }
     return switch (plan.pins()) {
       case PinSource.Locked pins ->
           new BuildRequirementProvider.Locked(
-              sourceTools.locked(
+              sourceToolBuilder.buildLockedTools(
                   source,
-                  LockedBuildTools.of(source, pins, system.toolPython()),
+                  LockedBuildTools.forPackage(source, pins, system.toolPython()),
                   pins.pinFile(),
                   pins.lock(),
                   installer),
@@ -88,24 +90,24 @@ public final class BuildToolSelector {
               List.of(),
               pins.pinFile(),
               Optional.of(pins.entry().crates()),
-              withDateCheck(wheels, source, pins, installer));
+              withExcludeNewerCheck(wheelProvider, source, pins, installer));
       case PinSource.Project pins when pins.plan().lock().isPresent() -> {
         BuildLock lock = pins.plan().lock().get();
-        PinFile file = pins.plan().pinFile();
+        PinFile pinFile = pins.plan().pinFile();
         yield new BuildRequirementProvider.Locked(
-            sourceTools.locked(
-                source, LockedBuildTools.ofProject(source, lock, file, system), file, lock, installer),
+            sourceToolBuilder.buildLockedTools(
+                source, LockedBuildTools.forProject(source, lock, pinFile, system), pinFile, lock, installer),
             lock.project().dynamicRequires(),
-            LockedBuildTools.ofOtherStep(source, installer),
-            file,
+            LockedBuildTools.allowedProjectRequirements(source, installer),
+            pinFile,
             Optional.empty(),
-            withDateCheck(wheels, source, new PinSource.Locked(file, lock, lock.project()), installer));
+            withExcludeNewerCheck(wheelProvider, source, new PinSource.Locked(pinFile, lock, lock.project()), installer));
       }
       case PinSource.Project pins ->
-          resolved(
+          resolvingProvider(
               source,
-              new SourceToolBuilder.Choice(() -> List.of(pins.date()), installer, onMissingWheel),
-              wheels);
+              new SourceToolBuilder.ResolveOptions(() -> List.of(pins.date()), installer, onMissingWheel),
+              wheelProvider);
       case PinSource.Recorded pins when pins.tools().isPresent() ->
           new BuildRequirementProvider.Locked(
               ResolvedBuildRequirements.of(pins.tools().get()),
@@ -113,109 +115,114 @@ public final class BuildToolSelector {
               List.of(),
               pins.file(),
               Optional.of(pins.crates()),
-              wheels);
+              wheelProvider);
       case PinSource.Recorded _, PinSource.None _ ->
-          resolved(
+          resolvingProvider(
               source,
-              new SourceToolBuilder.Choice(moments(source, newest), installer, onMissingWheel),
-              wheels);
+              new SourceToolBuilder.ResolveOptions(cutoffCandidates(source, newestUploadTime), installer, onMissingWheel),
+              wheelProvider);
     };
   }
 
-  private BuildToolWheelProvider withDateCheck(
-      BuildToolWheelProvider wheels, SourcePackage user, PinSource.Locked pins, InstallerConfig installer) {
+  private BuildToolWheelProvider withExcludeNewerCheck(
+      BuildToolWheelProvider wheelProvider, SourcePackage source, PinSource.Locked pins, InstallerConfig installer) {
     return (subject, pin) -> {
-      BuildToolWheel tool = wheels.fetch(subject, pin);
-      excludeNewer.checkTool(user, pin.release(), tool, pins, installer);
+      BuildToolWheel tool = wheelProvider.fetch(subject, pin);
+      excludeNewerCheck.checkTool(source, pin.release(), tool, pins, installer);
       return tool;
     };
   }
 
-  /// Resolves the tools of a package without its pins, but with the `--exclude-newer` that its lock
-  /// was made with.
-  BuildRequirementProvider unpinned(PackagePlan plan, SourcePackage source) {
-    CutoffCandidates moments =
+  /// Returns a provider that resolves a package's build tools afresh, ignoring its pins but keeping
+  /// the `--exclude-newer` date that it was locked with.
+  BuildRequirementProvider selectIgnoringPins(PackagePlan plan, SourcePackage source) {
+    CutoffCandidates cutoffs =
         plan.locked()
             .flatMap(pins -> pins.entry().namedDate())
             .<CutoffCandidates>map(date -> () -> List.of(date))
-            .orElseGet(() -> moments(source, Optional::empty));
-    return resolved(
+            .orElseGet(() -> cutoffCandidates(source, Optional::empty));
+    return resolvingProvider(
         source,
-        new SourceToolBuilder.Choice(moments, plan.installer(), OnMissingWheel.BUILD),
-        sourceTools.or(offered));
+        new SourceToolBuilder.ResolveOptions(cutoffs, plan.installer(), OnMissingWheel.BUILD),
+        sourceToolBuilder.withFallback(downloader));
   }
 
-  /// Wheels of the index, as of the first of these dates at which they fit together.
-  public BuildRequirementProvider asOf(SourcePackage source, Instant... dates) {
-    List<ResolutionCutoff> asked = Stream.of(dates).map(date -> new ResolutionCutoff(date, ResolutionCutoff.Reason.ASKED)).toList();
-    return resolved(
+  /// Returns a provider that uses only published wheels, as of the first cutoff in `dates` for
+  /// which resolution succeeds.
+  public BuildRequirementProvider selectAsOf(SourcePackage source, Instant... dates) {
+    List<ResolutionCutoff> cutoffs = Stream.of(dates).map(date -> new ResolutionCutoff(date, ResolutionCutoff.Reason.ASKED)).toList();
+    return resolvingProvider(
         source,
-        new SourceToolBuilder.Choice(() -> asked, InstallerConfig.NONE, OnMissingWheel.FAIL),
-        offered);
+        new SourceToolBuilder.ResolveOptions(() -> cutoffs, InstallerConfig.NONE, OnMissingWheel.FAIL),
+        downloader);
   }
 
-  /// Exactly the tools of a recipe, without asking the index to confirm their files.
-  public BuildRequirementProvider.Locked ofTrustedRecipe(
-      Path recipe, List<PinnedBuildRequirement> pins, List<String> allowed) {
-    return ofRecipe(new PinFile(recipe, PinFile.Kind.RECORD_OR_RECIPE), pins, allowed, offered);
+  /// Returns a provider for exactly the tools that a recipe pins, without checking that the index
+  /// lists their files.
+  public BuildRequirementProvider.Locked fromTrustedRecipe(
+      Path recipe, List<PinnedBuildRequirement> pins, List<String> allowedRequirements) {
+    return fromRecipe(new PinFile(recipe, PinFile.Kind.RECORD_OR_RECIPE), pins, allowedRequirements, downloader);
   }
 
-  /// Exactly the tools of a third party's recipe. The index must confirm each file.
-  public BuildRequirementProvider.Locked ofUntrustedRecipe(
-      Path recipe, List<PinnedBuildRequirement> pins, List<String> allowed) {
-    PinFile file = new PinFile(recipe, PinFile.Kind.RECORD_OR_RECIPE);
-    return ofRecipe(file, pins, allowed, offered.withIndexCheck(listed, file));
+  /// Returns a provider for exactly the tools that a third party's recipe pins. The index must list
+  /// each file.
+  public BuildRequirementProvider.Locked fromUntrustedRecipe(
+      Path recipe, List<PinnedBuildRequirement> pins, List<String> allowedRequirements) {
+    PinFile pinFile = new PinFile(recipe, PinFile.Kind.RECORD_OR_RECIPE);
+    return fromRecipe(pinFile, pins, allowedRequirements, downloader.withIndexCheck(pinnedFileCheck, pinFile));
   }
 
-  private static BuildRequirementProvider.Locked ofRecipe(
-      PinFile file, List<PinnedBuildRequirement> pins, List<String> allowed, BuildToolWheelProvider wheels) {
+  private static BuildRequirementProvider.Locked fromRecipe(
+      PinFile pinFile, List<PinnedBuildRequirement> pins, List<String> allowedRequirements, BuildToolWheelProvider wheelProvider) {
     return new BuildRequirementProvider.Locked(
-        ResolvedBuildRequirements.of(pins), List.of(), allowed, file, Optional.empty(), wheels);
+        ResolvedBuildRequirements.of(pins), List.of(), allowedRequirements, pinFile, Optional.empty(), wheelProvider);
   }
 
-  private BuildRequirementProvider resolved(
-      SourcePackage source, SourceToolBuilder.Choice choice, BuildToolWheelProvider wheels) {
+  private BuildRequirementProvider resolvingProvider(
+      SourcePackage source, SourceToolBuilder.ResolveOptions options, BuildToolWheelProvider wheelProvider) {
     return new BuildRequirementProvider.Resolved(
-        asked -> sourceTools.resolve(source, asked, choice), wheels);
+        requirements -> sourceToolBuilder.resolve(source, requirements, options), wheelProvider);
   }
 
-  /// The wheels of the index that stand for a plan's tools.
-  public BuildToolWheelProvider wheels(PackagePlan plan) {
+  /// Returns the provider that downloads the wheels of a plan's build tools. Pinned files are
+  /// checked against the index.
+  public BuildToolWheelProvider wheelProviderFor(PackagePlan plan) {
     return switch (plan.pins()) {
-      case PinSource.Locked pins -> wheels(pins.pinFile(), pins.lock());
+      case PinSource.Locked pins -> wheelProviderFor(pins.pinFile(), pins.lock());
       case PinSource.Project pins ->
-          pins.plan().lock().map(lock -> wheels(pins.plan().pinFile(), lock)).orElse(offered);
-      case PinSource.Recorded pins -> offered.withIndexCheck(listed, pins.file());
-      case PinSource.None _ -> offered;
+          pins.plan().lock().map(lock -> wheelProviderFor(pins.plan().pinFile(), lock)).orElse(downloader);
+      case PinSource.Recorded pins -> downloader.withIndexCheck(pinnedFileCheck, pins.file());
+      case PinSource.None _ -> downloader;
     };
   }
 
-  private BuildToolWheelProvider wheels(PinFile file, BuildLock lock) {
-    return locked.get(file.path(), () -> offered.withLockedFiles(lock::files)).withIndexCheck(listed, file);
+  private BuildToolWheelProvider wheelProviderFor(PinFile pinFile, BuildLock lock) {
+    return downloadersByLock.get(pinFile.path(), () -> downloader.withLockedFiles(lock::files)).withIndexCheck(pinnedFileCheck, pinFile);
   }
 
-  private CutoffCandidates moments(SourcePackage source, Supplier<Optional<Instant>> newest) {
+  private CutoffCandidates cutoffCandidates(SourcePackage source, Supplier<Optional<Instant>> newestUploadTime) {
     return new CutoffCandidates() {
       @Override
       public ResolutionCutoff first() {
-        return settings.asOf().orElseGet(() -> dates(source, Optional.empty()).getFirst());
+        return settings.asOf().orElseGet(() -> defaultCutoffs(source, Optional.empty()).getFirst());
       }
 
       @Override
       public List<ResolutionCutoff> all() {
-        return settings.asOf().map(List::of).orElseGet(() -> dates(source, newest.get()));
+        return settings.asOf().map(List::of).orElseGet(() -> defaultCutoffs(source, newestUploadTime.get()));
       }
     };
   }
 
-  /// The lock's date stands in for the index's. A mirror may lack the tools of that day, so today
-  /// remains the last choice.
-  private List<ResolutionCutoff> dates(SourcePackage source, Optional<Instant> newest) {
-    Optional<Instant> uploaded =
-        uploads.get(source.sdist(), () -> new Lazy<>(() -> sources.uploadTime(source))).get();
-    return Stream.of(uploaded.or(source::lockedTime), uploaded)
+  /// Returns the cutoff dates to try, in order, based on the sdist's upload time. If the index
+  /// reports no upload time, the lock's is used. Today then remains the last fallback, because a
+  /// mirror may lack the tools from that date.
+  private List<ResolutionCutoff> defaultCutoffs(SourcePackage source, Optional<Instant> newestUploadTime) {
+    Optional<Instant> uploadTime =
+        uploadTimes.get(source.sdist(), () -> new Lazy<>(() -> sourceFetcher.uploadTime(source))).get();
+    return Stream.of(uploadTime.or(source::lockedTime), uploadTime)
         .distinct()
-        .flatMap(time -> ResolutionCutoff.candidates(time, newest, system.python(), Instant.now()).stream())
+        .flatMap(time -> ResolutionCutoff.candidates(time, newestUploadTime, system.python(), Instant.now()).stream())
         .toList();
   }
 }

@@ -2,5 +2,6 @@ package org.asaman.engine.build.wheel;
 
 import org.asaman.formats.digest.Digest;
 
-/// A wheel or an sdist in the store: as it is handed out, and `raw` as the backend wrote it.
-public record BuiltDistribution(String fileName, Digest digest, Digest raw) {}
+/// A wheel or sdist in the cache. `digest` identifies the final file, and `rawDigest` the file that
+/// the backend wrote.
+public record BuiltDistribution(String fileName, Digest digest, Digest rawDigest) {}

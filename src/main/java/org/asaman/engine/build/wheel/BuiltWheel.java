@@ -12,34 +12,36 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.CanonicalizationChange;
 
-/// A checked wheel in the store, with all that it was made of. The source distribution of a project
-/// has this form too.
+/// A validated wheel in the cache, with the inputs of its build. This record also represents an
+/// sdist built from a project folder.
 ///
-/// @param raw the wheel as the backend wrote it
-/// @param plain the wheel that other builds install: repaired only in a hermetic build
-/// @param copied the machine code that its build only copied from the sdist
-/// @param changes what canonical writing changed, as sentences by id
-/// @param remarks what is odd about the wheel, but no reason to refuse it: sentences
-/// @param action the action that gave it: with the toolchain, unless the wheel is pure
-/// @param cached whether nothing had to be built
-/// @param began when work on it began, by the system's clock of nanoseconds
+/// @param rawDigest the wheel as the backend wrote it
+/// @param toolWheel the wheel that other builds install as a build tool; repaired only in hermetic
+///   builds
+/// @param prebuiltBinaries the native files that the build copied unchanged from the sdist
+/// @param changes the changes made by canonicalization
+/// @param warnings messages about oddities that do not justify rejecting the wheel
+/// @param action the build's cache key, which includes the system toolchain unless the wheel is
+///   pure
+/// @param cached true if both the build and any repair came from the cache
+/// @param startNanos the value of `System.nanoTime()` when the build started
 public record BuiltWheel(
     SourcePackage source,
     String fileName,
     Digest digest,
-    Digest raw,
-    BackendResponse.Built plain,
+    Digest rawDigest,
+    BackendResponse.Built toolWheel,
     boolean pure,
-    List<String> copied,
+    List<String> prebuiltBinaries,
     List<CanonicalizationChange> changes,
-    List<String> remarks,
+    List<String> warnings,
     Action action,
     boolean cached,
     BuildFrontend.Attempt attempt,
     Optional<RepairedWheel> repaired,
-    long began) {
+    long startNanos) {
 
-  /// Name and version, as they are shown.
+  /// Returns the package's name and version for display.
   public String subject() {
     return source.subject();
   }
@@ -56,13 +58,14 @@ public record BuiltWheel(
     return source.version().toString();
   }
 
-  /// Whether its build was remembered, by whomever, and not evaluated in this run.
-  public boolean remembered() {
+  /// Returns true if the backend's result came from the local or remote cache, so this run did not
+  /// execute the build.
+  public boolean isBackendResultCached() {
     return attempt.cached();
   }
 
-  /// Whether Rust takes part in the build: something that calls its compiler is installed.
+  /// Returns true if the build environment has a tool that invokes Cargo, such as maturin.
   public boolean usesRust() {
-    return CrateProvider.callsCargo(attempt.wheels());
+    return CrateProvider.hasRustBuildTool(attempt.toolWheels());
   }
 }

@@ -23,15 +23,16 @@ import org.asaman.formats.wheel.CanonicalizationChange;
 import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.formats.wheel.WheelName;
 
-/// The canonical forms of the wheels that backends wrote, remembered so that each is checked and
-/// written once.
+/// Validates the wheels that backends build and rewrites them in canonical, reproducible form.
+/// Results are cached, so each wheel is processed only once.
 public record CanonicalWheelCache(CacheStore store, long epoch) {
 
-  /// A checked wheel in canonical form.
+  /// A validated wheel in canonical form. The component names are stored in the cache as JSON keys.
   ///
-  /// @param compiled the files with machine code that its build made
-  /// @param copied those that its sdist already has
-  public record Form(
+  /// @param remarks warnings from validation
+  /// @param compiled the native files that the build compiled
+  /// @param copied the native files that the build copied unchanged from the sdist
+  public record CanonicalForm(
       String fileName,
       Digest digest,
       boolean pure,
@@ -44,66 +45,68 @@ public record CanonicalWheelCache(CacheStore store, long epoch) {
     }
   }
 
-  /// Checks the wheel against itself and the request, and gives its canonical form.
-  public Form of(SourcePackage source, BackendResponse.Built built) {
-    Digest key = key(source, built);
-    return JsonCache.find(store, key, Form.class)
+  /// Returns a wheel's canonical form, after checking that the wheel is internally consistent and
+  /// has the expected name and version.
+  public CanonicalForm canonicalize(SourcePackage source, BackendResponse.Built rawWheel) {
+    Digest key = cacheKey(source, rawWheel);
+    return JsonCache.find(store, key, CanonicalForm.class)
         .filter(form -> store.has(form.digest()))
-        .orElseGet(() -> JsonCache.keep(store, key, make(source, built)));
+        .orElseGet(() -> JsonCache.keep(store, key, validateAndRewrite(source, rawWheel)));
   }
 
-  /// Returns a finished wheel with the build tag that its content gives, for `build-tag = "auto"`.
-  public BackendResponse.Built withAutoBuildTag(BackendResponse.Built plain) {
-    WheelName name = WheelName.parse(plain.fileName());
-    BuildTag tag = BuildTag.automatic(name, plain.wheel());
+  /// Returns a copy of a finished wheel with a build tag derived from its content, for `build-tag =
+  /// "auto"`.
+  public BackendResponse.Built withAutoBuildTag(BackendResponse.Built untaggedWheel) {
+    WheelName name = WheelName.parse(untaggedWheel.fileName());
+    BuildTag tag = BuildTag.automatic(name, untaggedWheel.digest());
     Digest key =
         Digest.ofLines(
-            "tagged wheel 1", plain.wheel().toString(), plain.fileName(), Long.toString(epoch));
-    Digest tagged = store.cachedDigest(key).filter(store::has).orElse(null);
-    if (tagged == null) {
-      tagged = withTag(plain, tag);
-      store.cache(key, tagged);
+            "tagged wheel 1", untaggedWheel.digest().toString(), untaggedWheel.fileName(), Long.toString(epoch));
+    Digest taggedDigest = store.cachedDigest(key).filter(store::has).orElse(null);
+    if (taggedDigest == null) {
+      taggedDigest = writeWithTag(untaggedWheel, tag);
+      store.cache(key, taggedDigest);
     }
-    return new BackendResponse.Built(name.with(tag).fileName(), tagged);
+    return new BackendResponse.Built(name.with(tag).fileName(), taggedDigest);
   }
 
-  private Digest withTag(BackendResponse.Built plain, BuildTag tag) {
+  private Digest writeWithTag(BackendResponse.Built untaggedWheel, BuildTag tag) {
     Path folder = store.temporaryFolder("wheel");
     try (ValidatedWheel wheel =
-        ValidatedWheel.open(store.withName(plain.wheel(), plain.fileName()), ArchiveLimits.DEFAULT)) {
+        ValidatedWheel.open(store.withName(untaggedWheel.digest(), untaggedWheel.fileName()), ArchiveLimits.DEFAULT)) {
       return store.putFile(CanonicalWheel.write(wheel, folder, epoch, Optional.of(tag)).file());
     } finally {
       store.discard(folder);
     }
   }
 
-  private Digest key(SourcePackage source, BackendResponse.Built built) {
+  private Digest cacheKey(SourcePackage source, BackendResponse.Built rawWheel) {
     return Digest.ofLines(
         "canonical wheel 4",
         source.sdist().digest().toString(),
         source.config().get(PackageSettings.BUILD_TAG).toString(),
-        built.wheel().toString(),
-        built.fileName(),
+        rawWheel.digest().toString(),
+        rawWheel.fileName(),
         source.subject(),
         Long.toString(epoch));
   }
 
-  private Form make(SourcePackage source, BackendResponse.Built built) {
+  private CanonicalForm validateAndRewrite(SourcePackage source, BackendResponse.Built rawWheel) {
     Path folder = store.temporaryFolder("wheel");
-    Path raw = folder.resolve(built.fileName());
+    Path rawFile = folder.resolve(rawWheel.fileName());
     try {
-      store.place(built.wheel(), raw);
-      try (ValidatedWheel wheel = ValidatedWheel.openToRewrite(raw, ArchiveLimits.DEFAULT)) {
+      store.place(rawWheel.digest(), rawFile);
+      try (ValidatedWheel wheel = ValidatedWheel.openToRewrite(rawFile, ArchiveLimits.DEFAULT)) {
         wheel.checkRequested(source.name(), source.version());
-        CanonicalWheel canonical =
+        CanonicalWheel canonicalWheel =
             CanonicalWheel.write(
                 wheel,
                 folder.resolve("canonical"),
                 epoch,
                 source.config().get(PackageSettings.BUILD_TAG));
-        Map<String, Digest> code = wheel.machineCode();
-        Set<String> given =
-            code.isEmpty() || source.isFolder()
+        Map<String, Digest> nativeFiles = wheel.machineCode();
+        Set<String> sdistHashes =
+            nativeFiles.isEmpty() || source.isFolder()
                 ? Set.of()
                 : SdistListing.read(source.sdist().fileName(), source.sdist().digest(), store)
                     .files()
@@ -112,40 +115,41 @@ public record CanonicalWheelCache(CacheStore store, long epoch) {
                     .map(SdistListing.Member::sha256)
                     .collect(Collectors.toSet());
         List<String> copied =
-            code.entrySet().stream()
-                .filter(file -> given.contains(file.getValue().hash()))
+            nativeFiles.entrySet().stream()
+                .filter(file -> sdistHashes.contains(file.getValue().hash()))
                 .map(Map.Entry::getKey)
                 .toList();
-        copied.forEach(code::remove);
-        return new Form(
-            String.valueOf(canonical.file().getFileName()),
-            store.putFile(canonical.file()),
+        copied.forEach(nativeFiles::remove);
+        return new CanonicalForm(
+            String.valueOf(canonicalWheel.file().getFileName()),
+            store.putFile(canonicalWheel.file()),
             wheel.isPure(),
-            canonical.changes(),
+            canonicalWheel.changes(),
             wheel.remarks(),
-            List.copyOf(code.keySet()),
+            List.copyOf(nativeFiles.keySet()),
             copied);
       }
     } catch (AsamanException e) {
-      throw named(e, folder, source);
+      throw withPackageName(e, folder, source);
     } catch (IOException e) {
-      throw AsamanException.badFile(raw, "cannot be written", e, "");
+      throw AsamanException.badFile(rawFile, "cannot be written", e, "");
     } finally {
       store.discard(folder);
     }
   }
 
-  /// A refused wheel by its package and file name; the temporary folder means nothing to anyone.
-  private static AsamanException named(AsamanException e, Path folder, SourcePackage source) {
-    return new AsamanException(named(e.problem(), folder + "/", source.subject()), e);
+  /// Rewrites a validation error to show the package's name instead of the temporary folder, which
+  /// means nothing to the user.
+  private static AsamanException withPackageName(AsamanException e, Path folder, SourcePackage source) {
+    return new AsamanException(withPackageName(e.problem(), folder + "/", source.subject()), e);
   }
 
-  private static Problem named(Problem problem, String folder, String subject) {
+  private static Problem withPackageName(Problem problem, String folder, String subject) {
     return switch (problem) {
-      case Problem.BadWheel(String wheel, String member, String what) ->
-          new Problem.BadWheel(subject + ": " + wheel.replace(folder, ""), member, what);
+      case Problem.BadWheel(String wheel, String member, String message) ->
+          new Problem.BadWheel(subject + ": " + wheel.replace(folder, ""), member, message);
       case Problem.Several(List<Problem> problems) ->
-          new Problem.Several(problems.stream().map(p -> named(p, folder, subject)).toList());
+          new Problem.Several(problems.stream().map(nestedProblem -> withPackageName(nestedProblem, folder, subject)).toList());
       default -> problem;
     };
   }

@@ -29,19 +29,20 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
-/// Checks the pins of asaman's lock against `exclude-newer` and its equivalents in uv and pip.
+/// Checks the pins in the build lock against `exclude-newer` and the equivalent settings of uv and
+/// pip.
 ///
-/// Every build checks the limit that the lock was made with. A verification also checks the fixed
-/// date in the project's files. It only warns about a duration such as `7 days`, and about this
-/// machine's settings of pip and uv, so that every machine gives the same verdict.
+/// Every build enforces the limit that the lock was created with. Verification also enforces a
+/// fixed date in the project's files. A relative limit such as `7 days`, or one from this machine's
+/// pip or uv configuration, causes only a warning, so that every machine reaches the same verdict.
 public record ExcludeNewerCheck(
-    BuildRequest request, TargetSystem system, PinnedFileCheck index, ProgressListener listener) {
-  private static final String LATER_DATE =
+    BuildRequest request, TargetSystem system, PinnedFileCheck pinnedFileCheck, ProgressListener listener) {
+  private static final String LATER_DATE_HINT =
       "to allow it, set a later exclude-newer in your settings for asaman";
 
-  /// Throws if the index got a build tool of `user` too late.
+  /// Throws if a build tool of `source` was uploaded to the index after the cutoff date.
   void checkTool(
-      SourcePackage user,
+      SourcePackage source,
       Release release,
       BuildToolWheel tool,
       PinSource.Locked pins,
@@ -50,51 +51,52 @@ public record ExcludeNewerCheck(
       return;
     }
     Instant now = Instant.now();
-    InstallerSettings settings = installer.forPackage(user.name());
-    Cooldown current = currentLimit(pins, installer.config(), settings.cooldown(tool.name()));
-    Instant fixed =
-        currentLimit(
+    InstallerSettings settings = installer.forPackage(source.name());
+    Cooldown currentLimit = configuredLimit(pins, installer.config(), settings.cooldown(tool.name()));
+    Instant projectCutoff =
+        configuredLimit(
                 pins,
                 installer.config(),
                 new InstallerSettings(installer.projectCutoffs()).cooldown(tool.name()))
             .fixedCutoff();
-    Instant recorded = recordedCutoff(pins.entry(), tool.name(), now);
-    if (current.equals(Cooldown.NONE)
-        && fixed.equals(Instant.MAX)
-        && recorded.equals(Instant.MAX)) {
+    Instant lockedCutoff = lockedCutoff(pins.entry(), tool.name(), now);
+    if (currentLimit.equals(Cooldown.NONE)
+        && projectCutoff.equals(Instant.MAX)
+        && lockedCutoff.equals(Instant.MAX)) {
       return;
     }
-    Instant uploaded =
-        index
-            .uploadTime(pins.pinFile(), release, datedFile(release, tool, pins, settings))
+    Instant uploadTime =
+        pinnedFileCheck
+            .uploadTime(pins.pinFile(), release, fileForUploadTime(release, tool, pins, settings))
             .orElse(Instant.MIN);
     String message =
         "%s: its build tool %s was uploaded on %s, which exclude-newer rules out"
-            .formatted(user.subject(), release.subject(), uploaded);
-    if (uploaded.isAfter(recorded)) {
+            .formatted(source.subject(), release.subject(), uploadTime);
+    if (uploadTime.isAfter(lockedCutoff)) {
       throw pins.pinFile().refuse(message);
     }
-    if (uploaded.isAfter(fixed)) {
+    if (uploadTime.isAfter(projectCutoff)) {
       throw pins.pinFile()
           .refuse(
               message,
               "if you changed that date, run asaman "
                   + (request.packages().synced() ? "sync" : "lock")
                   + "; "
-                  + LATER_DATE);
+                  + LATER_DATE_HINT);
     }
-    if (uploaded.isAfter(current.cutoff(now))) {
+    if (uploadTime.isAfter(currentLimit.cutoff(now))) {
       listener.warn(
           "%s: %s; to take an older release, run asaman lock --upgrade %s"
               .formatted(pins.file(), message, tool.name()));
     }
   }
 
-  /// Throws if a package's own compilers or libraries are too new. The packages that all builds
-  /// share only cause a warning, because a sync keeps them when the date changes.
-  void checkCondaPackages(SourcePackage user, PinSource.Locked pins, InstallerConfig installer) {
+  /// Throws if the conda compilers or libraries pinned for one package are newer than the cutoff
+  /// date. The base packages shared by all builds cause only a warning, because `asaman sync` keeps
+  /// them when the date changes.
+  void checkCondaPackages(SourcePackage source, PinSource.Locked pins, InstallerConfig installer) {
     Instant cutoff =
-        currentLimit(
+        configuredLimit(
                 pins,
                 installer.config(),
                 new InstallerSettings(installer.projectCutoffs()).cooldown())
@@ -102,37 +104,40 @@ public record ExcludeNewerCheck(
     if (cutoff.equals(Instant.MAX)) {
       return;
     }
-    Map<Boolean, List<String>> byShared =
+    Map<Boolean, List<String>> tooNewByIsShared =
         system.packagesPublishedAfter(cutoff, pins.entry().pins()).stream()
             .collect(
                 Collectors.partitioningBy(
                     system::isBasePackage,
                     Collectors.mapping(CondaPackage::displayName, Collectors.toList())));
-    List<String> own = byShared.getOrDefault(false, List.of());
-    List<String> shared = byShared.getOrDefault(true, List.of());
-    if (!own.isEmpty()) {
+    List<String> ownPackages = tooNewByIsShared.getOrDefault(false, List.of());
+    List<String> sharedPackages = tooNewByIsShared.getOrDefault(true, List.of());
+    if (!ownPackages.isEmpty()) {
       throw pins.pinFile()
           .refuse(
-              user.subject() + ": exclude-newer rules out conda-forge's " + ProblemFormatter.some(own, 10),
-              LATER_DATE);
+              source.subject() + ": exclude-newer rules out conda-forge's " + ProblemFormatter.some(ownPackages, 10),
+              LATER_DATE_HINT);
     }
-    if (!shared.isEmpty()) {
+    if (!sharedPackages.isEmpty()) {
       listener.warn(
           "%s: all builds use packages of conda-forge that are newer than exclude-newer (%s); to take older ones, run asaman lock --upgrade"
-              .formatted(pins.file(), ProblemFormatter.some(shared, 3)));
+              .formatted(pins.file(), ProblemFormatter.some(sharedPackages, 3)));
     }
   }
 
-  /// No date applies to a tool whose source the application's own files pin.
+  /// Returns true if the application's own files pin the source of a build tool. Such a tool is
+  /// exempt from `exclude-newer`.
   private static boolean isPinnedByApplication(Release tool, BuildLock lock) {
     LockedRequirement pin = lock.requirement(tool);
     return pin.isFromProject() || (pin.isSource() && lock.releases().contains(tool));
   }
 
-  /// Returns the file whose upload time counts, or empty if the first file of its release does.
-  /// Locking takes later files of a release in two cases: for a tool with a date of its own, and
-  /// for the sdists of `build-deps = "source"`.
-  private static Optional<String> datedFile(
+  /// Returns the name of the file whose upload time is checked, or empty to check the release's
+  /// earliest file.
+  ///
+  /// The earliest file applies in the two cases where locking accepts later uploads of a release: a
+  /// tool with a per-package cutoff, and the sdists for `build-deps = "source"`.
+  private static Optional<String> fileForUploadTime(
       Release release, BuildToolWheel tool, PinSource.Locked pins, InstallerSettings settings) {
     if (tool.origin() == BuildToolWheel.Origin.SOURCE) {
       return pins.lock().requirement(release).files().stream()
@@ -143,7 +148,7 @@ public record ExcludeNewerCheck(
     return Optional.of(tool.fileName()).filter(_ -> !settings.cooldownsByTool().containsKey(tool.name()));
   }
 
-  private Instant recordedCutoff(LockedPackage entry, ProjectName tool, Instant now) {
+  private Instant lockedCutoff(LockedPackage entry, ProjectName tool, Instant now) {
     return entry.namedDate().isPresent()
         ? request
             .settings()
@@ -154,22 +159,25 @@ public record ExcludeNewerCheck(
         : entry.installer().cooldown(tool).cutoff(now);
   }
 
-  /// Returns the limit that a verification takes from the settings, where asaman's overrides the
-  /// installer's. Only a project without `[tool.asaman.sync]` may keep the date of its command line
-  /// in the lock alone.
-  private Cooldown currentLimit(PinSource.Locked pins, Config config, Cooldown ofInstaller) {
+  /// Returns the limit from the current settings when verifying, and no limit otherwise. asaman's
+  /// `exclude-newer` overrides that of uv or pip.
+  ///
+  /// A date that was passed on the command line and is stored only in the lock overrides both, but
+  /// only in a project without `[tool.asaman.sync]`.
+  private Cooldown configuredLimit(PinSource.Locked pins, Config config, Cooldown installerLimit) {
     if (!pins.pinFile().strict()
         || (request.packages().stated().isEmpty() && pins.entry().namedDate().isPresent())) {
       return Cooldown.NONE;
     }
     return ExceptionTranslator.parse(
-        () -> config.option("--exclude-newer").map(ExcludeNewerCheck::parse).orElse(ofInstaller),
+        () -> config.option("--exclude-newer").map(ExcludeNewerCheck::parseExcludeNewer).orElse(installerLimit),
         reason -> AsamanException.badFile(config.file(), reason, "correct exclude-newer"));
   }
 
-  /// For asaman a date means the start of its day, where uv includes the whole day.
-  private static Cooldown parse(String text) {
-    Optional<Duration> age = Cooldown.parseDuration(text);
-    return new Cooldown(age.isPresent() ? Instant.MAX : ResolutionCutoff.parse(text).instant(), age);
+  /// Parses a date or a duration. asaman reads a date as the start of that day, whereas uv includes
+  /// the whole day.
+  private static Cooldown parseExcludeNewer(String text) {
+    Optional<Duration> minAge = Cooldown.parseDuration(text);
+    return new Cooldown(minAge.isPresent() ? Instant.MAX : ResolutionCutoff.parse(text).instant(), minAge);
   }
 }

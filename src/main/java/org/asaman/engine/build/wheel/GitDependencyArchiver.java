@@ -37,97 +37,106 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
 
-/// Turns the locked commit of a dependency into an archive, which then stands for its sdist in
-/// locks, bundles and records.
+/// Archives the pinned commit of a git dependency. The archive takes the place of an sdist in build
+/// locks, bundles and build records.
 public record GitDependencyArchiver(
     CacheStore store,
-    SourceFetcher sources,
+    SourceFetcher sourceFetcher,
     Map<String, String> environment,
-    Optional<String> offline,
+    Optional<String> offlineSource,
     TargetSystem system,
-    BuildToolSelector tools,
+    BuildToolSelector toolSelector,
     BuildFrontend frontend) {
-  /// How many tags a repository may have added to the history of a commit since it was locked.
+  /// The maximum number of tags that may have been added to a commit's history since it was locked.
+  /// New tags can change a version that is derived from git.
   private static final int MAX_LATER_TAGS = 2;
 
-  /// What the cache keeps of a commit.
-  private record Packed(String version, Digest archive, Instant time) {}
+  /// The cache entry for an archived commit. The component names are stored as JSON keys.
+  ///
+  /// @param time the commit's timestamp
+  private record ArchivedCommit(String version, Digest archive, Instant time) {}
 
-  /// @param cachePolicy whether to ignore a cached version, which a new tag may have changed
-  SourcePackage source(
-      SdistRequest.Line wanted, RequirementTarget.Git target, PackagePlan plan, CachePolicy cachePolicy)
+  /// Returns the source of a git dependency, archiving its commit unless the archive is cached.
+  ///
+  /// @param cachePolicy controls whether a cached version number is reused, since a new tag may
+  ///   have changed it
+  SourcePackage fetch(
+      SdistRequest.Line request, RequirementTarget.Git target, PackagePlan plan, CachePolicy cachePolicy)
       throws InterruptedException {
     Optional<Version> version =
         target
             .version()
             .or(() ->
-                wanted
+                request
                     .known()
                     .flatMap(file ->
                         Version.tryParse(
                             file.filename()
                                 .replace(target.source().archiveSuffix(), "")
                                 .replaceFirst(".*-", ""))));
-    if (offline.isPresent()) {
-      return source(wanted, target, Kind.COMMIT, bundled(wanted, target, version, offline.get()));
+    if (offlineSource.isPresent()) {
+      return readArchive(request, target, Kind.COMMIT, readFromBundle(request, target, version, offlineSource.get()));
     }
     if (target.version().isEmpty()
         && version.isPresent()
         && plan.locked().filter(pins -> pins.pinFile().strict()).isPresent()) {
-      requireVersion(version.get(), wanted, target, plan);
+      requireLockedVersion(version.get(), request, target, plan);
     }
-    Digest key = key(target, version);
-    Packed packed =
-        JsonCache.find(store, key, Packed.class)
-            .filter(cached ->
-                store.has(cached.archive())
+    Digest key = cacheKey(target, version);
+    ArchivedCommit archivedCommit =
+        JsonCache.find(store, key, ArchivedCommit.class)
+            .filter(entry ->
+                store.has(entry.archive())
                     && (version.isPresent() || cachePolicy == CachePolicy.USE))
             .orElse(null);
-    if (packed == null) {
-      Version named = version.isPresent() ? version.get() : askVersion(wanted, target, plan, 0);
-      packed = JsonCache.keep(store, key, pack(target, Optional.of(named), 0));
+    if (archivedCommit == null) {
+      Version resolvedVersion = version.isPresent() ? version.get() : determineVersion(request, target, plan, 0);
+      archivedCommit = JsonCache.keep(store, key, archiveCommit(target, Optional.of(resolvedVersion), 0));
     }
-    Digest archive = packed.archive();
-    wanted
+    Digest archive = archivedCommit.archive();
+    request
         .known()
         .ifPresent(file -> FileHasher.check(file.filename(), store.path(archive), file.hashes()));
-    return source(wanted, target, Kind.COMMIT, packed);
+    return readArchive(request, target, Kind.COMMIT, archivedCommit);
   }
 
-  private static Digest key(RequirementTarget.Git target, Optional<Version> version) {
+  private static Digest cacheKey(RequirementTarget.Git target, Optional<Version> version) {
     return Digest.ofLines(
         "commit 1", target.source().commit(), target.source().directory(), version.toString());
   }
 
-  /// Throws unless the commit has the version that asaman's lock gives it, as that selects its
-  /// settings and patches. A version from before the repository's newest tags passes if it selects
-  /// the same.
-  private void requireVersion(
-      Version locked, SdistRequest.Line wanted, RequirementTarget.Git target, PackagePlan plan)
+  /// Throws unless the commit has the version that the build lock claims, because the version
+  /// selects the package's settings and patches.
+  ///
+  /// The version that the commit had before the newest tags were added is also accepted, provided
+  /// that it selects the same settings.
+  private void requireLockedVersion(
+      Version lockedVersion, SdistRequest.Line request, RequirementTarget.Git target, PackagePlan plan)
       throws InterruptedException {
-    // Compare texts: 1.0 and 1.0.0 are equal versions, but give different wheels.
-    String expected = locked.toString();
-    if (JsonCache.find(store, key(target, Optional.empty()), Packed.class)
-        .filter(cached -> cached.version().equals(expected))
+    // Compare strings: 1.0 and 1.0.0 are equal versions, but produce different wheels.
+    String expectedVersion = lockedVersion.toString();
+    if (JsonCache.find(store, cacheKey(target, Optional.empty()), ArchivedCommit.class)
+        .filter(entry -> entry.version().equals(expectedVersion))
         .isPresent()) {
       return;
     }
-    Version actual = askVersion(wanted, target, plan, 0);
-    if (actual.toString().equals(expected)) {
+    Version actualVersion = determineVersion(request, target, plan, 0);
+    if (actualVersion.toString().equals(expectedVersion)) {
       return;
     }
-    Config config = wanted.config();
+    Config config = request.config();
     if (config
-        .forPackage(target.project(), actual)
+        .forPackage(target.project(), actualVersion)
         .lockLines()
-        .equals(config.forPackage(target.project(), locked).lockLines())) {
+        .equals(config.forPackage(target.project(), lockedVersion).lockLines())) {
       for (int hiddenTags = 1; hiddenTags <= MAX_LATER_TAGS; hiddenTags++) {
         int count = hiddenTags;
-        // A backend may fail without a tag, which only means that it gave no such version.
+        // The backend may fail once tags are hidden. Treat that as a version mismatch, not as an
+        // error.
         if (ValueOrProblem.of(
-                wanted.subject(), _ -> {}, () -> askVersion(wanted, target, plan, count).toString())
+                request.subject(), _ -> {}, () -> determineVersion(request, target, plan, count).toString())
             .value()
-            .equals(Optional.of(expected))) {
+            .equals(Optional.of(expectedVersion))) {
           return;
         }
       }
@@ -135,58 +144,62 @@ public record GitDependencyArchiver(
     throw new AsamanException(
         new Problem.StaleLock(
             plan.locked().orElseThrow().pinFile(),
-            "the commit of %s has version %s, not %s".formatted(target.project(), actual, locked),
+            "the commit of %s has version %s, not %s".formatted(target.project(), actualVersion, lockedVersion),
             target.project().value()));
   }
 
-  /// Only a bundle vouches for its archive. A lock alone could name any file of the cache.
-  private Packed bundled(
-      SdistRequest.Line wanted, RequirementTarget.Git target, Optional<Version> version, String where) {
-    DistributionFile file = wanted.known().orElseThrow();
+  /// Returns the commit's archive from an offline bundle. Only a bundle is trusted to identify the
+  /// archive by hash, because a lock alone could point to any file in the cache.
+  private ArchivedCommit readFromBundle(
+      SdistRequest.Line request, RequirementTarget.Git target, Optional<Version> version, String location) {
+    DistributionFile file = request.known().orElseThrow();
     Optional<Digest> archive = file.content().filter(store::has);
     if (archive.isEmpty() || version.isEmpty()) {
-      throw AsamanException.notFound(target.toString(), where, "run asaman bundle again");
+      throw AsamanException.notFound(target.toString(), location, "run asaman bundle again");
     }
-    return new Packed(
+    return new ArchivedCommit(
         version.get().toString(), archive.get(), file.uploadTime().orElse(Instant.EPOCH));
   }
 
-  /// A requirements file names no version. If `pyproject.toml` has none either, only a build tells
-  /// it.
-  private Version askVersion(
-      SdistRequest.Line wanted, RequirementTarget.Git target, PackagePlan plan, int hiddenTags)
+  /// Returns the package's version at the commit, which a requirements file does not state. Reads
+  /// it from `pyproject.toml`, or builds a wheel if the version is dynamic.
+  ///
+  /// @param hiddenTags the number of newest tags to omit from the checkout
+  private Version determineVersion(
+      SdistRequest.Line request, RequirementTarget.Git target, PackagePlan plan, int hiddenTags)
       throws InterruptedException {
-    SourcePackage unnamed =
-        source(wanted, target, Kind.UNVERSIONED_COMMIT, pack(target, Optional.empty(), hiddenTags));
-    Optional<Version> stated =
-        new NativeDependencyScanner(unnamed, store)
+    SourcePackage unversionedSource =
+        readArchive(request, target, Kind.UNVERSIONED_COMMIT, archiveCommit(target, Optional.empty(), hiddenTags));
+    Optional<Version> staticVersion =
+        new NativeDependencyScanner(unversionedSource, store)
             .readPyproject()
             .at("project")
             .parsedIfAny("version", Version::parse);
-    if (stated.isPresent()) {
-      return stated.get();
+    if (staticVersion.isPresent()) {
+      return staticVersion.get();
     }
     SourcePackage source =
         system.withPins(
-            unnamed.with(plan.installer().forPackage(target.project())),
+            unversionedSource.with(plan.installer().forPackage(target.project())),
             Optional.empty(),
-            sources.index(),
+            sourceFetcher.index(),
             CachePolicy.USE,
             _ -> {});
-    BuildRequirementProvider requirements = tools.unpinned(plan, source);
-    // The caller's thread may be virtual, and a sandbox ends with the thread that started it.
+    BuildRequirementProvider provider = toolSelector.selectIgnoringPins(plan, source);
+    // Build on a platform thread: the caller's may be virtual, and a sandbox is killed when the OS
+    // thread that started it exits.
     BuildFrontend.Attempt attempt =
         ParallelTasks.build(
-                1, List.of(source), one -> frontend.build(one, requirements, BuildVariant.NONE))
+                1, List.of(source), sourcePackage -> frontend.build(sourcePackage, provider, BuildVariant.NONE))
             .getFirst();
-    return frontend.logs().built(source, attempt.result()).release().version();
+    return frontend.logs().requireWheel(source, attempt.result()).release().version();
   }
 
-  private Packed pack(RequirementTarget.Git target, Optional<Version> version, int hiddenTags) {
+  private ArchivedCommit archiveCommit(RequirementTarget.Git target, Optional<Version> version, int hiddenTags) {
     try (CachedClone repository =
         new GitCache(store, environment, GitHostAllowlist.includingParentServer())
             .open(GitRemote.fromUser(target.source().address()))) {
-      CommitArchive.Packed<Instant> packed =
+      CommitArchive.Packed<Instant> packedCommit =
           CommitArchive.ofCommit(
               store,
               BuildSettings.DEFAULT_EPOCH,
@@ -201,21 +214,21 @@ public record GitDependencyArchiver(
                 }
                 return checkout.time();
               });
-      return new Packed(
+      return new ArchivedCommit(
           version.orElse(SourcePackage.FOLDER.version()).toString(),
-          packed.archive(),
-          packed.result());
+          packedCommit.archive(),
+          packedCommit.result());
     }
   }
 
-  private SourcePackage source(
-      SdistRequest.Line wanted, RequirementTarget.Git target, Kind kind, Packed packed) {
-    Release release = new Release(target.project(), Version.parse(packed.version()));
-    String name = release.name() + "-" + release.version() + target.source().archiveSuffix();
-    return sources.get(
+  private SourcePackage readArchive(
+      SdistRequest.Line request, RequirementTarget.Git target, Kind kind, ArchivedCommit archivedCommit) {
+    Release release = new Release(target.project(), Version.parse(archivedCommit.version()));
+    String fileName = release.name() + "-" + release.version() + target.source().archiveSuffix();
+    return sourceFetcher.get(
         kind,
-        new SdistFile(name, packed.archive(), Optional.empty(), Optional.of(packed.time())),
+        new SdistFile(fileName, archivedCommit.archive(), Optional.empty(), Optional.of(archivedCommit.time())),
         release,
-        wanted.config().forDependency(release, Optional.of(wanted.line())));
+        request.config().forDependency(release, Optional.of(request.line())));
   }
 }

@@ -22,90 +22,94 @@ import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Requirement;
 
-/// The build tools that a lock has for a source. Throws if the lock is out of date.
+/// Reads a package's pinned build tools from the build lock, and throws if the lock no longer
+/// matches the package's source.
 public final class LockedBuildTools {
   private LockedBuildTools() {}
 
-  static ResolvedBuildRequirements of(SourcePackage source, PinSource.Locked locked, Interpreter interpreter) {
-    LockedPackage entry = locked.entry();
-    BuildSystemTable system = source.buildSystem();
+  static ResolvedBuildRequirements forPackage(SourcePackage source, PinSource.Locked pins, Interpreter interpreter) {
+    LockedPackage entry = pins.entry();
+    BuildSystemTable buildSystem = source.buildSystem();
     if (!source.release().equals(entry.release())) {
-      throw stale(locked, "its sdist is " + source.subject());
+      throw staleLockError(pins, "its sdist is " + source.subject());
     }
-    if (!system.backend().equals(entry.backend())
-        || !system.backendPath().equals(entry.backendPath())) {
-      throw stale(locked, "its sdist has the build backend " + system.backend());
+    if (!buildSystem.backend().equals(entry.backend())
+        || !buildSystem.backendPath().equals(entry.backendPath())) {
+      throw staleLockError(pins, "its sdist has the build backend " + buildSystem.backend());
     }
     if (!source.requires().equals(entry.requires())) {
-      throw stale(
-          locked,
+      throw staleLockError(
+          pins,
           "its sdist requires "
-              + (source.requires().isEmpty() ? "nothing" : BackendResponse.shown(source.requires())));
+              + (source.requires().isEmpty() ? "nothing" : BackendResponse.abbreviate(source.requires())));
     }
-    List<Requirement> asked;
+    List<Requirement> directRequirements;
     try {
-      asked =
+      directRequirements =
           Stream.concat(entry.requires().stream(), entry.dynamicRequires().stream())
               .map(Requirement::parse)
               .filter(requirement -> requirement.appliesTo(interpreter.markers(), Set.of()))
               .toList();
     } catch (IllegalArgumentException e) {
-      throw stale(locked, BackendResponse.shown(String.valueOf(e.getMessage())));
+      throw staleLockError(pins, BackendResponse.abbreviate(String.valueOf(e.getMessage())));
     }
     ResolvedBuildRequirements requirements =
-        new ResolvedBuildRequirements(asked, locked.lock().pins(entry), entry.asOf(), entry.undated());
-    for (Requirement requirement : asked) {
+        new ResolvedBuildRequirements(directRequirements, pins.lock().pins(entry), entry.asOf(), entry.undated());
+    for (Requirement requirement : directRequirements) {
       if (!requirements.satisfiesAll(List.of(requirement), interpreter.markers())) {
-        throw stale(
-            locked, "no locked build requirement meets " + BackendResponse.shown(requirement.toString()));
+        throw staleLockError(
+            pins, "no locked build requirement meets " + BackendResponse.abbreviate(requirement.toString()));
       }
     }
     return requirements;
   }
 
-  private static AsamanException stale(PinSource.Locked locked, String what) {
+  private static AsamanException staleLockError(PinSource.Locked pins, String reason) {
     return new AsamanException(
         new Problem.StaleLock(
-            locked.pinFile(),
-            locked.entry().release().subject() + ": " + what,
-            locked.entry().release().name().value()));
+            pins.pinFile(),
+            pins.entry().release().subject() + ": " + reason,
+            pins.entry().release().name().value()));
   }
 
-  /// A project's sdist and wheel share their tools.
-  static ResolvedBuildRequirements ofProject(
-      SourcePackage source, BuildLock lock, PinFile file, TargetSystem system) {
+  /// Returns the locked build tools of the user's own project. Its sdist and its wheel are built
+  /// with the same tools.
+  static ResolvedBuildRequirements forProject(
+      SourcePackage source, BuildLock lock, PinFile pinFile, TargetSystem system) {
     LockedPackage entry = lock.project();
-    // Settings can add tools for the wheel, so the folder may ask for fewer.
+    // Settings can add tools for the wheel, so the sdist build may require only a subset of the
+    // locked requirements.
     if (!source.buildSystem().backend().equals(entry.backend())
         || !entry.requires().containsAll(source.requires())
-        || (!source.isFolder() && !requires(source).equals(entry.requires()))) {
+        || (!source.isFolder() && !sdistAndWheelRequirements(source).equals(entry.requires()))) {
       throw AsamanException.staleLock(
-          file, "the project has another build backend or other build requirements");
+          pinFile, "the project has another build backend or other build requirements");
     }
     if (system.locksLibraries()
         && source.isFolder()
         && !source.config().libraryLockLines().equals(entry.settings())) {
-      throw AsamanException.staleLock(file, "the project has other libraries in its settings");
+      throw AsamanException.staleLock(pinFile, "the project has other libraries in its settings");
     }
     return new ResolvedBuildRequirements(List.of(), lock.pins(entry), entry.asOf(), new TreeSet<>());
   }
 
-  /// What the source distribution and the wheel need together.
-  public static List<String> requires(SourcePackage sdist) {
+  /// Returns the union of the build requirements for a project's sdist and for its wheel.
+  public static List<String> sdistAndWheelRequirements(SourcePackage sdist) {
     return Stream.concat(sdist.buildSystem().requires().stream(), sdist.requires().stream())
         .distinct()
         .toList();
   }
 
-  /// The sdist and the wheel share their tools, and settings or switches may change those of the
-  /// wheel.
-  static List<String> ofOtherStep(SourcePackage source, InstallerConfig installer) {
+  /// Returns the requirements that may justify a tool in a project's lock, even if the current
+  /// build does not need it. The sdist and the wheel share one set of tools, and settings or
+  /// extension flags can change the wheel's requirements.
+  static List<String> allowedProjectRequirements(SourcePackage source, InstallerConfig installer) {
     return Stream.of(
             source.buildSystem().requires().stream(),
             PackagePins.impliedBuildTools(source.pins().switches(), source.name()).stream(),
             installer.config().entries().stream()
                 .map(Config.PackageEntry::settings)
-                .flatMap(one -> one.allBuildRequires().stream()))
+                .flatMap(packageConfig -> packageConfig.allBuildRequires().stream()))
         .flatMap(Function.identity())
         .toList();
   }

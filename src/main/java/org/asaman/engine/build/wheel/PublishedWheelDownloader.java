@@ -27,76 +27,77 @@ import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 
-/// Fetches the wheels that `only-binary` asks for, and checks them against the hashes of their
-/// lines.
+/// Downloads the published wheels of `only-binary` packages, and checks them against the hashes in
+/// their requirements.
 public record PublishedWheelDownloader(
-    SourceFetcher sources, PinnedFileCheck listed, Interpreter interpreter, ProgressListener listener) {
+    SourceFetcher sourceFetcher, PinnedFileCheck pinnedFileCheck, Interpreter interpreter, ProgressListener listener) {
 
-  /// Brings them into the store, and describes them as a lock does.
-  public List<DistributionFile> fetchAll(List<PublishedWheelPlan> wanted) throws InterruptedException {
-    List<ValueOrProblem<DistributionFile>> results = fetchEach(wanted);
+  /// Downloads wheels into the cache and returns their entries for the build lock. Throws if any
+  /// download fails.
+  public List<DistributionFile> fetchAll(List<PublishedWheelPlan> plans) throws InterruptedException {
+    List<ValueOrProblem<DistributionFile>> results = fetchEach(plans);
     ValueOrProblem.requireAll(results.stream());
     return results.stream().flatMap(result -> result.value().stream()).toList();
   }
 
-  /// The same, where a failure stops only its own wheel.
-  public List<ValueOrProblem<DistributionFile>> fetchEach(List<PublishedWheelPlan> wanted)
+  /// Like [#fetchAll], but returns a result or an error for each wheel instead of throwing.
+  public List<ValueOrProblem<DistributionFile>> fetchEach(List<PublishedWheelPlan> plans)
       throws InterruptedException {
     return ParallelTasks.fetch(
-        wanted, one -> ValueOrProblem.of(one.subject(), listener, () -> fetch(one)));
+        plans, plan -> ValueOrProblem.of(plan.subject(), listener, () -> fetch(plan)));
   }
 
-  public DistributionFile fetch(PublishedWheelPlan wanted) {
-    RequirementLine line = wanted.line();
+  public DistributionFile fetch(PublishedWheelPlan plan) {
+    RequirementLine line = plan.line();
     ProjectName name = line.project().orElseThrow();
     try {
       DistributionFile file =
-          choose(line, wanted.locked().map(List::of).orElseGet(() -> offered(line)));
-      Digest content =
+          selectWheel(line, plan.locked().map(List::of).orElseGet(() -> listAvailableFiles(line)));
+      Digest digest =
           file.content()
-              .filter(sources.store()::has)
+              .filter(sourceFetcher.store()::has)
               .orElseGet(() ->
-                  sources
+                  sourceFetcher
                       .index()
                       .downloadKnown(
                           name,
                           line.target() instanceof RequirementTarget.Url url ? file.at(url.uri()) : file,
-                          sources.store()));
-      FileHasher.check(file.filename(), sources.store().path(content), line.hashesOf(file.filename()));
+                          sourceFetcher.store()));
+      FileHasher.check(file.filename(), sourceFetcher.store().path(digest), line.hashesOf(file.filename()));
       if (line.hashes().isEmpty()
-          && line.target() instanceof RequirementTarget.ArchivePath own
-          && Files.exists(own.path())) {
-        FileHasher.check(own.path().toString(), own.path(), List.of(Hash.sha256(content.hash())));
+          && line.target() instanceof RequirementTarget.ArchivePath localArchive
+          && Files.exists(localArchive.path())) {
+        FileHasher.check(localArchive.path().toString(), localArchive.path(), List.of(Hash.sha256(digest.hash())));
       }
-      if (wanted.locked().isPresent()
+      if (plan.locked().isPresent()
           && line.hashes().isEmpty()
           && line.target() instanceof RequirementTarget.Named) {
-        listed.require(
+        pinnedFileCheck.require(
             new PinnedFileCheck.Pin(
-                wanted.lock().orElseThrow(),
+                plan.lock().orElseThrow(),
                 WheelName.parse(file.filename()).release(),
                 file.filename(),
-                content,
+                digest,
                 Optional.of(file.url())));
       }
       return new DistributionFile(
           file.filename(),
           IndexClient.place(file.url()),
-          List.of(Hash.sha256(content.hash())),
+          List.of(Hash.sha256(digest.hash())),
           file.uploadTime(),
-          OptionalLong.of(content.size()));
+          OptionalLong.of(digest.size()));
     } catch (AsamanException e) {
-      throw new AsamanException(wanted.asSource().located(e.problem()), e);
+      throw new AsamanException(plan.asSource().located(e.problem()), e);
     }
   }
 
-  private List<DistributionFile> offered(RequirementLine line) {
+  private List<DistributionFile> listAvailableFiles(RequirementLine line) {
     return switch (line.target()) {
-      case RequirementTarget.Named(Requirement named) -> {
-        sources.index().refuseQuarantined(named.name());
-        yield sources.index().files(named.name()).stream()
+      case RequirementTarget.Named(Requirement requirement) -> {
+        sourceFetcher.index().refuseQuarantined(requirement.name());
+        yield sourceFetcher.index().files(requirement.name()).stream()
             .filter(file ->
-                named.specifier().pin().isPresent()
+                requirement.specifier().pin().isPresent()
                     || (file.yanked().isEmpty()
                         && file.isFor(Version.parse(interpreter.version()))))
             .toList();
@@ -107,26 +108,26 @@ public record PublishedWheelDownloader(
     };
   }
 
-  private DistributionFile choose(RequirementLine line, List<DistributionFile> files) {
+  private DistributionFile selectWheel(RequirementLine line, List<DistributionFile> files) {
     ProjectName name = line.project().orElseThrow();
-    BestWheelSelector choice = new BestWheelSelector(interpreter::tags);
-    List<DistributionFile> permitted =
-        files.stream().filter(choice::isCompatible).filter(file -> file.isPermittedBy(line)).toList();
+    BestWheelSelector selector = new BestWheelSelector(interpreter::tags);
+    List<DistributionFile> candidates =
+        files.stream().filter(selector::isCompatible).filter(file -> file.isPermittedBy(line)).toList();
     List<Version> versions =
-        permitted.stream()
+        candidates.stream()
             .flatMap(file -> file.version(name).stream())
             .filter(line.target()::allows)
             .toList();
     return SpecifierSet.ANY
-        .pick(versions, sources.prereleases().apply(name))
-        .flatMap(version -> choice.select(new Release(name, version), permitted))
+        .pick(versions, sourceFetcher.prereleases().apply(name))
+        .flatMap(version -> selector.select(new Release(name, version), candidates))
         .orElseThrow(() ->
             AsamanException.notFound(
                 "a wheel of "
                     + line.target()
                     + " for this Python"
                     + (line.hashes().isEmpty() ? "" : " with a listed hash"),
-                sources.index().places(),
+                sourceFetcher.index().places(),
                 "check the hashes, or take " + name + " out of only-binary"));
   }
 }

@@ -27,59 +27,66 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
 
-/// Fetches the source of a package, and gives it its settings and its own compilers and libraries.
+/// Fetches a package's source, applies its settings, and pins the compilers and libraries that it
+/// needs.
 ///
-/// @param listedSdists confirms the sdists of packages, and `listedTools` those of build tools
-/// @param cachePolicy whether earlier answers of conda-forge are ignored
+/// @param sdistIndexCheck checks that the index lists the pinned sdists of the application's
+///   packages
+/// @param toolIndexCheck checks that the index lists the pinned sdists of build tools
+/// @param cachePolicy controls whether cached conda resolutions and versions of git dependencies
+///   are reused
 public record SourcePreparer(
-    SourceFetcher sources,
-    GitDependencyArchiver commits,
+    SourceFetcher sourceFetcher,
+    GitDependencyArchiver gitArchiver,
     TargetSystem system,
-    PinnedFileCheck listedSdists,
-    PinnedFileCheck listedTools,
-    ExcludeNewerCheck excludeNewer,
+    PinnedFileCheck sdistIndexCheck,
+    PinnedFileCheck toolIndexCheck,
+    ExcludeNewerCheck excludeNewerCheck,
     CachePolicy cachePolicy,
     ProgressListener listener) {
-  public SourcePackage fetch(PackagePlan plan) throws InterruptedException {
-    return withPins(plan, readFitting(plan));
+  public SourcePackage prepare(PackagePlan plan) throws InterruptedException {
+    return withPins(plan, fetchCompatible(plan));
   }
 
-  /// The first half of [#fetch], which does not wait for conda-forge.
-  public SourcePackage readFitting(PackagePlan plan) throws InterruptedException {
-    // A verifier may have another Python than the builder, unless the lock pins it.
-    boolean verifies =
+  /// Fetches a package's source and checks its `requires-python`. Unlike [#prepare], does not wait
+  /// for conda packages to be resolved.
+  public SourcePackage fetchCompatible(PackagePlan plan) throws InterruptedException {
+    // A verifier may use a different Python than the original build did, unless the lock pins the
+    // interpreter.
+    boolean skipPythonCheck =
         plan.pins() instanceof PinSource.Recorded
             || plan.locked()
                 .filter(pins -> pins.pinFile().strict() && !pins.pinsPython())
                 .isPresent();
-    return verifies ? read(plan) : fitting(read(plan));
+    return skipPythonCheck ? fetch(plan) : requireCompatiblePython(fetch(plan));
   }
 
-  /// The source without its compilers and libraries.
-  public SourcePackage read(PackagePlan plan) throws InterruptedException {
+  /// Fetches a package's source and applies its settings, without pinning compilers or libraries.
+  public SourcePackage fetch(PackagePlan plan) throws InterruptedException {
 
     SourcePackage source =
-        plan.wanted() instanceof SdistRequest.Line line
-                && line.line().target() instanceof RequirementTarget.Git git
-            ? commits.source(line, git, plan, cachePolicy)
-            : sources.get(plan.wanted());
+        plan.wanted() instanceof SdistRequest.Line request
+                && request.line().target() instanceof RequirementTarget.Git git
+            ? gitArchiver.fetch(request, git, plan, cachePolicy)
+            : sourceFetcher.get(plan.wanted());
     InstallerSettings settings = plan.settings(source.name());
     if (plan.wanted() instanceof SdistRequest.ForBuild) {
-      requireAllowed(source, settings);
+      checkBuildConstraints(source, settings);
     }
     return source.with(settings);
   }
 
-  /// Build constraints limit the sdist of a build tool as they limit its wheels.
-  private void requireAllowed(SourcePackage tool, InstallerSettings settings) {
-    Path sdist = sources.store().path(tool.sdist().digest());
-    for (InstallerSettings.Constraint limit : settings.constraints(system.toolPython().markers())) {
-      if (!limit.hashes().isEmpty()
-          && !limit.allows(tool.release(), hashes -> FileHasher.hasAny(sdist, hashes))) {
+  /// Throws if a build tool's sdist violates a build constraint that has hashes. Constraints apply
+  /// to sdists as well as wheels.
+  private void checkBuildConstraints(SourcePackage tool, InstallerSettings settings) {
+    Path sdist = sourceFetcher.store().path(tool.sdist().digest());
+    for (InstallerSettings.Constraint constraint : settings.constraints(system.toolPython().markers())) {
+      if (!constraint.hashes().isEmpty()
+          && !constraint.allows(tool.release(), hashes -> FileHasher.hasAny(sdist, hashes))) {
         throw new AsamanException(
             new Problem.HashMismatch(
-                tool.sdist().fileName() + " and your build constraint " + limit.requirement(),
-                limit.hashes().stream().map(Hash::toString).toList(),
+                tool.sdist().fileName() + " and your build constraint " + constraint.requirement(),
+                constraint.hashes().stream().map(Hash::toString).toList(),
                 "sha256:" + tool.sdist().digest().hash()));
       }
     }
@@ -88,82 +95,84 @@ public record SourcePreparer(
   public SourcePackage withPins(PackagePlan plan, SourcePackage source) {
     return switch (plan.pins()) {
       case PinSource.None _ -> withNewPins(source);
-      case PinSource.Project project -> pinned(project.plan().pinFile(), source, project.own());
+      case PinSource.Project project -> applyPins(project.plan().pinFile(), source, project.own());
       case PinSource.Recorded record ->
-          checked(record.file(), listed(record.file(), plan.wanted(), source), record.own());
+          applyAndCheckPins(record.file(), requireListedOnIndex(record.file(), plan.wanted(), source), record.own());
       case PinSource.Locked pins -> {
-        PinFile file = pins.pinFile();
+        PinFile pinFile = pins.pinFile();
         pins.requirePython(system.python());
-        excludeNewer.checkCondaPackages(source, pins, plan.installer());
-        yield locked(
-            file,
+        excludeNewerCheck.checkCondaPackages(source, pins, plan.installer());
+        yield applyLockEntry(
+            pinFile,
             pins.entry(),
             plan.installer().forPackage(source.name()),
-            listed(file, plan.wanted(), source));
+            requireListedOnIndex(pinFile, plan.wanted(), source));
       }
     };
   }
 
-  /// The same for the files of a project folder.
+  /// Pins the compilers and libraries for a project folder, using the project's build lock if it
+  /// has one.
   public SourcePackage withPins(ProjectPlan plan, SourcePackage folder) {
     SourcePackage source = folder.with(plan.settings());
     return plan.lock()
-        .map(lock -> locked(plan.pinFile(), lock.project(), plan.currentSettings(), source))
+        .map(lock -> applyLockEntry(plan.pinFile(), lock.project(), plan.currentSettings(), source))
         .orElseGet(() -> withNewPins(source));
   }
 
-  private SourcePackage locked(
-      PinFile file, LockedPackage entry, InstallerSettings now, SourcePackage source) {
-    new LockedSettingsCheck(sources.store(), file).require(entry, now);
-    SourcePackage pinned = checked(file, source, entry.pins());
-    return pinned.with(new LockOrderSorter(entry.settings()).applyTo(pinned.config()));
+  private SourcePackage applyLockEntry(
+      PinFile pinFile, LockedPackage entry, InstallerSettings currentSettings, SourcePackage source) {
+    new LockedSettingsCheck(sourceFetcher.store(), pinFile).require(entry, currentSettings);
+    SourcePackage pinnedSource = applyAndCheckPins(pinFile, source, entry.pins());
+    return pinnedSource.with(new LockOrderSorter(entry.settings()).applyTo(pinnedSource.config()));
   }
 
-  private SourcePackage checked(PinFile file, SourcePackage source, PackagePins pins) {
-    SourcePackage pinned = pinned(file, source, pins);
-    system.checkPins(file, pinned, listener);
-    return pinned;
+  private SourcePackage applyAndCheckPins(PinFile pinFile, SourcePackage source, PackagePins pins) {
+    SourcePackage pinnedSource = applyPins(pinFile, source, pins);
+    system.checkPins(pinFile, pinnedSource, listener);
+    return pinnedSource;
   }
 
-  private SourcePackage pinned(PinFile file, SourcePackage source, PackagePins pins) {
-    SourcePackage pinned =
-        system.withPins(source, Optional.of(pins), sources.index(), cachePolicy, listener);
-    return new MesonWrapFetcher(sources, pinned, MesonWrapFetcher.AllowedHosts.ANY).fetchPinned(file, pins.wraps());
+  private SourcePackage applyPins(PinFile pinFile, SourcePackage source, PackagePins pins) {
+    SourcePackage pinnedSource =
+        system.withPins(source, Optional.of(pins), sourceFetcher.index(), cachePolicy, listener);
+    return new MesonWrapFetcher(sourceFetcher, pinnedSource, MesonWrapFetcher.AllowedHosts.ANY).fetchPinned(pinFile, pins.wraps());
   }
 
   private SourcePackage withNewPins(SourcePackage source) {
-    SourcePackage pinned =
-        system.withPins(source, Optional.empty(), sources.index(), cachePolicy, listener);
+    SourcePackage pinnedSource =
+        system.withPins(source, Optional.empty(), sourceFetcher.index(), cachePolicy, listener);
     return system.rules().pinsMesonWraps()
-        ? new MesonWrapFetcher(sources, pinned, MesonWrapFetcher.AllowedHosts.ANY).fetchAndPin(listener)
-        : pinned;
+        ? new MesonWrapFetcher(sourceFetcher, pinnedSource, MesonWrapFetcher.AllowedHosts.ANY).fetchAndPin(listener)
+        : pinnedSource;
   }
 
-  /// Checks a pinned sdist with the index, unless the user's own line identifies it.
-  private SourcePackage listed(PinFile from, SdistRequest wanted, SourcePackage source) {
-    switch (wanted) {
-      case SdistRequest.Line one ->
-          one.known()
-              .filter(_ -> !one.line().pinsSdist())
-              .ifPresent(file -> listedSdists.require(source.pinnedAs(from, file)));
-      case SdistRequest.ForBuild tool ->
-          tool.known().ifPresent(file -> listedTools.require(source.pinnedAs(from, file)));
+  /// Throws if the index does not list a pinned sdist. Skips the check if the user's own
+  /// requirement already pins that file.
+  private SourcePackage requireListedOnIndex(PinFile pinFile, SdistRequest request, SourcePackage source) {
+    switch (request) {
+      case SdistRequest.Line lineRequest ->
+          lineRequest.known()
+              .filter(_ -> !lineRequest.line().pinsSdist())
+              .ifPresent(file -> sdistIndexCheck.require(source.pinnedAs(pinFile, file)));
+      case SdistRequest.ForBuild toolRequest ->
+          toolRequest.known().ifPresent(file -> toolIndexCheck.require(source.pinnedAs(pinFile, file)));
       case SdistRequest.File _ -> {}
     }
     return source;
   }
 
-  /// Refuses a source that says it is for other interpreters, as pip does.
-  public SourcePackage fitting(SourcePackage source) {
-    String python = system.python().version();
+  /// Throws if the package's `requires-python` excludes the target interpreter, as pip does.
+  public SourcePackage requireCompatiblePython(SourcePackage source) {
+    String pythonVersion = system.python().version();
     source
         .requiresPython()
-        .filter(text -> !SdistFinder.allows(text, Version.parse(python)))
-        .ifPresent(text -> {
+        .filter(specifier -> !SdistFinder.allows(specifier, Version.parse(pythonVersion)))
+        .ifPresent(specifier -> {
           throw system
               .python()
               .refusal(
-                  "is Python " + python + ", but " + source.subject() + " requires " + text,
+                  "is Python " + pythonVersion + ", but " + source.subject() + " requires " + specifier,
                   "pass another one with --python");
         });
     return source;

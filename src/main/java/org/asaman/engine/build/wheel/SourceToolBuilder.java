@@ -57,266 +57,278 @@ import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 
-/// Builds the build tools that must not or cannot be wheels of an index: those that the project
-/// takes from elsewhere, and those with only an sdist.
+/// Builds the build requirements that cannot be installed as wheels from an index: tools with a
+/// custom source (a folder, git repository or URL), tools that publish only an sdist, and tools
+/// that the settings require to be built from source.
 public final class SourceToolBuilder {
-  /// Limits the builds that one sdist can cause.
-  private static final int DEEPEST = 10;
+  /// Limits how deeply tool builds can nest, so that one sdist cannot trigger an endless chain of
+  /// builds.
+  private static final int MAX_BUILD_DEPTH = 10;
 
-  /// By the folder or the request that names their source.
-  private final Map<Object, ValueOrProblem<BuildToolWheel>> bySource = new HashMap<>();
+  /// Build results, keyed by the tool's folder, or by its sdist request and settings.
+  private final Map<Object, ValueOrProblem<BuildToolWheel>> resultsBySource = new HashMap<>();
 
-  private final Map<PinnedBuildRequirement, Tool> byPin = new ConcurrentHashMap<>();
+  private final Map<PinnedBuildRequirement, LocalTool> toolsByPin = new ConcurrentHashMap<>();
 
-  /// The tools that are being built, each for the one before.
-  private final List<String> open = new ArrayList<>();
+  /// The names of the tools being built, each required by the previous one. Used to detect cycles.
+  private final List<String> buildStack = new ArrayList<>();
 
   private final Interpreter interpreter;
   private final BuildRequirementResolver resolver;
-  private final SourceFetcher sources;
+  private final SourceFetcher sourceFetcher;
   private final IndexClient buildIndex;
-  private final PinnedFileCheck listedSdists;
-  private final PinnedFileCheck listedTools;
-  private final Builder builder;
-  private final boolean fromSource;
+  private final PinnedFileCheck sdistIndexCheck;
+  private final PinnedFileCheck toolIndexCheck;
+  private final BuildCallback buildCallback;
+  private final boolean buildAllFromSource;
   private final ProgressListener listener;
 
   public SourceToolBuilder(
       Interpreter interpreter,
       BuildRequirementResolver resolver,
-      SourceFetcher sources,
+      SourceFetcher sourceFetcher,
       IndexClient buildIndex,
-      PinnedFileCheck listedSdists,
-      PinnedFileCheck listedTools,
-      Builder builder,
-      boolean fromSource,
+      PinnedFileCheck sdistIndexCheck,
+      PinnedFileCheck toolIndexCheck,
+      BuildCallback buildCallback,
+      boolean buildAllFromSource,
       ProgressListener listener) {
     this.interpreter = interpreter;
     this.resolver = resolver;
-    this.sources = sources;
+    this.sourceFetcher = sourceFetcher;
     this.buildIndex = buildIndex;
-    this.listedSdists = listedSdists;
-    this.listedTools = listedTools;
-    this.builder = builder;
-    this.fromSource = fromSource;
+    this.sdistIndexCheck = sdistIndexCheck;
+    this.toolIndexCheck = toolIndexCheck;
+    this.buildCallback = buildCallback;
+    this.buildAllFromSource = buildAllFromSource;
     this.listener = listener;
   }
 
-  /// Builds a tool with the steps of any wheel, which may lead back here for the tool's own tools.
-  public interface Builder {
-    BuiltWheel build(PackagePlan tool) throws InterruptedException;
+  /// Builds a tool like any other wheel. The build may re-enter [SourceToolBuilder] for the tool's
+  /// own build requirements.
+  public interface BuildCallback {
+    BuiltWheel build(PackagePlan plan) throws InterruptedException;
 
     BuiltWheel build(Path folder, InstallerConfig installer) throws InterruptedException;
   }
 
-  /// What resolving does with a tool that has no wheel.
+  /// Selects whether a build tool without a usable wheel is built from source or fails the
+  /// resolution.
   public enum OnMissingWheel {
     BUILD,
     FAIL
   }
 
-  /// How requirements are resolved.
+  /// Options for resolving build requirements.
   ///
-  /// @param choices the first of these dates counts at which they fit together
-  public record Choice(CutoffCandidates choices, InstallerConfig installer, OnMissingWheel onMissingWheel) {
+  /// @param cutoffs the cutoff dates to try, in order, until resolution succeeds
+  public record ResolveOptions(CutoffCandidates cutoffs, InstallerConfig installer, OnMissingWheel onMissingWheel) {
     boolean buildsTools() {
       return onMissingWheel == OnMissingWheel.BUILD;
     }
   }
 
-  /// A tool that is not a wheel of an index.
+  /// A build tool whose wheel does not come from an index.
   ///
-  /// @param sdist empty if the project has it as a folder or a wheel
-  public record Tool(BuildToolWheel wheel, Optional<SourcePackage> sdist) {}
+  /// @param sdist empty if the project supplies the tool as a folder or a wheel file
+  public record LocalTool(BuildToolWheel wheel, Optional<SourcePackage> sdist) {}
 
-  /// The wheels that were built here, and the others from `index`.
-  BuildToolWheelProvider or(BuildToolWheelProvider index) {
-    return (subject, pin) -> find(pin).map(Tool::wheel).orElseGet(() -> index.fetch(subject, pin));
+  /// Returns a provider that prefers the wheels built by this class, and uses `fallback` for all
+  /// others.
+  BuildToolWheelProvider withFallback(BuildToolWheelProvider fallback) {
+    return (subject, pin) -> find(pin).map(LocalTool::wheel).orElseGet(() -> fallback.fetch(subject, pin));
   }
 
-  public Optional<Tool> find(PinnedBuildRequirement pin) {
-    return Optional.ofNullable(byPin.get(pin));
+  public Optional<LocalTool> find(PinnedBuildRequirement pin) {
+    return Optional.ofNullable(toolsByPin.get(pin));
   }
 
-  /// Resolves build requirements. Only its wheel tells what a tool needs, so this starts again
-  /// after each tool that it builds.
-  public ResolvedBuildRequirements resolve(SourcePackage user, List<Requirement> asked, Choice from) {
-    InstallerConfig installer = withSources(user, from.installer());
+  /// Resolves the build requirements of `requester`, building tools from source where necessary.
+  /// Resolution restarts after each such build, because a tool's dependencies are known only from
+  /// its wheel.
+  public ResolvedBuildRequirements resolve(SourcePackage requester, List<Requirement> requirements, ResolveOptions options) {
+    InstallerConfig installer = withDependencySources(requester, options.installer());
     Map<String, String> markers = interpreter.markers();
-    SortedMap<ProjectName, BuildToolWheel> built = new TreeMap<>();
-    Predicate<ProjectName> elsewhere =
-        name -> !built.containsKey(name) && isElsewhere(name, installer);
-    Predicate<Release> notAsWheel =
-        tool ->
-            elsewhere.test(tool.name())
-                || (!built.containsKey(tool.name())
-                    && installer.needsSourceBuild(tool, user.installer(), fromSource));
-    for (Requirement tool : asked) {
-      if (from.buildsTools() && elsewhere.test(tool.name()) && tool.appliesTo(markers, Set.of())) {
-        built.put(tool.name(), fromElsewhere(user, tool.name(), installer, Optional.empty()));
+    SortedMap<ProjectName, BuildToolWheel> builtTools = new TreeMap<>();
+    Predicate<ProjectName> needsCustomSource =
+        name -> !builtTools.containsKey(name) && hasCustomSource(name, installer);
+    Predicate<Release> cannotUseIndexWheel =
+        release ->
+            needsCustomSource.test(release.name())
+                || (!builtTools.containsKey(release.name())
+                    && installer.needsSourceBuild(release, requester.installer(), buildAllFromSource));
+    for (Requirement requirement : requirements) {
+      if (options.buildsTools() && needsCustomSource.test(requirement.name()) && requirement.appliesTo(markers, Set.of())) {
+        builtTools.put(requirement.name(), buildFromCustomSource(requester, requirement.name(), installer, Optional.empty()));
       }
     }
     while (true) {
-      BuildToolConstraints limits =
+      BuildToolConstraints constraints =
           new BuildToolConstraints(
-              user.installer(),
-              user.installer().constraints(markers),
-              List.copyOf(built.values()),
-              user.config().allBuildRequires());
-      Lack lack;
+              requester.installer(),
+              requester.installer().constraints(markers),
+              List.copyOf(builtTools.values()),
+              requester.config().allBuildRequires());
+      MissingTool missingTool;
       try {
-        ResolvedBuildRequirements resolved =
-            resolver.resolve(user.subject(), asked, from.choices(), limits);
-        Optional<Release> other =
-            resolved.pins().stream().map(PinnedBuildRequirement::release).filter(notAsWheel).findFirst();
-        if (other.isEmpty()) {
-          return resolved;
+        ResolvedBuildRequirements resolution =
+            resolver.resolve(requester.subject(), requirements, options.cutoffs(), constraints);
+        Optional<Release> toolToBuild =
+            resolution.pins().stream().map(PinnedBuildRequirement::release).filter(cannotUseIndexWheel).findFirst();
+        if (toolToBuild.isEmpty()) {
+          return resolution;
         }
-        lack =
-            new Lack(
-                Requirement.parse(other.get().toString()),
+        missingTool =
+            new MissingTool(
+                Requirement.parse(toolToBuild.get().toString()),
                 BuildRequirementResolver.resolutionError(
-                    user.subject(),
-                    other.get().subject() + " has no sdist",
+                    requester.subject(),
+                    toolToBuild.get().subject() + " has no sdist",
                     "take it out of no-binary, and remove any patch for it"));
       } catch (AsamanException e) {
-        lack = new Lack(lacking(e.problem(), installer, elsewhere).orElseThrow(() -> e), e);
+        missingTool = new MissingTool(findMissingTool(e.problem(), installer, needsCustomSource).orElseThrow(() -> e), e);
       }
-      ProjectName name = lack.tool().name();
-      if (!from.buildsTools() || built.containsKey(name)) {
-        throw lack.failure();
+      ProjectName name = missingTool.requirement().name();
+      if (!options.buildsTools() || builtTools.containsKey(name)) {
+        throw missingTool.failure();
       }
-      built.put(
+      builtTools.put(
           name,
-          elsewhere.test(name)
-              ? fromElsewhere(user, name, installer, Optional.empty())
+          needsCustomSource.test(name)
+              ? buildFromCustomSource(requester, name, installer, Optional.empty())
               : build(
-                  user,
+                  requester,
                   name,
                   new PackagePlan(
-                      sdist(lack.tool(), from, limits).orElseThrow(lack::failure),
+                      findSdist(missingTool.requirement(), options, constraints).orElseThrow(missingTool::failure),
                       Optional.empty(),
                       installer)));
     }
   }
 
-  /// A tool to build, and the error if that is not possible.
-  private record Lack(Requirement tool, AsamanException failure) {}
+  /// A tool that must be built from source, with the error to throw if that is not possible.
+  private record MissingTool(Requirement requirement, AsamanException failure) {}
 
-  /// The tool that a resolution may have failed for.
-  private static Optional<Requirement> lacking(
-      Problem problem, InstallerConfig installer, Predicate<ProjectName> elsewhere) {
-    if (!(problem instanceof Problem.Unresolved unresolved) || unresolved.unreached()) {
+  /// Returns the tool that may have caused a resolution failure, because it has a custom source or
+  /// no wheel.
+  private static Optional<Requirement> findMissingTool(
+      Problem problem, InstallerConfig installer, Predicate<ProjectName> needsCustomSource) {
+    if (!(problem instanceof Problem.Unresolved resolutionError) || resolutionError.unreached()) {
       return Optional.empty();
     }
     return installer.nonIndexSources().keySet().stream()
-        .filter(name -> UvError.mentionsProject(unresolved, name))
-        .filter(elsewhere)
+        .filter(name -> UvError.mentionsProject(resolutionError, name))
+        .filter(needsCustomSource)
         .findFirst()
         .map(name -> Requirement.parse(name.value()))
-        .or(() -> UvError.findRequirementWithoutWheel(unresolved));
+        .or(() -> UvError.findRequirementWithoutWheel(resolutionError));
   }
 
-  /// The tools of a lock, with a wheel for each that it pins as source.
-  ResolvedBuildRequirements locked(
-      SourcePackage user,
+  /// Builds the tools that the lock pins as source, and returns `tools` with their pins replaced by
+  /// those of the built wheels.
+  ResolvedBuildRequirements buildLockedTools(
+      SourcePackage requester,
       ResolvedBuildRequirements tools,
-      PinFile file,
+      PinFile pinFile,
       BuildLock lock,
       InstallerConfig installer) {
     List<PinnedBuildRequirement> pins =
         tools.pins().stream()
-            .map(pin -> locked(user, pin, new LockedTool(file, lock, pin.release()), installer))
+            .map(pin -> buildLockedTool(requester, pin, new LockedTool(pinFile, lock, pin.release()), installer))
             .toList();
     return new ResolvedBuildRequirements(tools.requirements(), pins, tools.cutoff(), tools.undatedProjects());
   }
 
-  private PinnedBuildRequirement locked(
-      SourcePackage user, PinnedBuildRequirement pin, LockedTool pins, InstallerConfig installer) {
+  private PinnedBuildRequirement buildLockedTool(
+      SourcePackage requester, PinnedBuildRequirement pin, LockedTool lockedTool, InstallerConfig installer) {
     ProjectName name = pin.name();
-    LockedRequirement tool = pins.lock().requirement(pin.release());
+    LockedRequirement lockedRequirement = lockedTool.lock().requirement(pin.release());
     if (installer.nonIndexSources().containsKey(name)
-        && !isCopy(name, installer, line -> isListed(line, pins))) {
-      PinnedBuildRequirement own = fromElsewhere(user, name, installer, Optional.of(pins)).toPin();
-      if (!own.version().equals(pin.version())) {
-        throw pins.stale();
+        && !isCopyOfIndexSdist(name, installer, line -> isConfirmedByIndex(line, lockedTool))) {
+      PinnedBuildRequirement actualPin = buildFromCustomSource(requester, name, installer, Optional.of(lockedTool)).toPin();
+      if (!actualPin.version().equals(pin.version())) {
+        throw lockedTool.staleLockError();
       }
-      return own;
+      return actualPin;
     }
-    if (!tool.isSource()
-        && installer.needsSourceBuild(pin.release(), user.installer(), pins.lock().fromSource())) {
-      throw pins.stale();
+    if (!lockedRequirement.isSource()
+        && installer.needsSourceBuild(pin.release(), requester.installer(), lockedTool.lock().fromSource())) {
+      throw lockedTool.staleLockError();
     }
-    // With --build-deps=source, the chain builds it.
-    if (!tool.isSource() || fromSource) {
+    // With --build-deps=source, a separate step builds all tools in dependency order.
+    if (!lockedRequirement.isSource() || buildAllFromSource) {
       return pin;
     }
-    DistributionFile sdist = tool.files().stream().findFirst().orElseThrow(pins::stale);
-    SdistRequest wanted =
+    DistributionFile sdist = lockedRequirement.files().stream().findFirst().orElseThrow(lockedTool::staleLockError);
+    SdistRequest request =
         new SdistRequest.ForBuild(
             pin.release(), pin.hashes(), installer.config(), Optional.of(sdist));
-    listedTools.require(sources.get(wanted).pinnedAs(pins.file(), sdist));
-    // Without an entry, the tool's own tools would be resolved as of a date that the lock chooses.
-    if (pins.entry().isEmpty()
-        && pins.file().strict()
-        && pins.file().kind() == PinFile.Kind.REQUIREMENTS_LOCK) {
+    toolIndexCheck.require(sourceFetcher.get(request).pinnedAs(lockedTool.pinFile(), sdist));
+    // Without a lock entry, the tool's own build requirements would be resolved as of a date that
+    // the untrusted lock controls.
+    if (lockedTool.entry().isEmpty()
+        && lockedTool.pinFile().strict()
+        && lockedTool.pinFile().kind() == PinFile.Kind.REQUIREMENTS_LOCK) {
       throw AsamanException.staleLock(
-          pins.file(), "it does not pin the build of the tool " + pin.release().subject());
+          lockedTool.pinFile(), "it does not pin the build of the tool " + pin.release().subject());
     }
-    return build(user, name, new PackagePlan(wanted, pins.entry(), installer)).toPin();
+    return build(requester, name, new PackagePlan(request, lockedTool.entry(), installer)).toPin();
   }
 
-  /// A lock gives an archive an upload time if the index listed its hash. The index must confirm
-  /// that for the user's own file.
-  private boolean isListed(RequirementLine line, LockedTool pins) {
-    Optional<DistributionFile> dated =
-        pins.lock().requested().stream()
-            .filter(one -> one.meets(line))
+  /// Returns true if the index lists the archive that a requirement points to. The lock claims this
+  /// by recording an upload time. Throws if the index does not confirm that claim for the user's
+  /// file.
+  private boolean isConfirmedByIndex(RequirementLine line, LockedTool lockedTool) {
+    Optional<DistributionFile> datedSdist =
+        lockedTool.lock().requested().stream()
+            .filter(lockedPackage -> lockedPackage.meets(line))
             .map(LockedPackage::sdist)
             .filter(file -> file.uploadTime().isPresent())
             .findFirst();
-    dated.ifPresent(file -> {
-      SourcePackage own = sources.get(new SdistRequest.Line(line, Config.NONE, dated));
-      listedSdists.require(own.pinnedAs(pins.file(), file));
+    datedSdist.ifPresent(file -> {
+      SourcePackage source = sourceFetcher.get(new SdistRequest.Line(line, Config.NONE, datedSdist));
+      sdistIndexCheck.require(source.pinnedAs(lockedTool.pinFile(), file));
     });
-    return dated.isPresent();
+    return datedSdist.isPresent();
   }
 
-  /// What a lock says of one tool.
-  private record LockedTool(PinFile file, BuildLock lock, Release tool) {
+  /// Identifies one build tool in a build lock.
+  private record LockedTool(PinFile pinFile, BuildLock lock, Release release) {
     Optional<PinSource.Locked> entry() {
-      return Optional.ofNullable(lock.packages().get(tool))
-          .map(one -> new PinSource.Locked(file, lock, one));
+      return Optional.ofNullable(lock.packages().get(release))
+          .map(lockedPackage -> new PinSource.Locked(pinFile, lock, lockedPackage));
     }
 
-    AsamanException stale() {
+    AsamanException staleLockError() {
       return AsamanException.staleLock(
-          file, "its build tool " + tool.subject() + " is not the one that your project names");
+          pinFile, "its build tool " + release.subject() + " is not the one that your project names");
     }
   }
 
-  /// A dependency from git may name other sources for its own build tools.
-  private InstallerConfig withSources(SourcePackage user, InstallerConfig installer) {
-    return user.isCommit()
-        ? installer.withSourcesOf(new NativeDependencyScanner(user, sources.store()).readPyproject())
+  /// Adds the `[tool.uv.sources]` of a git dependency, which may declare custom sources for its own
+  /// build tools.
+  private InstallerConfig withDependencySources(SourcePackage requester, InstallerConfig installer) {
+    return requester.isCommit()
+        ? installer.withSourcesOf(new NativeDependencyScanner(requester, sourceFetcher.store()).readPyproject())
         : installer;
   }
 
-  private boolean isElsewhere(ProjectName name, InstallerConfig installer) {
+  private boolean hasCustomSource(ProjectName name, InstallerConfig installer) {
     return installer.nonIndexSources().containsKey(name)
-        && !isCopy(
+        && !isCopyOfIndexSdist(
             name,
             installer,
             line ->
-                sources
+                sourceFetcher
                     .uploadTime(
-                        sources.get(
+                        sourceFetcher.get(
                             new SdistRequest.Line(line, installer.config(), Optional.empty())))
                     .isPresent());
   }
 
-  /// Whether the project names an archive that the index has too. Then both are the same project.
-  private static boolean isCopy(
+  /// Returns true if a tool's custom source is an sdist that the index also lists. The tool is then
+  /// the same project as the one on the index.
+  private static boolean isCopyOfIndexSdist(
       ProjectName name, InstallerConfig installer, Predicate<RequirementLine> isListed) {
     return installer
         .findRequirement(name)
@@ -325,46 +337,46 @@ public final class SourceToolBuilder {
         .isPresent();
   }
 
-  private BuildToolWheel fromElsewhere(
-      SourcePackage user, ProjectName name, InstallerConfig installer, Optional<LockedTool> pins) {
-    InstallerConfig.Place place = Objects.requireNonNull(installer.nonIndexSources().get(name));
-    if (place.folder().isPresent()) {
-      Path folder = place.folder().get();
+  private BuildToolWheel buildFromCustomSource(
+      SourcePackage requester, ProjectName name, InstallerConfig installer, Optional<LockedTool> lockedTool) {
+    InstallerConfig.Place location = Objects.requireNonNull(installer.nonIndexSources().get(name));
+    if (location.folder().isPresent()) {
+      Path folder = location.folder().get();
       listener.onEvent(new ProgressEvent.UncacheableRun());
-      return build(user, name, folder, () -> builder.build(folder, installer));
+      return buildOnce(requester, name, folder, () -> buildCallback.build(folder, installer));
     }
     RequirementLine line =
         installer
             .findRequirement(name)
-            .filter(one -> !(one.target() instanceof RequirementTarget.Named))
+            .filter(candidate -> !(candidate.target() instanceof RequirementTarget.Named))
             .orElseThrow(() ->
                 BuildRequirementResolver.resolutionError(
-                    user.subject(),
-                    place.namedBy()
+                    requester.subject(),
+                    location.namedBy()
                         + " says that "
                         + name
                         + " is not from an index, and this run has no source of it",
                     "pin its commit or archive among the dependencies that you build, or name its folder in [tool.uv.sources]"));
     if (line.target().fileName().filter(ArchiveExtensions::isWheel).isPresent()) {
-      return take(
+      return downloadWheel(
           new PublishedWheelPlan(
               line,
-              pins.flatMap(locked -> locked.lock().published(line)),
-              pins.map(LockedTool::file)));
+              lockedTool.flatMap(tool -> tool.lock().published(line)),
+              lockedTool.map(LockedTool::pinFile)));
     }
-    Optional<PinSource.Locked> entry = pins.flatMap(locked -> locked.entry());
+    Optional<PinSource.Locked> entry = lockedTool.flatMap(tool -> tool.entry());
     return build(
-        user,
+        requester,
         name,
         new PackagePlan(
-            new SdistRequest.Line(line, installer.config(), entry.map(one -> one.entry().sdist())),
+            new SdistRequest.Line(line, installer.config(), entry.map(pinSource -> pinSource.entry().sdist())),
             entry,
             installer));
   }
 
-  private BuildToolWheel take(PublishedWheelPlan wanted) {
+  private BuildToolWheel downloadWheel(PublishedWheelPlan plan) {
     DistributionFile file =
-        new PublishedWheelDownloader(sources, listedSdists, interpreter, listener).fetch(wanted);
+        new PublishedWheelDownloader(sourceFetcher, sdistIndexCheck, interpreter, listener).fetch(plan);
     WheelName name = WheelName.parse(file.filename());
     BuildToolWheel tool =
         new BuildToolWheel(
@@ -373,71 +385,73 @@ public final class SourceToolBuilder {
             file.filename(),
             file.content().orElseThrow(),
             BuildToolWheel.Origin.ALLOWED);
-    byPin.put(tool.toPin(), new Tool(tool, Optional.empty()));
+    toolsByPin.put(tool.toPin(), new LocalTool(tool, Optional.empty()));
     return tool;
   }
 
-  /// The sdist that the project pins if that fits, or else the newest that the date allows.
-  private Optional<SdistRequest> sdist(Requirement tool, Choice from, BuildToolConstraints limits) {
-    Config config = from.installer().config();
-    SpecifierSet allowed =
-        limits
-            .constraintsFor(tool.name())
-            .map(one -> one.requirement().specifier())
-            .reduce(tool.specifier(), SpecifierSet::and);
-    List<Hash> hashes = limits.constraintsFor(tool.name()).flatMap(one -> one.hashes().stream()).toList();
-    Optional<SdistRequest> pinned =
-        from.installer()
-            .findRequirement(tool.name())
+  /// Returns the sdist to build a tool from: the version that the application pins if it satisfies
+  /// the constraints, and otherwise the newest version before the cutoff date.
+  private Optional<SdistRequest> findSdist(Requirement requirement, ResolveOptions options, BuildToolConstraints constraints) {
+    Config config = options.installer().config();
+    SpecifierSet allowedVersions =
+        constraints
+            .constraintsFor(requirement.name())
+            .map(constraint -> constraint.requirement().specifier())
+            .reduce(requirement.specifier(), SpecifierSet::and);
+    List<Hash> hashes = constraints.constraintsFor(requirement.name()).flatMap(constraint -> constraint.hashes().stream()).toList();
+    Optional<SdistRequest> pinnedSdist =
+        options.installer()
+            .findRequirement(requirement.name())
             .filter(line ->
                 hashes.isEmpty()
-                    && line.target() instanceof RequirementTarget.Named(Requirement named)
-                    && named.specifier().pin().filter(allowed::contains).isPresent())
+                    && line.target() instanceof RequirementTarget.Named(Requirement applicationRequirement)
+                    && applicationRequirement.specifier().pin().filter(allowedVersions::contains).isPresent())
             .map(line -> new SdistRequest.Line(line, config, Optional.empty()));
-    Cooldown cooldown = limits.settings().cooldown(tool.name());
-    return pinned.or(() ->
-        from.choices().all().stream()
-            .flatMap(moment ->
+    Cooldown cooldown = constraints.settings().cooldown(requirement.name());
+    return pinnedSdist.or(() ->
+        options.cutoffs().all().stream()
+            .flatMap(cutoff ->
                 new SdistFinder(buildIndex)
                         .newest(
-                            tool.name(),
-                            allowed,
+                            requirement.name(),
+                            allowedVersions,
                             Version.parse(interpreter.version()),
-                            moment.applyCooldown(cooldown, Instant.now()).instant())
+                            cutoff.applyCooldown(cooldown, Instant.now()).instant())
                         .stream())
             .findFirst()
-            .map(found ->
+            .map(candidate ->
                 new SdistRequest.ForBuild(
-                    new Release(tool.name(), found.version()),
+                    new Release(requirement.name(), candidate.version()),
                     hashes,
                     config,
-                    Optional.of(found.file()))));
+                    Optional.of(candidate.file()))));
   }
 
-  private BuildToolWheel build(SourcePackage user, ProjectName name, PackagePlan plan) {
-    return build(
-        user, name, List.of(plan.wanted(), plan.settings(name)), () -> builder.build(plan));
+  private BuildToolWheel build(SourcePackage requester, ProjectName name, PackagePlan plan) {
+    return buildOnce(
+        requester, name, List.of(plan.wanted(), plan.settings(name)), () -> buildCallback.build(plan));
   }
 
-  /// Builds one tool at a time, so that two tools never wait for each other.
-  private synchronized BuildToolWheel build(
-      SourcePackage user, ProjectName name, Object source, ValueOrProblem.Step<BuiltWheel> maker) {
-    if (open.contains(name.value()) || open.size() == DEEPEST) {
+  /// Builds a tool, or reuses this run's earlier result. Only one thread builds tools at a time, so
+  /// that two tools cannot deadlock waiting for each other.
+  private synchronized BuildToolWheel buildOnce(
+      SourcePackage requester, ProjectName name, Object sourceKey, ValueOrProblem.Step<BuiltWheel> buildStep) {
+    if (buildStack.contains(name.value()) || buildStack.size() == MAX_BUILD_DEPTH) {
       throw BuildRequirementResolver.resolutionError(
-          user.subject(),
-          "these tools need each other to be built: " + String.join(", ", open) + ", " + name,
+          requester.subject(),
+          "these tools need each other to be built: " + String.join(", ", buildStack) + ", " + name,
           "let one of them be a wheel of your index");
     }
-    ValueOrProblem<BuildToolWheel> result = bySource.get(source);
+    ValueOrProblem<BuildToolWheel> result = resultsBySource.get(sourceKey);
     if (result == null) {
-      open.addLast(name.value());
+      buildStack.addLast(name.value());
       try {
-        result = ValueOrProblem.of(name.value(), _ -> {}, () -> keep(maker.run(), name));
-        bySource.put(source, result);
+        result = ValueOrProblem.of(name.value(), _ -> {}, () -> register(buildStep.run(), name));
+        resultsBySource.put(sourceKey, result);
       } catch (InterruptedException _) {
         throw ParallelTasks.cancelled("interrupted while building " + name);
       } finally {
-        open.removeLast();
+        buildStack.removeLast();
       }
     }
     result
@@ -448,7 +462,7 @@ public final class SourceToolBuilder {
     return result.value().orElseThrow();
   }
 
-  private BuildToolWheel keep(BuiltWheel wheel, ProjectName name) {
+  private BuildToolWheel register(BuiltWheel wheel, ProjectName name) {
     if (!wheel.source().name().equals(name)) {
       throw AsamanException.badFile(
           wheel.subject(), "is not the source of " + name, "correct [tool.uv.sources]");
@@ -456,19 +470,19 @@ public final class SourceToolBuilder {
     listener.onEvent(new ProgressEvent.Waiting(wheel.subject()));
     listener.onEvent(
         new ProgressEvent.VerboseMessage("the build tool " + wheel.release().subject() + " is built from source"));
-    BuildToolWheel tool = asTool(wheel);
-    byPin.put(
+    BuildToolWheel tool = toToolWheel(wheel);
+    toolsByPin.put(
         tool.toPin(),
-        new Tool(tool, Optional.of(wheel.source()).filter(source -> !source.isFolder())));
+        new LocalTool(tool, Optional.of(wheel.source()).filter(source -> !source.isFolder())));
     return tool;
   }
 
-  public static BuildToolWheel asTool(BuiltWheel wheel) {
+  public static BuildToolWheel toToolWheel(BuiltWheel wheel) {
     return new BuildToolWheel(
         wheel.source().name(),
         wheel.source().version(),
-        wheel.plain().fileName(),
-        wheel.plain().wheel(),
+        wheel.toolWheel().fileName(),
+        wheel.toolWheel().digest(),
         BuildToolWheel.Origin.SOURCE);
   }
 }

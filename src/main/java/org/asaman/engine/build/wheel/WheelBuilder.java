@@ -26,168 +26,179 @@ import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.wheel.WheelName;
 
-/// The steps that make one wheel, from top to bottom.
+/// Builds one wheel: fetches the source, selects the build tools, calls the backend, and then
+/// validates, canonicalizes and repairs the result. The numbered comments follow these steps.
 public record WheelBuilder(
-    BuildContext host,
-    SourcePreparer sources,
-    BuildToolSelector tools,
+    BuildContext context,
+    SourcePreparer sourcePreparer,
+    BuildToolSelector toolSelector,
     BuildFrontend frontend,
     BuildLogs logs,
-    CanonicalWheelCache forms,
-    WheelRepairer repairs,
-    BuildRecordFactory records,
+    CanonicalWheelCache canonicalWheels,
+    WheelRepairer repairer,
+    BuildRecordFactory recordFactory,
     TargetSystem system,
-    boolean raw,
+    boolean keepRawWheels,
     ProgressListener listener) {
-  /// Builds a tool for another build. A run of many packages takes the first two steps itself.
+  /// Builds a package that another build needs as a tool. Runs with several packages do not use
+  /// this overload: they fetch the source and select the tools themselves.
   public BuiltWheel build(PackagePlan plan) throws InterruptedException {
     // 1. Fetch the source, check its hash, and apply its settings and pins.
-    SourcePackage source = sources.fetch(plan);
+    SourcePackage source = sourcePreparer.prepare(plan);
 
-    // 2. Choose its build tools: those of its pins, or else of a date.
-    return build(source, tools.of(plan, source), WheelRepairSettings.NONE);
+    // 2. Select the build tools: the pinned versions, or else the newest as of a cutoff date.
+    return build(source, toolSelector.select(plan, source), WheelRepairSettings.NONE);
   }
 
-  /// The same wheel, if another build can use it.
-  public BuiltWheel asTool(BuiltWheel wheel) {
-    Optional<String> fault = system.buildStrategy().findBuildToolProblem(WheelName.parse(wheel.fileName()));
-    if (fault.isPresent()) {
-      throw logs.wrongPlatform(wheel.source(), fault.get());
+  /// Returns `wheel`, or throws if its platform prevents other builds from using it as a build
+  /// tool.
+  public BuiltWheel requireUsableAsTool(BuiltWheel wheel) {
+    Optional<String> error = system.buildStrategy().findBuildToolProblem(WheelName.parse(wheel.fileName()));
+    if (error.isPresent()) {
+      throw logs.wrongPlatformError(wheel.source(), error.get());
     }
     return wheel;
   }
 
-  /// Builds while no other run builds this source.
-  public BuiltWheel buildAlone(SourcePackage source, BuildRequirementProvider requirements, WheelRepairSettings repair)
+  /// Builds a wheel while holding a lock on its source, so that concurrent runs do not build it at
+  /// the same time.
+  public BuiltWheel buildExclusively(SourcePackage source, BuildRequirementProvider provider, WheelRepairSettings repairSettings)
       throws InterruptedException {
-    return host.withSourceLock(source.tree(), () -> build(source, requirements, repair));
+    return context.withSourceLock(source.tree(), () -> build(source, provider, repairSettings));
   }
 
-  public BuiltWheel build(SourcePackage fetched, BuildRequirementProvider requirements, WheelRepairSettings repair)
+  public BuiltWheel build(SourcePackage fetchedSource, BuildRequirementProvider provider, WheelRepairSettings repairSettings)
       throws InterruptedException {
-    long began = System.nanoTime();
+    long startNanos = System.nanoTime();
 
     // 3. Install the tools and run the backend in the sandbox, unless the cache has the result.
-    BuildFrontend.Attempt attempt = frontend.build(fetched, requirements, BuildVariant.NONE);
+    BuildFrontend.Attempt attempt = frontend.build(fetchedSource, provider, BuildVariant.NONE);
 
-    BackendResponse.Built built = logs.built(fetched, attempt.result());
-    SourcePackage source = fetched.isFolder() ? fetched.with(built.release()) : fetched;
-    Path _ = logs.keep(source, attempt.result());
+    BackendResponse.Built rawWheel = logs.requireWheel(fetchedSource, attempt.result());
+    SourcePackage source = fetchedSource.isFolder() ? fetchedSource.with(rawWheel.release()) : fetchedSource;
+    Path _ = logs.save(source, attempt.result());
 
-    // 4. Check the wheel, and write its canonical form. Only a sound wheel enters the cache.
+    // 4. Validate and canonicalize the wheel. The build result is cached only if the wheel is
+    // valid.
     listener.onEvent(new ProgressEvent.Phase(source.subject(), "check"));
-    CanonicalWheelCache.Form form = forms.of(source, built);
-    if (OperatingSystem.isWindows() && !form.pure()) {
-      throw BuildLogs.nativeCode(source);
+    CanonicalWheelCache.CanonicalForm canonicalForm = canonicalWheels.canonicalize(source, rawWheel);
+    if (OperatingSystem.isWindows() && !canonicalForm.pure()) {
+      throw BuildLogs.nativeCodeError(source);
     }
-    requireTarget(source, form.wheel(), form);
-    Action action = frontend.remember(attempt, form.pure());
-    Finished finished = finish(source, built, form, repair, BuildVariant.NONE, CachePolicy.USE);
+    requireTargetPlatform(source, canonicalForm.wheel(), canonicalForm);
+    Action action = frontend.cacheResult(attempt, canonicalForm.pure());
+    ProcessedWheel processedWheel = postProcess(source, rawWheel, canonicalForm, repairSettings, BuildVariant.NONE, CachePolicy.USE);
 
     return new BuiltWheel(
         source,
-        finished.wheel().fileName(),
-        finished.wheel().wheel(),
-        built.wheel(),
-        finished.asTool(),
-        finished.form().pure(),
-        form.copied(),
-        raw ? List.of() : form.changes(),
-        remarks(source, attempt, finished.form()),
+        processedWheel.wheel().fileName(),
+        processedWheel.wheel().digest(),
+        rawWheel.digest(),
+        processedWheel.toolWheel(),
+        processedWheel.canonicalForm().pure(),
+        canonicalForm.copied(),
+        keepRawWheels ? List.of() : canonicalForm.changes(),
+        collectWarnings(source, attempt, processedWheel.canonicalForm()),
         action,
-        attempt.cached() && finished.repaired().map(RepairedWheel::cached).orElse(true),
+        attempt.cached() && processedWheel.repaired().map(RepairedWheel::cached).orElse(true),
         attempt,
-        finished.repaired(),
-        began);
+        processedWheel.repaired(),
+        startNanos);
   }
 
-  /// A wheel as it is handed out, and as other builds install it.
+  /// The result of post-processing a wheel.
   ///
-  /// @param form what is known of it. The first rules describe it before its repair
-  public record Finished(
+  /// @param wheel the final wheel for the user
+  /// @param toolWheel the wheel that other builds install as a build tool
+  /// @param canonicalForm the wheel's properties after the repair, or before it under revision 1 of
+  ///   the build rules
+  public record ProcessedWheel(
       BackendResponse.Built wheel,
-      BackendResponse.Built asTool,
+      BackendResponse.Built toolWheel,
       Optional<RepairedWheel> repaired,
-      CanonicalWheelCache.Form form) {}
+      CanonicalWheelCache.CanonicalForm canonicalForm) {}
 
-  /// The steps that change a checked wheel. `asaman stress` repeats them for each variant.
+  /// Normalizes the name of a validated wheel, repairs it and adds its automatic build tag, each
+  /// where needed. `asaman stress` repeats these steps for every variant.
   ///
-  /// @param cachePolicy whether cached results are ignored
-  public Finished finish(
+  /// @param cachePolicy controls whether a cached repair is reused
+  public ProcessedWheel postProcess(
       SourcePackage source,
-      BackendResponse.Built built,
-      CanonicalWheelCache.Form form,
-      WheelRepairSettings repair,
+      BackendResponse.Built rawWheel,
+      CanonicalWheelCache.CanonicalForm canonicalForm,
+      WheelRepairSettings repairSettings,
       BuildVariant variant,
       CachePolicy cachePolicy)
       throws InterruptedException {
-    BackendResponse.Built plain =
-        raw
-            ? built
+    BackendResponse.Built unrepairedWheel =
+        keepRawWheels
+            ? rawWheel
             : !system.rules().normalizesWheelNames()
-                ? form.wheel()
+                ? canonicalForm.wheel()
                 : new BackendResponse.Built(
-                    WheelName.parse(form.fileName()).normalized().fileName(), form.digest());
+                    WheelName.parse(canonicalForm.fileName()).normalized().fileName(), canonicalForm.digest());
 
-    // 5. Repair it: bundle the libraries that it needs, and set its platform tag.
+    // 5. Repair the wheel: bundle the shared libraries that it needs, and set its platform tag.
     Optional<RepairedWheel> repaired =
-        repairs.ifNeeded(source, plain, !form.compiled().isEmpty(), repair, variant, cachePolicy);
-    Optional<CanonicalWheelCache.Form> last = repaired.map(done -> forms.of(source, done.wheel()));
-    BackendResponse.Built wheel = last.map(CanonicalWheelCache.Form::wheel).orElse(plain);
-    last.ifPresent(done -> requireTarget(source, done.wheel(), form));
+        repairer.repairIfNeeded(source, unrepairedWheel, !canonicalForm.compiled().isEmpty(), repairSettings, variant, cachePolicy);
+    Optional<CanonicalWheelCache.CanonicalForm> repairedForm = repaired.map(repairedWheel -> canonicalWheels.canonicalize(source, repairedWheel.wheel()));
+    BackendResponse.Built wheel = repairedForm.map(CanonicalWheelCache.CanonicalForm::wheel).orElse(unrepairedWheel);
+    repairedForm.ifPresent(form -> requireTargetPlatform(source, form.wheel(), canonicalForm));
 
-    // The automatic build tag comes last, so that turning it on repeats no build and no repair.
-    return new Finished(
-        source.config().autoBuildTag() && !raw ? forms.withAutoBuildTag(wheel) : wheel,
-        system.bundlesLibraries() ? wheel : plain,
+    // Add the automatic build tag last, so that enabling it does not invalidate cached builds or
+    // repairs.
+    return new ProcessedWheel(
+        source.config().autoBuildTag() && !keepRawWheels ? canonicalWheels.withAutoBuildTag(wheel) : wheel,
+        system.bundlesLibraries() ? wheel : unrepairedWheel,
         repaired,
-        last.filter(_ -> system.rules().bundlesExtraFiles()).orElse(form));
+        repairedForm.filter(_ -> system.rules().bundlesExtraFiles()).orElse(canonicalForm));
   }
 
-  /// Refuses a wheel for another platform than that of the build.
+  /// Throws if a wheel does not match the target platform.
   ///
-  /// @param built tells which machine code comes from the sdist
-  private void requireTarget(SourcePackage source, BackendResponse.Built wheel, CanonicalWheelCache.Form built) {
-    Optional<String> fault =
+  /// @param canonicalForm identifies the native files that were copied from the sdist
+  private void requireTargetPlatform(SourcePackage source, BackendResponse.Built wheel, CanonicalWheelCache.CanonicalForm canonicalForm) {
+    Optional<String> error =
         system
             .buildStrategy()
             .findPlatformMismatch(
                 WheelName.parse(wheel.fileName()),
-                host.store().path(wheel.wheel()),
-                built.copied());
-    if (fault.isPresent()) {
-      throw logs.wrongPlatform(source, fault.get());
+                context.store().path(wheel.digest()),
+                canonicalForm.copied());
+    if (error.isPresent()) {
+      throw logs.wrongPlatformError(source, error.get());
     }
   }
 
-  public BuildRecord record(BuiltWheel wheel) {
-    // 6. List its inputs, if it is handed out. A build tool needs no record.
-    return records.of(wheel);
+  public BuildRecord createRecord(BuiltWheel wheel) {
+    // 6. Record the build's inputs. Only output wheels need a record; build tools do not.
+    return recordFactory.create(wheel);
   }
 
-  /// What is odd about the wheel and its build; a pure wheel depends on no processor.
-  private List<String> remarks(
-      SourcePackage source, BuildFrontend.Attempt attempt, CanonicalWheelCache.Form form) {
-    // The pinned GCC and Rust take "native" for a fixed processor, but Clang does not.
-    boolean fixed =
+  /// Returns the warnings about a wheel and its build. Pure wheels do not depend on the CPU, so
+  /// they skip the check for `-march=native`.
+  private List<String> collectWarnings(
+      SourcePackage source, BuildFrontend.Attempt attempt, CanonicalWheelCache.CanonicalForm canonicalForm) {
+    // The pinned GCC and Rust map -march=native and its equivalents to a fixed CPU, but Clang does
+    // not.
+    boolean hasFixedTargetCpu =
         system.rules().configuresCompilers()
-            && source.pins().packages().stream().noneMatch(one -> one.name().startsWith("clang"));
-    if (form.pure() || fixed) {
-      return form.remarks();
+            && source.pins().packages().stream().noneMatch(condaPackage -> condaPackage.name().startsWith("clang"));
+    if (canonicalForm.pure() || hasFixedTargetCpu) {
+      return canonicalForm.remarks();
     }
-    String log = logs.text(attempt.result());
+    String log = logs.read(attempt.result());
     return Stream.of(
-            form.remarks().stream(),
+            canonicalForm.remarks().stream(),
             Stream.of("has machine code, which asaman makes reproducible only on Linux")
                 .filter(_ -> OperatingSystem.current() == OperatingSystem.MACOS),
-            MarchNativeDetector.remark(log, source.environment()).stream(),
-            attempt.crates().flatMap(MarchNativeDetector::remark).stream())
+            MarchNativeDetector.findWarning(log, source.environment()).stream(),
+            attempt.crates().flatMap(MarchNativeDetector::findWarning).stream())
         .flatMap(Function.identity())
         .toList();
   }
 
-  /// Whether a build server runs its builds.
-  public boolean executesElsewhere() {
-    return frontend.runner().executesElsewhere();
+  public boolean executesRemotely() {
+    return frontend.runner().executesRemotely();
   }
 }

@@ -307,7 +307,7 @@ public final class BuildRecordComparison {
                 ofRoot,
                 recorded.pinnedToolchain().isPresent() && !isHermetic(recorded),
                 ExpectedBuildInputs.toolchain(recorded).map(ToolchainSpec::environmentVariables).orElse(Map.of()))
-            .environment(
+            .forBuild(
                 release,
                 GitSource.isArchive(recorded.sdist().filename()),
                 expected.switches(recorded),

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.PythonReleaseDates;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.build.rebuild.RecipeRebuilder.Tools;
+import org.asaman.engine.build.rebuild.RecipeRebuilder.ToolSelection;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.formats.problem.Problem;
@@ -63,18 +63,18 @@ record Guesses(
   /// How a hosted wheel may have been made: one point of the space that is searched.
   ///
   /// @param python the minor version of the interpreter
-  record Guess(String python, Tools.Resolved tools, Imitation imitation) {
+  record Guess(String python, ToolSelection.Resolved tools, Imitation imitation) {
 
     Guess withPython(String other) {
       return new Guess(other, tools, imitation);
     }
 
     Guess withPins(List<String> pins) {
-      return new Guess(python, new Tools.Resolved(pins, tools.asOf()), imitation);
+      return new Guess(python, new ToolSelection.Resolved(pins, tools.cutoff()), imitation);
     }
 
     Guess withAsOf(Instant asOf) {
-      return new Guess(python, new Tools.Resolved(tools.pins(), asOf), imitation);
+      return new Guess(python, new ToolSelection.Resolved(tools.pins(), asOf), imitation);
     }
 
     Guess with(Imitation other) {
@@ -87,7 +87,7 @@ record Guesses(
     List<String> pins = wheel.generator().map(g -> g.pins(source.buildSystem())).orElse(List.of());
     return new Guess(
         pythons.getFirst(),
-        new Tools.Resolved(pins, date.moment()),
+        new ToolSelection.Resolved(pins, date.moment()),
         new Imitation(
             FrontEnd.PEP517,
             tagOptions("")
@@ -163,7 +163,7 @@ record Guesses(
     }
     // Tools that are older than the Python here may not run on it.
     PythonReleaseDates.releaseDate(guess.python())
-        .filter(guess.tools().asOf()::isBefore)
+        .filter(guess.tools().cutoff()::isBefore)
         .map(guess::withAsOf)
         .ifPresent(later -> {
           next.add(later);
@@ -205,7 +205,7 @@ record Guesses(
     List<String> pins = new ArrayList<>(guess.tools().pins());
     pins.removeIf(pin -> pin.startsWith("setuptools"));
     setuptools
-        .apply(guess.tools().asOf().minus(Duration.ofDays(days)))
+        .apply(guess.tools().cutoff().minus(Duration.ofDays(days)))
         .ifPresent(version -> pins.add("setuptools==" + version));
     return guess.withPins(pins);
   }

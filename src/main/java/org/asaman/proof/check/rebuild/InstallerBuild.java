@@ -36,11 +36,11 @@ final class InstallerBuild {
     if (way.equals(way.asInstaller())) {
       return List.of();
     }
-    RecipeRebuilder.Made made = rebuild.judged().made();
+    RecipeRebuilder.RebuiltWheel made = rebuild.judged().made();
     CacheStore store = builds.store();
     try {
 
-      RecipeRebuilder.Made usual =
+      RecipeRebuilder.RebuiltWheel usual =
           (way.switches().isEmpty() && way.mypyc().isEmpty()
                   ? way.asInstaller()
                   : way.asInstaller().withoutRepair())
@@ -54,10 +54,10 @@ final class InstallerBuild {
       Set<String> optional = new HashSet<>();
       if (way.choosesModules()) {
         Stream.of(made, usual)
-            .forEach(one -> optional.addAll(WheelFacts.of(store.path(one.wheel())).machineCode()));
+            .forEach(one -> optional.addAll(WheelFacts.of(store.path(one.digest())).machineCode()));
       }
       return TwoWheels.compare(
-              WheelName.parse(made.fileName()), made.wheel(), usual, task.judge().source(), store)
+              WheelName.parse(made.fileName()), made.digest(), usual, task.judge().source(), store)
           .stream()
           .filter(one -> one.rule() != Rule.SHARED_DESTINATION)
           .filter(one ->

@@ -32,20 +32,20 @@ record Judge(CacheStore store, HostedWheel hosted, SdistContent sdist, Supplier<
 
   /// Grades a wheel of the store. One that is named otherwise is for other interpreters, whatever
   /// it holds, and never the same.
-  Judged judge(RecipeRebuilder.Made result) {
+  Judged judge(RecipeRebuilder.RebuiltWheel result) {
     return judge(result, false);
   }
 
   /// The same, with a proof of its machine code where one succeeds.
-  Judged prove(RecipeRebuilder.Made result) {
+  Judged prove(RecipeRebuilder.RebuiltWheel result) {
     return judge(result, true);
   }
 
-  private Judged judge(RecipeRebuilder.Made result, boolean proves) {
+  private Judged judge(RecipeRebuilder.RebuiltWheel result, boolean proves) {
     Path folder = store.temporaryFolder("reproduce");
     try {
       Path file = folder.resolve("made.whl");
-      store.place(result.wheel(), file);
+      store.place(result.digest(), file);
       try (WheelTree published = new WheelTree(hosted.name().fileName(), hosted.file());
           WheelTree rebuilt = new WheelTree(result.fileName(), file)) {
         return judge(
@@ -58,17 +58,17 @@ record Judge(CacheStore store, HostedWheel hosted, SdistContent sdist, Supplier<
     }
   }
 
-  private Judged judge(RecipeRebuilder.Made built, Path file, WheelPair wheels, boolean proves)
+  private Judged judge(RecipeRebuilder.RebuiltWheel built, Path file, WheelPair wheels, boolean proves)
       throws IOException {
     // A hermetic release has the normalized name, whatever its backend called the wheel.
-    RecipeRebuilder.Made result =
+    RecipeRebuilder.RebuiltWheel result =
         WheelName.tryParse(built.fileName())
             .map(name -> name.normalized().fileName())
             .filter(name ->
-                name.equals(hosted.name().fileName()) && built.wheel().equals(hosted.digest()))
-            .map(built::named)
+                name.equals(hosted.name().fileName()) && built.digest().equals(hosted.digest()))
+            .map(built::withFileName)
             .orElse(built);
-    boolean identical = result.wheel().equals(hosted.digest());
+    boolean identical = result.digest().equals(hosted.digest());
     boolean sameButTimes =
         identical
             || WheelComparison.isSameButForTimes(

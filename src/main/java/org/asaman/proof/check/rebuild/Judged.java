@@ -24,7 +24,7 @@ record Judged(
     SameArchive archive,
     List<Finding> members,
     List<Cause> causes,
-    RecipeRebuilder.Made made,
+    RecipeRebuilder.RebuiltWheel made,
     boolean sameName,
     boolean madeMachineCode,
     boolean differsWithAnyTools) {

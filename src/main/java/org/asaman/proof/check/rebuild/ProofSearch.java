@@ -35,7 +35,7 @@ record ProofSearch(
     Judge judge, RecipeRebuilder builds, Rebuilder rebuilder, CrateChoice crates, ProgressListener listener) {
   /// Builds as a recipe says.
   interface Rebuilder {
-    RecipeRebuilder.Made build(Recipe recipe, Optional<Instant> cratesAsOf)
+    RecipeRebuilder.RebuiltWheel build(Recipe recipe, Optional<Instant> cratesAsOf)
         throws InterruptedException;
   }
 
@@ -58,7 +58,7 @@ record ProofSearch(
       if (inImage) {
         tryEach(publisher.inImage(), publisher, recipe, tried);
       } else {
-        for (ToolchainSpec spec : publisher.toolchains(builds.condaForge()::listVersions)) {
+        for (ToolchainSpec spec : publisher.toolchains(builds.toolchainProvider()::listVersions)) {
           if (tried.stream().noneMatch(ProofSearch::isFinal)) {
             tryEach(ways(spec, publisher, recipe, ordinary), publisher, recipe, tried);
           }
@@ -92,9 +92,9 @@ record ProofSearch(
       ToolchainSpec spec, PublisherCompiler publisher, Recipe recipe, Judged ordinary)
       throws InterruptedException {
     phase("toolchain");
-    PinnedToolchain toolchain = builds.condaForge().resolve(spec);
+    PinnedToolchain toolchain = builds.toolchainProvider().resolve(spec);
     // Wheels that need the same toolchain share one download.
-    var _ = builds.condaForge().install(toolchain);
+    var _ = builds.toolchainProvider().install(toolchain);
     List<Compilation> ways =
         publisher.with(toolchain, recipe.pythonMinor()).stream()
             .map(way ->
@@ -146,7 +146,7 @@ record ProofSearch(
 
   private Outcome build(Recipe recipe, Compilation way, Optional<Instant> cratesAsOf)
       throws InterruptedException {
-    RecipeRebuilder.Made made = rebuilder.build(recipe.with(way), cratesAsOf);
+    RecipeRebuilder.RebuiltWheel made = rebuilder.build(recipe.with(way), cratesAsOf);
     return compare(recipe.with(way.withCratesOf(made, crates.cargo())), made);
   }
 
@@ -159,7 +159,7 @@ record ProofSearch(
 
   private PublisherCompiler rebuilt(Outcome outcome) {
     return PublisherCompiler.of(
-        judge.hosted().name(), judge.store().path(outcome.judged().made().wheel()));
+        judge.hosted().name(), judge.store().path(outcome.judged().made().digest()));
   }
 
   /// Whether a rebuilt module names the files of a published one in another order.
@@ -176,7 +176,7 @@ record ProofSearch(
     return conclude(recipe, built, compare(recipe, built.made()), false);
   }
 
-  private Outcome compare(Recipe recipe, RecipeRebuilder.Made made) {
+  private Outcome compare(Recipe recipe, RecipeRebuilder.RebuiltWheel made) {
     phase("prove");
     Judged judged = judge.prove(made);
     List<CodeReport> reports = reports(judged).toList();

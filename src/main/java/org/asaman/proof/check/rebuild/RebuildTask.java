@@ -17,14 +17,14 @@ record RebuildTask(
     CrateChoice crates,
     Judge judge) {
 
-  RecipeRebuilder.Made build(RecipeRebuilder builds, Guess guess, Optional<Compilation> compilation)
+  RecipeRebuilder.RebuiltWheel build(RecipeRebuilder builds, Guess guess, Optional<Compilation> compilation)
       throws InterruptedException {
     return guess
         .imitation()
         .build(builds, source, listing, guess.tools(), crates.upload(), compilation);
   }
 
-  RecipeRebuilder.Made build(RecipeRebuilder builds, Original.ByRecipe stated)
+  RecipeRebuilder.RebuiltWheel build(RecipeRebuilder builds, Original.ByRecipe stated)
       throws InterruptedException {
     new RecipeLimits(source, listing, judge.hosted()).require(stated, builds);
     return stated

@@ -43,8 +43,8 @@ record RecipeLimits(SourcePackage source, SdistListing listing, HostedWheel whee
     }
     if (own.isPresent()) {
       builds
-          .hermetic(own.get().pinned(), own.get().epoch())
-          .check(
+          .withHermeticToolchain(own.get().pinned(), own.get().epoch())
+          .checkUntrustedTools(
               source.with(new PackagePins(List.of(), own.get().switches())),
               recipe.exactTools(stated.file()),
               Set.of(),
@@ -67,13 +67,13 @@ record RecipeLimits(SourcePackage source, SdistListing listing, HostedWheel whee
     }
     for (PinnedToolchain compilers : recipe.toolchain().stream().toList()) {
       List<CondaPackage> extra =
-          builds.condaForge().findUnneeded(compilers, List.of(), CachePolicy.USE);
+          builds.toolchainProvider().findUnneeded(compilers, List.of(), CachePolicy.USE);
       if (!extra.isEmpty()) {
         throw file.refuse("its compilers do not need conda-forge's " + extra.getFirst().displayName());
       }
     }
     imitation.check(
-        recipe.toolchain().map(builds::with).orElse(builds),
+        recipe.toolchain().map(builds::withToolchain).orElse(builds),
         source,
         listing,
         recipe.exactTools(stated.file()));

@@ -21,7 +21,7 @@ import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.engine.build.rebuild.RecipeRebuilder;
-import org.asaman.engine.build.rebuild.RecipeRebuilder.Tools;
+import org.asaman.engine.build.rebuild.RecipeRebuilder.ToolSelection;
 import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.formats.config.InstallerSettings;
@@ -68,7 +68,7 @@ record RecipeSearch(
                     "Python " + recipe.pythonMinor(),
                     "is what " + byRecipe.file() + " builds with, and is not here",
                     "pass its path with --python"));
-    Optional<String> root = builds.root().map(folder -> folder.digest().toString());
+    Optional<String> root = builds.rootfs().map(folder -> folder.digest().toString());
     if (!recipe.root().equals(root)) {
       String wanted =
           recipe
@@ -95,7 +95,7 @@ record RecipeSearch(
         BuildDate.of(
             pythons
                 .any()
-                .askedDate()
+                .requestedCutoff()
                 .or(() ->
                     lock.filter(found -> canonicalTime.isPresent() || found.hermetic().isPresent())
                         .flatMap(found -> found.project().asOf())
@@ -146,7 +146,7 @@ record RecipeSearch(
                 machineCode
                     ? PublisherCompiler.of(wheel).mypyc(wheel.facts().files().keySet())
                     : List.of()),
-            pythons.any().root().flatMap(root -> root.program("auditwheel")).isPresent(),
+            pythons.any().rootfs().flatMap(root -> root.program("auditwheel")).isPresent(),
             canonicalTime,
             state.hostedWheels::setuptools);
     Optional<Rebuild> shared = shared(likeliest);
@@ -165,7 +165,7 @@ record RecipeSearch(
       }
       PublisherCompiler publisher = PublisherCompiler.of(wheel);
       state.unstableRust = publisher.lacksRust();
-      CondaToolchainProvider channel = pythons.any().condaForge();
+      CondaToolchainProvider channel = pythons.any().toolchainProvider();
       ToolchainSpec spec =
           publisher.toolchains(channel::listVersions).stream().findFirst().orElseThrow(() -> e);
       state.tries = 0;
@@ -187,9 +187,9 @@ record RecipeSearch(
     List<Rebuild> tried = new ArrayList<>();
     for (HermeticBuild build : candidates) {
       listener.onEvent(new ProgressEvent.Phase(task.source().subject(), "recipe " + ++state.tries));
-      RecipeRebuilder.Made made;
+      RecipeRebuilder.RebuiltWheel made;
       try {
-        made = build.build(pythons.any(), source, new Tools.Resolved(List.of(), asOf));
+        made = build.build(pythons.any(), source, new ToolSelection.Resolved(List.of(), asOf));
       } catch (AsamanException e) {
         if (tried.isEmpty() || e.problem().mayPass()) {
           throw e;
@@ -223,11 +223,11 @@ record RecipeSearch(
     Guess guess =
         new Guess(
             recipe.pythonMinor(),
-            new Tools.Resolved(pins.get(), recipe.asOf().orElseThrow()),
+            new ToolSelection.Resolved(pins.get(), recipe.asOf().orElseThrow()),
             recipe.imitation());
     try {
       state.tries++;
-      RecipeRebuilder.Made made =
+      RecipeRebuilder.RebuiltWheel made =
           task.build(pythons.of(guess.python()).orElseThrow(), guess, recipe.compilation());
       return new Rebuild(
           recipe(guess, made, recipe.compilation()), task.judge().judge(made), found.leftOut());
@@ -320,16 +320,16 @@ record RecipeSearch(
     return best.orElseThrow(failure::get);
   }
 
-  private Recipe recipe(Guess guess, RecipeRebuilder.Made made, Optional<Compilation> compilation) {
+  private Recipe recipe(Guess guess, RecipeRebuilder.RebuiltWheel made, Optional<Compilation> compilation) {
     String python = pythons.of(guess.python()).orElseThrow().interpreter().version();
     return recipe(
-        python, guess.tools().asOf(), made, guess.imitation(), compilation, Optional.empty());
+        python, guess.tools().cutoff(), made, guess.imitation(), compilation, Optional.empty());
   }
 
   private Recipe recipe(
       String python,
       Instant asOf,
-      RecipeRebuilder.Made made,
+      RecipeRebuilder.RebuiltWheel made,
       Imitation imitation,
       Optional<Compilation> compilation,
       Optional<HermeticBuild> hermetic) {
@@ -342,8 +342,8 @@ record RecipeSearch(
             source.sdist().fileName(), source.sdist().digest().hash(), source.sdist().url()),
         python,
         Optional.of(asOf),
-        made.installed().stream().map(Recipe.Tool::of).toList(),
-        pythons.any().root().filter(_ -> hermetic.isEmpty()).map(root -> root.digest().toString()),
+        made.toolWheels().stream().map(Recipe.Tool::of).toList(),
+        pythons.any().rootfs().filter(_ -> hermetic.isEmpty()).map(root -> root.digest().toString()),
         imitation,
         compilation.map(one -> one.withCratesOf(made, source.cargo())),
         hermetic);

@@ -92,7 +92,7 @@ public record Reproducer(
         commit.orElseGet(() ->
             pythons
                 .any()
-                .source(
+                .fetchSdist(
                     new SdistRequest.ForBuild(
                         new Release(
                             project,
@@ -130,7 +130,7 @@ public record Reproducer(
               listing,
               new CrateChoice(
                   source.cargo(),
-                  pythons.any().askedDate().or(() -> state.uploaded).or(state::lockedTime)),
+                  pythons.any().requestedCutoff().or(() -> state.uploaded).or(state::lockedTime)),
               new Judge(
                   store,
                   model,

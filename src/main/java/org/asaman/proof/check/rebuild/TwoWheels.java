@@ -22,7 +22,7 @@ public final class TwoWheels {
   public static List<Finding> compare(
       WheelName name,
       Digest published,
-      RecipeRebuilder.Made built,
+      RecipeRebuilder.RebuiltWheel built,
       Supplier<Project> source,
       CacheStore store) {
     try (ScratchFolder folder = store.scratchFolder("compare")) {

@@ -11,7 +11,7 @@ import org.asaman.engine.buildenv.resolver.PythonReleaseDates;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.build.rebuild.RecipeRebuilder;
-import org.asaman.engine.build.rebuild.RecipeRebuilder.Tools;
+import org.asaman.engine.build.rebuild.RecipeRebuilder.ToolSelection;
 import org.asaman.engine.source.sdist.SdistListing;
 import org.asaman.proof.recipe.Imitation;
 import org.asaman.proof.recipe.Recipe;
@@ -20,7 +20,7 @@ import org.asaman.proof.recipe.ToolVersions;
 /// How a source is built: by the recipe of a rebuild, or else as an installer does it.
 ///
 /// @param tools the versions of its build tools
-record BuildWay(Tools.Resolved tools, RecipeRebuilder builds, Optional<Recipe> recipe) {
+record BuildWay(ToolSelection.Resolved tools, RecipeRebuilder builds, Optional<Recipe> recipe) {
   private static final SdistListing PLAIN_FILES = new SdistListing(new TreeMap<>(), Set.of());
 
   /// The way that takes nothing from the release: with the tools of the day after the commit. Tools
@@ -28,7 +28,7 @@ record BuildWay(Tools.Resolved tools, RecipeRebuilder builds, Optional<Recipe> r
   static BuildWay plain(SourcePackage commit, RecipeRebuilder builds) {
     Instant day = commit.sdist().uploadTime().orElseThrow().plus(Duration.ofDays(1));
     return new BuildWay(
-        new Tools.Resolved(
+        new ToolSelection.Resolved(
             List.of(),
             PythonReleaseDates.releaseDate(builds.interpreter().minorVersion())
                 .filter(day::isBefore)
@@ -38,7 +38,7 @@ record BuildWay(Tools.Resolved tools, RecipeRebuilder builds, Optional<Recipe> r
   }
 
   BuildWay withVersions(List<String> pins) {
-    return new BuildWay(new Tools.Resolved(pins, tools.asOf()), builds, recipe);
+    return new BuildWay(new ToolSelection.Resolved(pins, tools.cutoff()), builds, recipe);
   }
 
   /// The same with the newest tools of its day.
@@ -46,11 +46,11 @@ record BuildWay(Tools.Resolved tools, RecipeRebuilder builds, Optional<Recipe> r
     return withVersions(List.of());
   }
 
-  RecipeRebuilder.Made build(SourcePackage source) throws InterruptedException {
+  RecipeRebuilder.RebuiltWheel build(SourcePackage source) throws InterruptedException {
     return build(source, PLAIN_FILES);
   }
 
-  RecipeRebuilder.Made build(SourcePackage source, SdistListing listing) throws InterruptedException {
+  RecipeRebuilder.RebuiltWheel build(SourcePackage source, SdistListing listing) throws InterruptedException {
     return recipe.isPresent()
         ? recipe.get().build(builds, source, listing, tools)
         : Imitation.ofInstaller()
@@ -59,9 +59,9 @@ record BuildWay(Tools.Resolved tools, RecipeRebuilder builds, Optional<Recipe> r
 
   /// Places the sdist of a source in `work`.
   Path buildSdist(SourcePackage source, Path work) throws InterruptedException {
-    return builds.sdist(
+    return builds.buildSdist(
         ToolVersions.constrain(source, tools),
-        new Tools.Resolved(source.config().extraBuildRequires(), tools.asOf()),
+        new ToolSelection.Resolved(source.config().extraBuildRequires(), tools.cutoff()),
         BuildVariant.NONE,
         work);
   }

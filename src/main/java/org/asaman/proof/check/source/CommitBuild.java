@@ -43,7 +43,7 @@ record CommitBuild(
       Set<String> built = Set.of();
       try (ReleaseFiles made =
           build(
-              builds.source(project.commit(), release, settings(config, release, project.folder())),
+              builds.readCommit(project.commit(), release, settings(config, release, project.folder())),
               work)) {
         built = made.files().paths();
         compare(made);
@@ -71,16 +71,16 @@ record CommitBuild(
 
   private ReleaseFiles build(SourcePackage source, Path work) throws InterruptedException {
 
-    RecipeRebuilder.Tools.Resolved tools =
-        new RecipeRebuilder.Tools.Resolved(
+    RecipeRebuilder.ToolSelection.Resolved tools =
+        new RecipeRebuilder.ToolSelection.Resolved(
             Stream.concat(source.config().extraBuildRequires().stream(), cython().stream())
                 .toList(),
             project.commit().time().plus(Duration.ofDays(1)));
     if (files.isWheel()) {
-      RecipeRebuilder.Made made = builds.build(source, tools, BuildVariant.NONE);
-      return ReleaseFiles.read(made.fileName(), builds.store().path(made.wheel()), builds.store());
+      RecipeRebuilder.RebuiltWheel made = builds.build(source, tools, BuildVariant.NONE);
+      return ReleaseFiles.read(made.fileName(), builds.store().path(made.digest()), builds.store());
     }
-    Path made = builds.sdist(source, tools, BuildVariant.NONE, work);
+    Path made = builds.buildSdist(source, tools, BuildVariant.NONE, work);
     return ReleaseFiles.read(String.valueOf(made.getFileName()), made, builds.store());
   }
 

@@ -59,7 +59,7 @@ public record CommitProof(
       CommitTree tree, String folder, Release release, RecipeRebuilder builds, Config config) {
     try {
       SourcePackage source =
-          builds.source(tree, release, CommitBuild.settings(config, release, folder));
+          builds.readCommit(tree, release, CommitBuild.settings(config, release, folder));
       return () -> source;
     } catch (AsamanException e) {
       return () -> {
@@ -97,12 +97,12 @@ public record CommitProof(
     }
   }
 
-  private record Built(BuildWay way, RecipeRebuilder.Made wheel) {}
+  private record Built(BuildWay way, RecipeRebuilder.RebuiltWheel wheel) {}
 
   /// Takes the first way that gives a readable wheel of the release.
   private Built build(SourcePackage source, List<BuildWay> ways) throws InterruptedException {
     try {
-      RecipeRebuilder.Made made = ways.getFirst().build(source);
+      RecipeRebuilder.RebuiltWheel made = ways.getFirst().build(source);
       open(made).close();
       if (WheelName.tryParse(made.fileName())
           .filter(name -> name.release().isBuildOf(release))
@@ -180,13 +180,13 @@ public record CommitProof(
     return attempt.recipe().isEmpty()
         ? ReleaseBuild.ofSdist(sdist(file, content), plain)
         : ReleaseBuild.ofRebuild(
-            attempt, first.source(file, content, release, PackageConfig.NONE), plain, pythons);
+            attempt, first.readCachedSdist(file, content, release, PackageConfig.NONE), plain, pythons);
   }
 
   private SourcePackage sdist(String name, Digest archive) {
     return pythons
         .getFirst()
-        .source(name, archive, release, CommitBuild.settings(config, release, ""));
+        .readCachedSdist(name, archive, release, CommitBuild.settings(config, release, ""));
   }
 
   /// Most publishers build an sdist first, and the wheel from that. Such a wheel lacks what the
@@ -237,12 +237,12 @@ public record CommitProof(
     }
   }
 
-  private WheelTree open(RecipeRebuilder.Made made) {
-    return new WheelTree(made.fileName(), store().path(made.wheel()));
+  private WheelTree open(RecipeRebuilder.RebuiltWheel made) {
+    return new WheelTree(made.fileName(), store().path(made.digest()));
   }
 
   private List<Finding> differences(
-      ReleaseBuild reference, RecipeRebuilder.Made made, Supplier<Project> project) {
+      ReleaseBuild reference, RecipeRebuilder.RebuiltWheel made, Supplier<Project> project) {
     return TwoWheels.compare(reference.name(), reference.wheel(), made, project, store()).stream()
         .filter(one -> !screened.reports(one, project.get().plan()))
         // The rebuild of the published wheel has reported it.

@@ -57,8 +57,8 @@ record CythonRun(
     // One version only, or a release could ask for any number of builds.
     Version cython = jobs.getFirst().cython();
     jobs.removeIf(job -> !job.cython().equals(cython));
-    RecipeRebuilder.Tools.Resolved tools =
-        new RecipeRebuilder.Tools.Resolved(
+    RecipeRebuilder.ToolSelection.Resolved tools =
+        new RecipeRebuilder.ToolSelection.Resolved(
             List.of("cython==" + cython, "setuptools"),
             project.commit().time().plus(Duration.ofDays(1)));
     Path wrapper = wrap(work);
@@ -66,8 +66,8 @@ record CythonRun(
       Files.write(wrapper.resolve("jobs"), jobs.stream().map(job -> job.line(level)).toList());
       Path out = Files.createTempDirectory(work, "out");
       Path archive =
-          builds.sdist(
-              builds.source(wrapper, release, PackageConfig.NONE, out),
+          builds.buildSdist(
+              builds.readFolder(wrapper, release, PackageConfig.NONE, out),
               tools,
               BuildVariant.NONE,
               out);

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.build.rebuild.RecipeRebuilder;
-import org.asaman.engine.build.rebuild.RecipeRebuilder.Tools;
+import org.asaman.engine.build.rebuild.RecipeRebuilder.ToolSelection;
 import org.asaman.engine.source.sdist.SdistListing;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.wheel.WheelName;
@@ -27,12 +27,12 @@ record ReleaseBuild(WheelName name, Digest wheel, BuildWay way) {
 
   /// Builds the sdist of a release without a wheel.
   static ReleaseBuild ofSdist(SourcePackage sdist, BuildWay plain) throws InterruptedException {
-    RecipeRebuilder.Made made = plain.build(sdist, listing(sdist, plain.builds()));
+    RecipeRebuilder.RebuiltWheel made = plain.build(sdist, listing(sdist, plain.builds()));
     return new ReleaseBuild(
         WheelName.parse(made.fileName()),
-        made.wheel(),
+        made.digest(),
         plain.withVersions(
-            made.installed().stream().map(Recipe.Tool::of).map(Recipe.Tool::requirement).toList()));
+            made.toolWheels().stream().map(Recipe.Tool::of).map(Recipe.Tool::requirement).toList()));
   }
 
   /// Builds again if the cache has lost the rebuilt wheel, or if the compiler may have changed
@@ -52,13 +52,13 @@ record ReleaseBuild(WheelName name, Digest wheel, BuildWay way) {
             .store()
             .named(rebuilt.sha256())
             .filter(_ -> rebuilt.filename().endsWith("-any.whl") || recipe.toolchain().isPresent());
-    Tools exact = recipe.exactTools(Path.of(sdist.sdist().fileName()));
+    ToolSelection exact = recipe.exactTools(Path.of(sdist.sdist().fileName()));
     return new ReleaseBuild(
         WheelName.parse(rebuilt.filename()),
         wheel.isPresent()
             ? wheel.get()
-            : recipe.build(builds, sdist, listing(sdist, builds), exact).wheel(),
-        new BuildWay(recipe.versions(plain.tools().asOf()), builds, attempt.recipe()));
+            : recipe.build(builds, sdist, listing(sdist, builds), exact).digest(),
+        new BuildWay(recipe.versions(plain.tools().cutoff()), builds, attempt.recipe()));
   }
 
   private static SdistListing listing(SourcePackage source, RecipeRebuilder builds) {

@@ -8,10 +8,10 @@ import org.junit.jupiter.api.Test;
 class BuildActionFactoryTest {
 
   @Test
-  void theRunnerLooksIntoProcWhereThereIsOne() {
-    assertThat(BuildActionFactory.runner("linux-x86_64"))
+  void runnerScriptReadsProcfsOnlyOnLinux() {
+    assertThat(BuildActionFactory.loadRunnerScript("linux-x86_64"))
         .isEqualTo(Resource.text("engine/frontend/runner.py"))
         .contains("/proc/");
-    assertThat(BuildActionFactory.runner("macosx-14.0-arm64")).doesNotContain("/proc/");
+    assertThat(BuildActionFactory.loadRunnerScript("macosx-14.0-arm64")).doesNotContain("/proc/");
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
-import org.asaman.engine.build.frontend.BuildFixAdvisor.Tools;
+import org.asaman.engine.build.frontend.BuildFixAdvisor.BuildToolSource;
 import org.asaman.engine.toolchain.platform.DistroPackageNames;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.requirements.Release;
@@ -18,30 +18,30 @@ final class BuildFailureExplanationTest {
   private static final DistroPackageNames DEBIAN =
       DistroPackageNames.fromOsRelease("PRETTY_NAME=\"x\"\nID=debian\nVERSION_ID=\"12\"\n");
 
-  private static String hint(String log) {
-    return explain(log, DEBIAN, Tools.PACKAGE).hint().text();
+  private static String hintFor(String log) {
+    return explain(log, DEBIAN, BuildToolSource.PACKAGE).hint().text();
   }
 
-  private static BuildFailureExplanation explain(String log, DistroPackageNames system, Tools tools) {
-    return BuildFailureExplanation.of(
+  private static BuildFailureExplanation explain(String log, DistroPackageNames distro, BuildToolSource toolSource) {
+    return BuildFailureExplanation.fromLog(
         log,
         new BuildFixAdvisor(
             Release.parse("demo==1.0"),
             PackageConfig.NONE,
             Map.of(),
             List.of(),
-            tools,
-            system,
+            toolSource,
+            distro,
             Map.of()));
   }
 
   @Test
-  void aKnownCauseIsShownWithWhatToDo() {
+  void reportsLogLineAndHintForMissingHeader() {
     BuildFailureExplanation explanation =
         explain(
             "gcc -c x.c\nx.c:1:10: fatal error: zlib.h: No such file or directory\n",
             DEBIAN,
-            Tools.PACKAGE);
+            BuildToolSource.PACKAGE);
     assertThat(explanation.lines()).last().asString().contains("zlib.h");
     assertThat(explanation.hint().text())
         .isEqualTo(
@@ -60,27 +60,27 @@ final class BuildFailureExplanationTest {
           ID="almalinux"\\nID_LIKE="rhel centos fedora" | dnf install libffi-devel
           ID=alpine | apk add libffi-dev
           """)
-  void eachDistributionHasItsOwnNames(String osRelease, String command) {
-    DistroPackageNames system = DistroPackageNames.fromOsRelease(osRelease.replace("\\n", "\n"));
+  void suggestsInstallCommandForEachDistro(String osRelease, String installCommand) {
+    DistroPackageNames distro = DistroPackageNames.fromOsRelease(osRelease.replace("\\n", "\n"));
     assertThat(
-            explain("fatal error: ffi.h: No such file or directory", system, Tools.PACKAGE)
+            explain("fatal error: ffi.h: No such file or directory", distro, BuildToolSource.PACKAGE)
                 .hint()
                 .text())
         .isEqualTo(
-            "it needs the header ffi.h; get it with asaman lock --hermetic, or run: " + command);
+            "it needs the header ffi.h; get it with asaman lock --hermetic, or run: " + installCommand);
   }
 
   @Test
-  void whereTheDistributionIsNotKnownNothingIsGuessed() {
+  void givesGenericHintForUnknownDistroOrHeader() {
     assertThat(
             explain(
                     "fatal error: ffi.h: No such file or directory",
                     DistroPackageNames.fromOsRelease("ID=nixos"),
-                    Tools.PACKAGE)
+                    BuildToolSource.PACKAGE)
                 .hint()
                 .text())
         .startsWith("install the development package that has the header ffi.h");
-    assertThat(hint("fatal error: nobody/has/this.h: No such file or directory"))
+    assertThat(hintFor("fatal error: nobody/has/this.h: No such file or directory"))
         .startsWith("install the development package that has the header nobody/has/this.h");
   }
 
@@ -115,14 +115,14 @@ final class BuildFailureExplanationTest {
           error: command 'x86_64-linux-gnu-gcc' failed: No such file or directory | build-essential
           error: command 'swig' failed: No such file or directory | swig
           """)
-  void whatToolsSayIsMissingIsNamedAsThePackageThatHasIt(String line, String debian) {
-    assertThat(hint("before\n" + line + "\nafter\n")).endsWith(": apt install " + debian);
+  void mapsMissingDependencyToDebianPackage(String logLine, String debianPackage) {
+    assertThat(hintFor("before\n" + logLine + "\nafter\n")).endsWith(": apt install " + debianPackage);
   }
 
   @Test
-  void whatAToolWrappedIsReadAsOneLine() {
+  void matchesErrorWrappedAcrossTwoLines() {
     assertThat(
-            hint(
+            hintFor(
                 "CMake Error at CMakeLists.txt:3 (find_package):\n"
                     + "  Could not find a package configuration file provided by\n  \"Eigen3\" with"
                     + " any of the following names:\n"))
@@ -130,48 +130,48 @@ final class BuildFailureExplanationTest {
   }
 
   @Test
-  void aStatusLineOfCmakeIsNoError() {
-    assertThat(hint("-- Could NOT find GDAL (missing: GDAL_LIBRARY)\n")).isEmpty();
+  void ignoresCmakeStatusLines() {
+    assertThat(hintFor("-- Could NOT find GDAL (missing: GDAL_LIBRARY)\n")).isEmpty();
   }
 
   @Test
-  void aHeaderOfABuildRequirementIsNotLookedForInTheSystem() {
-    assertThat(hint("fatal error: numpy/arrayobject.h: No such file or directory"))
+  void suggestsBuildRequirementForMissingNumpyHeader() {
+    assertThat(hintFor("fatal error: numpy/arrayobject.h: No such file or directory"))
         .contains("extra-build-requires")
         .doesNotContain("apt");
   }
 
   @Test
-  void apxsIsInApachesDevelopmentPackage() {
+  void suggestsApacheDevPackageForMissingApxs() {
     assertThat(
             explain(
                     "RuntimeError: The 'apxs' command appears not to be installed or is not executable.",
                     DistroPackageNames.fromOsRelease("ID=debian"),
-                    BuildFixAdvisor.Tools.PACKAGE)
+                    BuildFixAdvisor.BuildToolSource.PACKAGE)
                 .hint()
                 .text())
         .endsWith("apt install apache2-dev");
   }
 
   @Test
-  void aRustThatIsTooOldIsToldWithTheVersionThatIsNeeded() {
+  void reportsRequiredVersionWhenRustIsTooOld() {
     String log =
         """
         error: rustc 1.63.0 is not supported by the following packages:
           pyo3@0.26.0 requires rustc 1.74
           indexmap@2.12.0 requires rustc 1.82
         """;
-    assertThat(hint(log))
+    assertThat(hintFor(log))
         .startsWith("it needs Rust 1.82 or newer, and 1.63.0 is installed: ")
         .contains("apt install rustc-web cargo-web");
-    assertThat(explain(log, DistroPackageNames.fromOsRelease("ID=fedora"), Tools.PACKAGE).hint().text())
+    assertThat(explain(log, DistroPackageNames.fromOsRelease("ID=fedora"), BuildToolSource.PACKAGE).hint().text())
         .doesNotContain("apt");
     assertThat(
-            hint(
+            hintFor(
                 "error: package `x v1.0` cannot be built because it requires rustc 1.83 or newer,"
                     + " while the currently active rustc version is 1.63.0"))
         .startsWith("it needs Rust 1.83 or newer, and 1.63.0 is installed");
-    assertThat(hint("error: lock file version 4 requires `-Znext-lockfile-bump`"))
+    assertThat(hintFor("error: lock file version 4 requires `-Znext-lockfile-bump`"))
         .startsWith("it needs Rust 1.85 or newer: add --toolchain rust=1.85 ");
   }
 
@@ -190,52 +190,52 @@ final class BuildFailureExplanationTest {
           curl: (6) Could not resolve host: example.org | something from example.org
           urlretrieve("https://example.org/x.tgz", "x")\\nurlopen error [Errno -3] Temporary failure in name resolution | https://example.org/x.tgz
           """)
-  void whatABuildWantsToFetchIsNamed(String lines, String what) {
-    assertThat(hint(lines.replace("\\n", "\n")))
-        .startsWith("the build downloads " + what + ", and builds have no network")
+  void identifiesBlockedDownload(String log, String expectedDownload) {
+    assertThat(hintFor(log.replace("\\n", "\n")))
+        .startsWith("the build downloads " + expectedDownload + ", and builds have no network")
         .contains("[tool.asaman.packages.demo");
   }
 
   @Test
-  void aMissingBuildToolIsForWhoeverNamesTheTools() {
+  void adaptsMissingModuleHintToBuildToolSource() {
     String log = "ModuleNotFoundError: No module named 'numpy'";
-    assertThat(explain(log, DEBIAN, Tools.PACKAGE).hint().text())
+    assertThat(explain(log, DEBIAN, BuildToolSource.PACKAGE).hint().text())
         .contains(
             "the package does not declare\nadd to pyproject.toml:\n  [tool.asaman.packages.demo]\n");
-    assertThat(explain(log, DEBIAN, Tools.PROJECT).hint().text())
+    assertThat(explain(log, DEBIAN, BuildToolSource.PROJECT).hint().text())
         .endsWith("the project does not declare: add it to 'requires' in [build-system]");
-    assertThat(explain(log, DEBIAN, Tools.INTERPRETER).hint().text())
+    assertThat(explain(log, DEBIAN, BuildToolSource.INTERPRETER).hint().text())
         .endsWith("--no-isolation installs no build tools; install it, or leave that option out");
   }
 
   @Test
-  void linesWithoutEndAreCutBeforeTheyAreLookedAt() {
-    BuildFailureExplanation explanation = explain("cargo".repeat(10_000_000), DEBIAN, Tools.PACKAGE);
+  void truncatesVeryLongLinesBeforeMatching() {
+    BuildFailureExplanation explanation = explain("cargo".repeat(10_000_000), DEBIAN, BuildToolSource.PACKAGE);
     assertThat(explanation.lines()).singleElement().asString().hasSize(1000);
     assertThat(explanation.hint().text()).isEmpty();
   }
 
   @Test
-  void damagedBytecodeNamesTheRepair() {
-    assertThat(hint("EOFError: marshal data too short")).endsWith("run asaman cache --repair");
+  void suggestsCacheRepairForCorruptBytecode() {
+    assertThat(hintFor("EOFError: marshal data too short")).endsWith("run asaman cache --repair");
   }
 
   @Test
-  void namesTheInnermostMissingPackage() {
+  void reportsMissingTransitivePkgConfigDependency() {
     assertThat(
-            hint(
+            hintFor(
                 "ERROR: Dependency lookup for cairo with method 'pkgconfig' failed\nPackage 'xproto', required by 'xau', not found"))
         .endsWith("apt install x11proto-dev");
   }
 
   @Test
-  void namesTheWayPastTheStricterErrorsOfGcc14() {
+  void suggestsPermissiveFlagForGcc14ErrorsButNotWarnings() {
     assertThat(
-            hint(
+            hintFor(
                 "a.c:3:5: error: implicit declaration of function 'f' [-Wimplicit-function-declaration]"))
         .contains("-fpermissive");
     assertThat(
-            hint(
+            hintFor(
                 "a.c:3:5: warning: implicit declaration of function 'f' [-Wimplicit-function-declaration]"))
         .isEmpty();
   }
@@ -253,8 +253,8 @@ final class BuildFailureExplanationTest {
           cc1: fatal error: src/speed.c: No such file or directory                                      | src/speed.c
           ../meson.build:3:0: ERROR: File core.c does not exist.                                        | core.c
           """)
-  void aFileThatTheSdistLacksNeedsTheSettingSources(String line, String file) {
-    assertThat(hint(line)).contains("lacks " + file + ";", "the setting 'sources'");
+  void suggestsSourcesSettingForFileMissingFromSdist(String logLine, String file) {
+    assertThat(hintFor(logLine)).contains("lacks " + file + ";", "the setting 'sources'");
   }
 
   @ParameterizedTest
@@ -267,8 +267,8 @@ final class BuildFailureExplanationTest {
         "OSError: ORACLE_HOME environment variable is not set.",
         "help: set ORACLE_HOME=1 to go on"
       })
-  void aVariableThatTheBuildAsksForNeedsTheSettingEnvironment(String log) {
-    assertThat(hint(log)).contains("set ORACLE_HOME with the setting 'environment'");
+  void suggestsEnvironmentSettingForUnsetVariable(String log) {
+    assertThat(hintFor(log)).contains("set ORACLE_HOME with the setting 'environment'");
   }
 
   @ParameterizedTest
@@ -277,7 +277,7 @@ final class BuildFailureExplanationTest {
         "KeyError: 'NAME'",
         "FileNotFoundError: [Errno 2] No such file or directory: '/etc/hosts.conf'"
       })
-  void otherKeysAndFilesGetNoHint(String log) {
-    assertThat(hint(log)).isEmpty();
+  void givesNoHintForUnrelatedKeyOrFileErrors(String log) {
+    assertThat(hintFor(log)).isEmpty();
   }
 }

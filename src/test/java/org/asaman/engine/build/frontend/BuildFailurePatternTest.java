@@ -8,22 +8,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 final class BuildFailurePatternTest {
-  private static final Pattern WORDS = Pattern.compile("[A-Za-z0-9:/ '_-]{2,}");
-  private static final int LENGTH = 8000;
+  private static final Pattern LITERAL_PATTERN = Pattern.compile("[A-Za-z0-9:/ '_-]{2,}");
+  private static final int LINE_LENGTH = 8000;
 
-  /// A line that counts how often one of its characters is looked at.
-  private static final class Counted implements CharSequence {
+  /// Text that fails the test if a regular expression reads its characters too often, which
+  /// indicates excessive backtracking.
+  private static final class ReadLimitedText implements CharSequence {
     private final String text;
-    private long looks;
+    private long readCount;
 
-    Counted(String text) {
+    ReadLimitedText(String text) {
       this.text = text;
     }
 
     @Override
     public char charAt(int index) {
-      looks++;
-      if (looks > 200L * LENGTH) {
+      readCount++;
+      if (readCount > 200L * LINE_LENGTH) {
         throw new AssertionError("busy with " + text.substring(0, 60));
       }
       return text.charAt(index);
@@ -41,27 +42,28 @@ final class BuildFailurePatternTest {
   }
 
   static Stream<Pattern> patterns() {
-    return BuildFailurePattern.ALL.stream().map(BuildFailurePattern::line);
+    return BuildFailurePattern.ALL.stream().map(BuildFailurePattern::regex);
   }
 
-  /// The lines are made of the pattern's own words, which nearly match again and again.
+  /// Builds each input line by repeating literals from the pattern itself, to cause many near
+  /// matches.
   @ParameterizedTest
   @MethodSource("patterns")
-  void noLineKeepsAPatternBusy(Pattern pattern) {
-    List<String> words =
+  void avoidsCatastrophicBacktracking(Pattern pattern) {
+    List<String> literals =
         Stream.concat(
                 Stream.of("", "0.", "a", "cc"),
-                WORDS
+                LITERAL_PATTERN
                     .matcher(pattern.pattern().replaceAll("\\[[^]]*]", "\n").replace("\\", ""))
                     .results()
                     .map(MatchResult::group))
-            .flatMap(word -> Stream.of(word, word + " "))
+            .flatMap(literal -> Stream.of(literal, literal + " "))
             .distinct()
             .toList();
-    for (String first : words) {
-      for (String again : words) {
-        String line = first + (again.isEmpty() ? "-" : again).repeat(LENGTH);
-        boolean _ = pattern.matcher(new Counted(line.substring(0, LENGTH))).find();
+    for (String prefix : literals) {
+      for (String repeatedLiteral : literals) {
+        String line = prefix + (repeatedLiteral.isEmpty() ? "-" : repeatedLiteral).repeat(LINE_LENGTH);
+        boolean _ = pattern.matcher(new ReadLimitedText(line.substring(0, LINE_LENGTH))).find();
       }
     }
   }

@@ -16,9 +16,9 @@ final class MarchNativeDetectorTest {
         "[1/2] cc -Iinclude -mcpu=native -MD -o a.o -c ../a.c",
         "     Running `rustc --crate-name x --edition=2021 -C target-cpu=native src/lib.rs`"
       })
-  void aCompilerThatIsCalledWithItIsSeen(String line) {
-    assertThat(MarchNativeDetector.remark("a\n" + line + "\nb", Map.of()))
-        .hasValueSatisfying(text -> assertThat(text).contains("native", "processor"));
+  void detectsNativeFlagInCompilerCommand(String logLine) {
+    assertThat(MarchNativeDetector.findWarning("a\n" + logLine + "\nb", Map.of()))
+        .hasValueSatisfying(warning -> assertThat(warning).contains("native", "processor"));
   }
 
   @ParameterizedTest
@@ -30,18 +30,18 @@ final class MarchNativeDetectorTest {
         "gcc -DX=-march=natively -c a.c -o a.o",
         "use CFLAGS=-march=native to make it faster"
       })
-  void aQuestionAndAProcessorThatIsNamedAreNone(String line) {
-    assertThat(MarchNativeDetector.remark(line, Map.of())).isEmpty();
+  void ignoresConfigureProbesAndExplicitCpuTargets(String logLine) {
+    assertThat(MarchNativeDetector.findWarning(logLine, Map.of())).isEmpty();
   }
 
   @Test
-  void theSettingsOfTheUserAreSeen() {
-    assertThat(MarchNativeDetector.remark("", Map.of("CFLAGS", "-O3 -march=native")))
-        .hasValueSatisfying(text -> assertThat(text).contains("-march=native in CFLAGS"));
+  void detectsNativeFlagInEnvironmentVariable() {
+    assertThat(MarchNativeDetector.findWarning("", Map.of("CFLAGS", "-O3 -march=native")))
+        .hasValueSatisfying(warning -> assertThat(warning).contains("-march=native in CFLAGS"));
   }
 
   @Test
-  void linesWithoutEndAreNoTrouble() {
-    assertThat(MarchNativeDetector.remark("gcc -".repeat(4_000_000), Map.of())).isEmpty();
+  void handlesVeryLongLines() {
+    assertThat(MarchNativeDetector.findWarning("gcc -".repeat(4_000_000), Map.of())).isEmpty();
   }
 }

@@ -19,12 +19,12 @@ final class RepairedWheelTest {
     "(GPL-2.0-only OR MIT) AND Zlib, false",
     "GPL-3.0-only WITH GCC-exception-3.1, false"
   })
-  void aLicenceIsTheGplIfItLeavesNoOtherChoice(String licence, boolean gpl) {
+  void reportsGplOnlyIfEveryLicenseAlternativeIsGpl(String license, boolean expectedGpl) {
     assertThat(
-            new RepairedWheel.Bundled(
-                    new BuildRecord.Owner("conda", "", "a", "1", Optional.of(licence)),
-                    /* hasText= */ true)
+            new RepairedWheel.BundledPackage(
+                    new BuildRecord.Owner("conda", "", "a", "1", Optional.of(license)),
+                    /* hasLicenseText= */ true)
                 .isGpl())
-        .isEqualTo(gpl);
+        .isEqualTo(expectedGpl);
   }
 }

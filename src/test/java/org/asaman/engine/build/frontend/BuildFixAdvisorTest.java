@@ -20,41 +20,41 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What `asaman sync --fix` would write for the log of a hermetic build.
-final class AdviceTest {
-  private static final Path FILE = Path.of("asaman.toml");
-  private static final Release DEMO = Release.parse("demo==1.0");
+/// Tests the settings that `asaman sync --fix` would write for the log of a failed hermetic build.
+final class BuildFixAdvisorTest {
+  private static final Path SETTINGS_FILE = Path.of("asaman.toml");
+  private static final Release DEMO_RELEASE = Release.parse("demo==1.0");
 
-  private static Optional<SuggestedBuildSettings> advice(String log, String settings, String... declared) {
-    PackageConfig config = ConfigReader.parse(FILE, settings).forPackage(DEMO.name(), DEMO.version());
-    Map<ProjectName, SpecifierSet> locked =
+  private static Optional<SuggestedBuildSettings> suggestFix(String log, String settings, String... declaredRequirements) {
+    PackageConfig config = ConfigReader.parse(SETTINGS_FILE, settings).forPackage(DEMO_RELEASE.name(), DEMO_RELEASE.version());
+    Map<ProjectName, SpecifierSet> applicationPackages =
         Map.of(
-            DEMO.name(),
+            DEMO_RELEASE.name(),
             SpecifierSet.ANY,
             ProjectName.of("django"),
             SpecifierSet.parse("==5.2"),
             ProjectName.of("python-slugify"),
             SpecifierSet.ANY);
     BuildFailureHint hint =
-        BuildFailureExplanation.of(
+        BuildFailureExplanation.fromLog(
                 log,
                 new BuildFixAdvisor(
-                    DEMO,
+                    DEMO_RELEASE,
                     config,
                     config.environment(),
-                    List.of(declared),
-                    BuildFixAdvisor.Tools.PACKAGE,
+                    List.of(declaredRequirements),
+                    BuildFixAdvisor.BuildToolSource.PACKAGE,
                     DistroPackageNames.CONDA_FORGE,
-                    locked))
+                    applicationPackages))
             .hint();
     assertThat(hint.text()).doesNotContain("...");
-    return hint.advice();
+    return hint.suggestedSettings();
   }
 
-  private static String followed(String log, String settings, String... declared) {
-    return PackageSettingsFile.withTable(FILE.toString())
-        .toEdit(advice(log, settings, declared).orElseThrow())
-        .applyTo(FILE, settings);
+  private static String applyFix(String log, String settings, String... declaredRequirements) {
+    return PackageSettingsFile.withTable(SETTINGS_FILE.toString())
+        .toEdit(suggestFix(log, settings, declaredRequirements).orElseThrow())
+        .applyTo(SETTINGS_FILE, settings);
   }
 
   @ParameterizedTest
@@ -86,11 +86,11 @@ final class AdviceTest {
           Compatibility with CMake < 3.5 has been removed from CMake. | CMAKE_POLICY_VERSION_MINIMUM = "3.5"
           LookupError: setuptools-scm was unable to detect version for /tmp | SETUPTOOLS_SCM_PRETEND_VERSION = "1.0"
           """)
-  void eachKindHasSettingsWithAReasonAndIsNotAdvisedTwice(String line, String setting) {
-    String settings = followed(line, "");
+  void suggestsEachFixOnceWithExplanatoryComment(String logLine, String expectedSetting) {
+    String settings = applyFix(logLine, "");
 
-    assertThat(settings).contains(setting).containsPattern("(?m)^# [A-Z].*\\.$");
-    assertThat(advice(line, settings)).isEmpty();
+    assertThat(settings).contains(expectedSetting).containsPattern("(?m)^# [A-Z].*\\.$");
+    assertThat(suggestFix(logLine, settings)).isEmpty();
   }
 
   @ParameterizedTest
@@ -105,23 +105,23 @@ final class AdviceTest {
         "curl: (6) Could not resolve host: example.org",
         "undefined symbol: marker"
       })
-  void aLogNamesNothing(String line) {
-    assertThat(advice(line, "")).isEmpty();
+  void suggestsNoFixForUnknownNamesInLog(String logLine) {
+    assertThat(suggestFix(logLine, "")).isEmpty();
   }
 
   @Test
-  void noWordOfALogReachesTheSettings() {
-    assertThat(followed("fatal error: openssl/marker.h: No such file or directory", ""))
+  void neverCopiesLogTextIntoSettings() {
+    assertThat(applyFix("fatal error: openssl/marker.h: No such file or directory", ""))
         .contains("openssl")
         .doesNotContain("marker");
     BuildFailurePattern.ALL.stream()
-        .filter(cause ->
-            Set.of("bound", "older", "link", "folder", "flag", "cflag").contains(cause.kind()))
-        .forEach(cause -> assertThat(cause.names()).doesNotContain("$"));
+        .filter(pattern ->
+            Set.of("bound", "older", "link", "folder", "flag", "cflag").contains(pattern.kind()))
+        .forEach(pattern -> assertThat(pattern.argument()).doesNotContain("$"));
   }
 
   @Test
-  void adviceAddsToWhatTheUserWrote() {
+  void preservesExistingSettingsAndComments() {
     String settings =
         """
         [packages.demo]
@@ -131,8 +131,8 @@ final class AdviceTest {
         """;
 
     assertThat(
-            followed(
-                "a.c: error: x [-Wint-conversion]", followed("ld: cannot find -lsnappy", settings)))
+            applyFix(
+                "a.c: error: x [-Wint-conversion]", applyFix("ld: cannot find -lsnappy", settings)))
         .isEqualTo(
             """
             [packages.demo]
@@ -145,27 +145,27 @@ final class AdviceTest {
   }
 
   @Test
-  void aLibraryThatTheUserLeavesOutStaysOut() {
-    assertThat(advice("ld: cannot find -lsnappy", "packages.demo.libraries = ['!snappy']"))
+  void doesNotSuggestExcludedLibrary() {
+    assertThat(suggestFix("ld: cannot find -lsnappy", "packages.demo.libraries = ['!snappy']"))
         .isEmpty();
   }
 
   @Test
-  void aBoundReplacesTheSourcesOwnOnlyIfTheyContradict() {
+  void replacesDeclaredRequirementOnlyOnVersionConflict() {
     String log = "AttributeError: module 'pkgutil' has no attribute 'ImpImporter'.";
 
-    assertThat(followed(log, "", "setuptools>60")).contains("extra-build-requires");
-    assertThat(followed(log, "", "setuptools==58.*", "Cython<3"))
+    assertThat(applyFix(log, "", "setuptools>60")).contains("extra-build-requires");
+    assertThat(applyFix(log, "", "setuptools==58.*", "Cython<3"))
         .contains("\nbuild-requires = [\"cython<3\", \"setuptools>=66.1\"]");
-    assertThat(advice(log, "", "setuptools<60", "marker")).isEmpty();
+    assertThat(suggestFix(log, "", "setuptools<60", "marker")).isEmpty();
   }
 
   @Test
-  void aHarmlessLineHidesTheCauseOnlyOnce() {
+  void suggestsNextFixOnceFirstIsApplied() {
     String log =
         "undefined reference to `libiconv_open'\nModuleNotFoundError: No module named 'six'";
 
-    assertThat(followed(log, followed(log, ""))).contains("[\"six\"]");
+    assertThat(applyFix(log, applyFix(log, ""))).contains("[\"six\"]");
   }
 
   @ParameterizedTest
@@ -175,13 +175,13 @@ final class AdviceTest {
         "[packages.demo]\nenvironment.A = '1'\n",
         "[packages.demo.environment]\nA = '1'\n"
       })
-  void eachFormOfATableTakesAdvice(String settings) {
-    String changed = followed("undefined reference to `libiconv_open'", settings);
+  void appliesFixToEveryTomlTableSyntax(String settings) {
+    String updatedSettings = applyFix("undefined reference to `libiconv_open'", settings);
 
-    assertThat(changed)
+    assertThat(updatedSettings)
         .contains("A = '1'", "# The build calls libiconv")
         .contains(settings.lines().findFirst().orElseThrow());
-    assertThat(ConfigReader.parse(FILE, changed).forPackage(DEMO.name(), DEMO.version()).environment())
+    assertThat(ConfigReader.parse(SETTINGS_FILE, updatedSettings).forPackage(DEMO_RELEASE.name(), DEMO_RELEASE.version()).environment())
         .containsOnlyKeys("A", "LDFLAGS");
   }
 }
