@@ -65,7 +65,7 @@ public record Baseline(String reference, Map<String, String> environment) {
         List<Path> open;
         do {
           open = reader.read(file, new ArrayList<>()).files().stream().filter(asked::add).toList();
-          revision.get().copy(open, root);
+          revision.get().extractFiles(open, root);
         } while (!open.isEmpty());
       }
     }
@@ -86,7 +86,7 @@ public record Baseline(String reference, Map<String, String> environment) {
                   .tableOrEmpty("packages");
           revision
               .orElseThrow()
-              .copy(
+              .extractFiles(
                   packages.keys().stream()
                       .flatMap(key ->
                           packages
@@ -106,12 +106,12 @@ public record Baseline(String reference, Map<String, String> environment) {
   /// @param input its folder is a real path
   /// @param scratch an empty folder
   public Earlier of(Path input, Path scratch, ProgressListener listener) throws IOException {
-    return of(input, scratch, listener, folder -> LocalGitRevision.find(folder, reference, environment));
+    return of(input, scratch, listener, folder -> LocalGitRevision.findMergeBase(folder, reference, environment));
   }
 
   /// The file as the revision itself has it, and not as its merge base with `HEAD` does.
   public Earlier atTip(Path input, Path scratch, ProgressListener listener) throws IOException {
-    return of(input, scratch, listener, folder -> LocalGitRevision.tip(folder, reference, environment));
+    return of(input, scratch, listener, folder -> LocalGitRevision.resolve(folder, reference, environment));
   }
 
   private Earlier of(Path input, Path scratch, ProgressListener listener, Function<Path, LocalGitRevision> finder)
@@ -140,7 +140,7 @@ public record Baseline(String reference, Map<String, String> environment) {
     // The search for uv's settings must end here, even if the cache lies in the project.
     Files.createFile(scratch.resolve("pyproject.toml"));
     Path root = Files.createDirectory(scratch.resolve("repository"));
-    Path file = root.resolve(revision.pathOf(revision.git().folder().relativize(input)));
+    Path file = root.resolve(revision.findPathBeforeRename(revision.git().folder().relativize(input)));
     List<Path> files = new ArrayList<>(List.of(file));
     for (Path folder = file.getParent();
         folder != null && folder.startsWith(root);
@@ -148,7 +148,7 @@ public record Baseline(String reference, Map<String, String> environment) {
       SETTINGS.stream().map(folder::resolve).forEach(files::add);
     }
     InlineScript.readForLock(input).flatMap(_ -> InlineScript.scriptPath(file)).ifPresent(files::add);
-    revision.copy(files, root);
+    revision.extractFiles(files, root);
     return new Earlier(file, root, Optional.of(revision));
   }
 
@@ -161,13 +161,13 @@ public record Baseline(String reference, Map<String, String> environment) {
     Path file = Path.of(reference);
     return !file.isAbsolute()
         && !reference.matches("\\..*|.*\\.(txt|in|lock|toml|old|bak|orig)\\b[^/]*")
-        && (AmbiguousRevisionCheck.in(reference).stream().anyMatch(AmbiguousRevisionCheck::isConventional)
+        && (AmbiguousRevisionCheck.forRevision(reference).stream().anyMatch(AmbiguousRevisionCheck::looksLikeRevision)
             || LocalGitRevision.mayBeCommitted(file, environment));
   }
 
   private void requireOneMeaning(GitRunner git) {
-    for (AmbiguousRevisionCheck name : AmbiguousRevisionCheck.in(reference)) {
-      List<String> meanings = name.conflicts(git);
+    for (AmbiguousRevisionCheck name : AmbiguousRevisionCheck.forRevision(reference)) {
+      List<String> meanings = name.findConflicts(git);
       refuseIf(
           !meanings.isEmpty(),
           "--since " + reference + " is ambiguous: it can mean " + String.join(" or ", meanings),

@@ -143,7 +143,7 @@ public final class CommitFiles implements FileTree {
 
   /// The text of a file at a path of the repository; empty if it is missing or too large.
   public String textAt(String place) {
-    return tree.entry(place)
+    return tree.findEntry(place)
         .filter(entry -> entry.isBlob() && entry.mode() != Mode.LINK)
         .flatMap(entry -> content(entry, MOST_TEXT))
         .map(bytes -> new String(bytes, UTF_8))
@@ -203,7 +203,7 @@ public final class CommitFiles implements FileTree {
     int links = 0;
     while (!rest.isEmpty()) {
       String next = FilePaths.join(here, rest.pop());
-      Optional<Entry> entry = tree.entry(next);
+      Optional<Entry> entry = tree.findEntry(next);
       if (entry.isPresent() && entry.get().mode() != Mode.LINK) {
         here = next;
         continue;
@@ -214,33 +214,33 @@ public final class CommitFiles implements FileTree {
       }
       List.of(target.get().split("/")).reversed().forEach(rest::push);
     }
-    return tree.entry(here);
+    return tree.findEntry(here);
   }
 
   private Optional<String> target(Entry link) {
-    return tree.content(link, MOST_TARGET_BYTES)
+    return tree.readBlob(link, MOST_TARGET_BYTES)
         .map(bytes -> new String(bytes, UTF_8))
         .filter(text -> !text.startsWith("/"));
   }
 
   /// The text of a link, if the commit has one at this path.
   public Optional<String> link(String path) {
-    return tree.entry(top + path).filter(entry -> entry.mode() == Mode.LINK).flatMap(this::target);
+    return tree.findEntry(top + path).filter(entry -> entry.mode() == Mode.LINK).flatMap(this::target);
   }
 
   public boolean isSubmodule(String path) {
-    return tree.entry(top + path).filter(entry -> entry.mode() == Mode.SUBMODULE).isPresent();
+    return tree.findEntry(top + path).filter(entry -> entry.mode() == Mode.SUBMODULE).isPresent();
   }
 
   /// The submodule that a path lies in, if git could not fetch it.
   public Optional<CommitTree.Submodule> unavailable(String path) {
-    return tree.submodule(top + path).filter(module -> module.unavailable().isPresent());
+    return tree.findSubmodule(top + path).filter(module -> module.unavailableReason().isPresent());
   }
 
   /// The folders above this one that have a file of this name, the nearest first.
   public List<CommitFiles> outer(Collection<String> names) {
     return FilePaths.above(folder).stream()
-        .filter(outer -> names.stream().anyMatch(name -> tree.entry(outer + name).isPresent()))
+        .filter(outer -> names.stream().anyMatch(name -> tree.findEntry(outer + name).isPresent()))
         .map(outer -> new CommitFiles(tree, outer, release))
         .toList();
   }
@@ -280,7 +280,7 @@ public final class CommitFiles implements FileTree {
     return release
         .withId(entry.id())
         .map(same -> release.files().content(same, most))
-        .orElseGet(() -> tree.content(entry, most));
+        .orElseGet(() -> tree.readBlob(entry, most));
   }
 
   @Override

@@ -57,11 +57,11 @@ public final class ReleaseFiles implements AutoCloseable {
     Map<Fingerprint, String> known = new HashMap<>();
     if (files instanceof SdistTree sdist) {
       sdist.pass((path, in) ->
-          known.put(files.fingerprint(path), GitBlobId.of(like, files.fingerprint(path).size(), in)));
+          known.put(files.fingerprint(path), GitBlobId.compute(like, files.fingerprint(path).size(), in)));
     } else {
       for (String path : files.paths()) {
         try (InputStream in = files.open(path)) {
-          known.put(files.fingerprint(path), GitBlobId.of(like, files.fingerprint(path).size(), in));
+          known.put(files.fingerprint(path), GitBlobId.compute(like, files.fingerprint(path).size(), in));
         } catch (IOException e) {
           throw AsamanException.unreadable(fileName, e);
         }
@@ -104,7 +104,7 @@ public final class ReleaseFiles implements AutoCloseable {
     }
     byte[] text = Content.withLf(files.content(path).orElse(new byte[0])).getBytes(ISO_8859_1);
     return Optional.of(
-        Uncheck.get(() -> GitBlobId.of(like, text.length, new ByteArrayInputStream(text))));
+        Uncheck.get(() -> GitBlobId.compute(like, text.length, new ByteArrayInputStream(text))));
   }
 
   /// The fields of PKG-INFO or METADATA.

@@ -24,7 +24,7 @@ public record ProjectGit(Path root, Map<String, String> environment) {
     files.forEach(file -> byName.put(file.toAbsolutePath().normalize().toString(), file));
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     try {
-      git().stream(
+      git().runStreaming(
           String.join("\0", byName.keySet()) + "\0",
           in -> in.transferTo(output),
           "check-ignore",
@@ -50,7 +50,7 @@ public record ProjectGit(Path root, Map<String, String> environment) {
   public boolean hasEverMatched(Path file, String pattern) {
     return ExceptionTranslator.get(() ->
             git()
-                .text(
+                .run(
                     "log",
                     "-1",
                     "--all",

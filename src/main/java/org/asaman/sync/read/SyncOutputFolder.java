@@ -186,7 +186,7 @@ public record SyncOutputFolder(
     List<Path> found = new ArrayList<>();
     if (levels > 0) {
       subfolders(top)
-          .filter(child -> !isSamePath(child, wheels) && !GeneratedDirectories.includes(child))
+          .filter(child -> !isSamePath(child, wheels) && !GeneratedDirectories.isGenerated(child))
           .forEach(child -> {
             found.add(child);
             found.addAll(descendants(child, wheels, levels - 1));

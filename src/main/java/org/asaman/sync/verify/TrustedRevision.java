@@ -73,7 +73,7 @@ record TrustedRevision(
     SyncRequest request = project.request();
     Path input = copy.file();
     Path verified = OutputFormat.REQUIREMENTS.beside(input);
-    copy.revision().orElseThrow().copy(List.of(BuildLockFile.of(input), verified), copy.root());
+    copy.revision().orElseThrow().extractFiles(List.of(BuildLockFile.of(input), verified), copy.root());
     try {
       Config before =
           copy.settings(ProjectRoot.settingsFolder(input).resolve("pyproject.toml"))

@@ -31,7 +31,7 @@ public final class TrackedFiles {
     if (files.isEmpty() || !isInRepository(files.getFirst())) {
       return List.of();
     }
-    List<String> names = List.of(git.text("ls-files", "-z").split("\0"));
+    List<String> names = List.of(git.run("ls-files", "-z").split("\0"));
     return files.stream()
         .filter(file -> names.contains(String.valueOf(file.getFileName())))
         .toList();
@@ -48,14 +48,14 @@ public final class TrackedFiles {
         file,
         () -> {
           try (InputStream content = Files.newInputStream(file)) {
-            return GitBlobId.names(id, Files.size(file), content);
+            return GitBlobId.matches(id, Files.size(file), content);
           }
         });
   }
 
   /// Maps file names to git's blob IDs. It is empty if git fails, as before the first commit.
   private Map<String, String> readBlobIds() {
-    return Stream.of(ExceptionTranslator.get(() -> git.text("ls-tree", "-z", "HEAD")).orElse("").split("\0"))
+    return Stream.of(ExceptionTranslator.get(() -> git.run("ls-tree", "-z", "HEAD")).orElse("").split("\0"))
         .map(entry -> entry.split("[ \t]", 4)) // mode, type, ID, name
         .filter(fields -> fields.length == 4)
         .collect(Collectors.toMap(fields -> fields[3], fields -> fields[2], (first, _) -> first));

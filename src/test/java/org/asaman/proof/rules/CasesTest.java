@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.source.git.Repositories;
+import org.asaman.engine.source.git.GitFixtures;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.rebuild.Chain;
@@ -46,7 +46,7 @@ class CasesTest {
       Files.createDirectories(repository.resolve(file.getKey()).getParent());
       Files.writeString(repository.resolve(file.getKey()), file.getValue(), ISO_8859_1);
     }
-    Repositories.commit(repository);
+    GitFixtures.commitAll(repository);
     Map<String, String> published = files(name, "built", "wheel");
     WheelName wheelName =
         WheelName.parse(

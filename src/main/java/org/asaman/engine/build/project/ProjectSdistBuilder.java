@@ -64,7 +64,7 @@ public record ProjectSdistBuilder(
         sourceFetcher.get(
             checkout.files(),
             projectFolder,
-            ProjectSdistSettings.read(projectFolder, checkout.directory(), context.environment())));
+            ProjectSdistSettings.read(projectFolder, checkout.subdirectory(), context.environment())));
   }
 
   /// Builds the project's sdist, or reuses `existingSdist` if this run has already built it for
@@ -141,7 +141,7 @@ public record ProjectSdistBuilder(
             .asOf()
             .or(() ->
                 isRelease()
-                    ? snapshot.checkout().commitTime().map(commitTime -> ResolutionCutoff.ofCommit(commitTime, python))
+                    ? snapshot.checkout().readCommitTime().map(commitTime -> ResolutionCutoff.ofCommit(commitTime, python))
                     : Optional.empty())
             .orElse(ResolutionCutoff.today(Instant.now()));
     // A verifier reads the cutoff date from the sdist, so no wheel may use an earlier one.
@@ -170,16 +170,16 @@ public record ProjectSdistBuilder(
   }
 
   private void warnAboutLocalChanges(ProjectCheckout checkout, BuiltWheel sdist) {
-    if (checkout.commitTime().isEmpty()) {
+    if (checkout.readCommitTime().isEmpty()) {
       listener.warn(
           sdist.subject()
               + " has no git commit, so nobody can compare this release with a repository");
       return;
     }
-    warnAboutFiles("uncommitted changes", checkout.uncommitted(), "commit or undo them");
+    warnAboutFiles("uncommitted changes", checkout.findUncommittedChanges(), "commit or undo them");
     warnAboutFiles(
         "untracked files in " + sdist.fileName(),
-        checkout.untrackedIn(SdistListing.read(sdist.fileName(), sdist.digest(), context.store())),
+        checkout.findUntrackedFiles(SdistListing.read(sdist.fileName(), sdist.digest(), context.store())),
         "commit or remove them");
   }
 

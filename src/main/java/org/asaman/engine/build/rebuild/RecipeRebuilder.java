@@ -145,7 +145,7 @@ public record RecipeRebuilder(
   public SourcePackage readFolder(Path projectFolder, Release release, PackageConfig config, Path workDirectory) {
     String archiveName = "repository.tar.gz";
     return sourceFetcher.get(
-        new CommitArchive(plan.request().settings().epoch(), GeneratedDirectories::includes)
+        new CommitArchive(plan.request().settings().epoch(), GeneratedDirectories::isGenerated)
             .pack(projectFolder, workDirectory, archiveName),
         release,
         config);

@@ -206,13 +206,13 @@ public record GitDependencyArchiver(
               CommitArchive.GitDirectory.INCLUDE,
               tree -> {
                 CommitCheckout checkout =
-                    CommitCheckout.of(repository, target.source().commit(), tree);
+                    CommitCheckout.fetch(repository, target.source().commit(), tree);
                 if (version.isPresent()) {
                   checkout.write(List.of(version.get().toString(), "v" + version.get()));
                 } else {
                   checkout.writeWithHistory(hiddenTags);
                 }
-                return checkout.time();
+                return checkout.commitTime();
               });
       return new ArchivedCommit(
           version.orElse(SourcePackage.FOLDER.version()).toString(),

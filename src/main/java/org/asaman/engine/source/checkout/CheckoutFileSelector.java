@@ -16,149 +16,159 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.FolderListing;
 
-/// Chooses the files of a checkout for a snapshot, and decides which links are followed.
+/// Selects the files of a checkout that go into a [CheckoutSnapshot], and decides which symlinks to
+/// follow.
 ///
-/// @param output where this run writes
-/// @param inGit whether git decides the version, so that old metadata must not
+/// @param outputFolder this run's output folder, whose wheels and sdists are excluded
+/// @param versionFromGit true if git determines the project's version. `.egg-info` folders are then
+///   excluded, because they may hold a stale version.
 record CheckoutFileSelector(
-    CheckoutSnapshot into, Path project, Path output, boolean inGit, Consumer<ProgressEvent> events) {
+    CheckoutSnapshot snapshot, Path project, Path outputFolder, boolean versionFromGit, Consumer<ProgressEvent> listener) {
 
-  private static final Pattern BUILT = Pattern.compile(".*\\.(whl(\\..*json.*)?|tar\\.gz)");
+  private static final Pattern BUILD_OUTPUT_PATTERN = Pattern.compile(".*\\.(whl(\\..*json.*)?|tar\\.gz)");
 
-  /// Adds the tracked files and the history of a work tree and its submodules, and returns all
-  /// these trees.
+  /// Adds the tracked files and the git history of a work tree and its submodules. Returns that
+  /// work tree, followed by those of the submodules.
   List<GitWorkTree> addTracked(GitWorkTree tree, boolean detached) throws IOException {
     List<GitWorkTree> trees = new ArrayList<>(List.of(tree));
-    Optional<WindowsCheckoutNormalizer> windows = tree.onWindows();
-    new SandboxGitDirectory(tree, into, detached).add(windows);
-    for (var item : tree.tracked().entrySet()) {
-      Path path = tree.top().resolve(item.getKey());
-      if (into.isTooLarge() || !isPlainlyInside(path, detached)) {
+    Optional<WindowsCheckoutNormalizer> normalizer = tree.createWindowsNormalizer();
+    new SandboxGitDirectory(tree, snapshot, detached).addToSnapshot(normalizer);
+    for (var entry : tree.indexEntries().entrySet()) {
+      Path path = tree.root().resolve(entry.getKey());
+      if (snapshot.isTooLarge() || !isSafeTrackedPath(path, detached)) {
         continue;
       }
-      if (windows.isPresent()
+      if (normalizer.isPresent()
           && Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)
-          && isReadable(path)) {
-        windows.get().add(item.getKey(), item.getValue(), into);
-      } else if (!item.getValue().isSubmodule() || Files.isSymbolicLink(path)) {
-        add(path);
-        if (!into.has(path) && Files.isSymbolicLink(path)) {
-          into.link(path, Files.readSymbolicLink(path)); // or git would see a change
+          && checkReadable(path)) {
+        normalizer.get().addFile(entry.getKey(), entry.getValue(), snapshot);
+      } else if (!entry.getValue().isSubmodule() || Files.isSymbolicLink(path)) {
+        addFileOrSymlink(path);
+        if (!snapshot.contains(path) && Files.isSymbolicLink(path)) {
+          // Keep the symlink itself, or git would report it as deleted.
+          snapshot.addSymlink(path, Files.readSymbolicLink(path));
         }
       } else if (Files.exists(path.resolve(".git"))) {
-        trees.addAll(addTracked(tree.inner(path), detached));
+        trees.addAll(addTracked(tree.openSubmodule(path), detached));
       } else {
-        into.folder(path);
+        snapshot.addFolder(path);
       }
     }
     return trees;
   }
 
-  /// git's index can name any path, also one behind a link.
-  private boolean isPlainlyInside(Path path, boolean forRelease) throws IOException {
+  /// Returns true if `path` is inside the snapshot's root and has no symlink among its parents. The
+  /// git index is untrusted and can list any path.
+  ///
+  /// @param forRelease if true, a folder that is spelled differently on disk than in git is an
+  ///   error instead of a warning
+  private boolean isSafeTrackedPath(Path path, boolean forRelease) throws IOException {
     Path folder = path.resolveSibling("");
     if (!path.equals(path.normalize())
-        || !folder.startsWith(into.top())
+        || !folder.startsWith(snapshot.root())
         || !Files.isDirectory(folder)) {
       return false;
     }
-    Path real = folder.toRealPath();
-    // macOS finds a folder under another case or Unicode form, and git then sees no change.
-    if (!real.equals(folder)
-        && FileNameNormalizer.fold(real.toString()).equals(FileNameNormalizer.fold(folder.toString()))) {
-      AsamanException misspelt =
+    Path realPath = folder.toRealPath();
+    // macOS ignores case and Unicode normalization in file names, so a folder's name can differ
+    // from the tracked name without git reporting a change.
+    if (!realPath.equals(folder)
+        && FileNameNormalizer.fold(realPath.toString()).equals(FileNameNormalizer.fold(folder.toString()))) {
+      AsamanException spellingError =
           AsamanException.badFile(
-              real,
-              "is spelled " + into.name(folder) + " in git",
+              realPath,
+              "is spelled " + snapshot.relativePath(folder) + " in git",
               "rename it, or use a fresh clone");
       if (forRelease) {
-        throw misspelt;
+        throw spellingError;
       }
-      events.accept(new ProgressEvent.Warning(ProblemFormatter.oneLine(misspelt.problem())));
+      listener.accept(new ProgressEvent.Warning(ProblemFormatter.oneLine(spellingError.problem())));
     }
-    return real.equals(folder);
+    return realPath.equals(folder);
   }
 
-  /// Adds what lies in a folder, but for the results of earlier builds.
+  /// Adds a folder's contents recursively, except for generated folders and the outputs of earlier
+  /// builds.
   void addFolder(Path folder) throws IOException {
     if (!folder.equals(project)
-        && !into.has(folder.resolve("config"))
-        && GitDirectoryCopier.isAt(folder)) {
-      new GitDirectoryCopier(into, events).add(folder);
+        && !snapshot.contains(folder.resolve("config"))
+        && GitDirectoryCopier.needsFiltering(folder)) {
+      new GitDirectoryCopier(snapshot, listener).copy(folder);
       return;
     }
     List<Path> paths = FolderListing.list(folder);
-    boolean hasResults =
+    boolean hasBuildOutputs =
         (!folder.equals(project)
-                && (folder.equals(output) || folder.equals(project.resolve("dist"))))
+                && (folder.equals(outputFolder) || folder.equals(project.resolve("dist"))))
             || paths.stream()
                 .anyMatch(path -> path.toString().endsWith(".whl" + BuildRecord.SUFFIX));
     for (Path path : paths) {
-      if (into.isTooLarge() || (path.endsWith(".git") && into.has(path.resolve("HEAD")))) {
+      if (snapshot.isTooLarge() || (path.endsWith(".git") && snapshot.contains(path.resolve("HEAD")))) {
         continue;
       }
       if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-        if (!isMade(path) && isReadable(path)) {
+        if (!isGenerated(path) && checkReadable(path)) {
           addFolder(path);
         }
-      } else if (!hasResults || !BUILT.matcher(String.valueOf(path.getFileName())).matches()) {
-        add(path);
+      } else if (!hasBuildOutputs || !BUILD_OUTPUT_PATTERN.matcher(String.valueOf(path.getFileName())).matches()) {
+        addFileOrSymlink(path);
       }
     }
   }
 
-  private boolean isMade(Path folder) {
-    return GeneratedDirectories.includes(folder) || (inGit && folder.toString().endsWith(".egg-info"));
+  private boolean isGenerated(Path folder) {
+    return GeneratedDirectories.isGenerated(folder) || (versionFromGit && folder.toString().endsWith(".egg-info"));
   }
 
-  private boolean isReadable(Path path) {
+  private boolean checkReadable(Path path) {
     boolean readable = Files.isReadable(path);
     if (!readable && Files.exists(path)) {
-      events.accept(
-          new ProgressEvent.Warning(into.name(path) + " cannot be read, so the build does not see it"));
+      listener.accept(
+          new ProgressEvent.Warning(snapshot.relativePath(path) + " cannot be read, so the build does not see it"));
     }
     return readable;
   }
 
-  private void add(Path path) throws IOException {
-    if (into.has(path)) {
+  private void addFileOrSymlink(Path path) throws IOException {
+    if (snapshot.contains(path)) {
       return;
     }
     if (Files.isSymbolicLink(path)) {
-      addLink(path);
-    } else if (isReadable(path)) {
-      into.file(path, path);
+      addSymlink(path);
+    } else if (checkReadable(path)) {
+      snapshot.addFile(path, path);
     }
   }
 
-  /// A link must not show a build the user's other files. A shared licence or read-me in a folder
-  /// above is the exception.
-  private void addLink(Path link) throws IOException {
+  /// Adds a symlink, unless its target is outside the snapshot's root: that would expose the user's
+  /// other files to the build. As an exception, a shared licence or README in a parent folder is
+  /// copied.
+  private void addSymlink(Path link) throws IOException {
     Path target = Files.readSymbolicLink(link);
     if (!Files.exists(link)) {
       if (!target.isAbsolute()) {
-        into.link(link, target);
+        snapshot.addSymlink(link, target);
       }
       return;
     }
-    Path real = link.toRealPath();
-    if (real.startsWith(into.top())) {
-      into.link(
+    Path realPath = link.toRealPath();
+    if (realPath.startsWith(snapshot.root())) {
+      snapshot.addSymlink(
           link,
           target.isAbsolute()
-              ? link.resolveSibling("").relativize(real).resolve(Files.isDirectory(real) ? "." : "")
+              ? link.resolveSibling("").relativize(realPath).resolve(Files.isDirectory(realPath) ? "." : "")
               : target);
-      if (!real.startsWith(project) && !("/" + into.name(real)).contains("/.")) {
-        into.file(real, real);
+      if (!realPath.startsWith(project) && !("/" + snapshot.relativePath(realPath)).contains("/.")) {
+        snapshot.addFile(realPath, realPath);
       }
-    } else if (isSharedText(real)) {
-      into.file(link, real);
+    } else if (isSharedDocument(realPath)) {
+      snapshot.addFile(link, realPath);
     } else {
 
       if (link.startsWith(project)) {
-        events.accept(
+        listener.accept(
             new ProgressEvent.Warning(
-                into.name(link)
+                snapshot.relativePath(link)
                     + " links to "
                     + target
                     + ", which the build may not read; copy it into the project if the build needs it"));
@@ -166,7 +176,7 @@ record CheckoutFileSelector(
     }
   }
 
-  private boolean isSharedText(Path file) {
+  private boolean isSharedDocument(Path file) {
     return Files.isRegularFile(file)
         && project.startsWith(file.resolveSibling(""))
         && String.valueOf(file.getFileName())

@@ -15,87 +15,89 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.requirements.PortablePath;
 
-/// Collects what a build sees of a checkout. Files are read only once it is known that they fit.
+/// Collects the files of a checkout that are visible to a build. Reading them is deferred to
+/// [#readIntoCache], so that the size limits can be checked first.
 final class CheckoutSnapshot {
-  static final String LIMITS = "2 GiB or 100,000 files";
+  static final String LIMITS_DESCRIPTION = "2 GiB or 100,000 files";
 
-  private final Path top;
+  private final Path root;
   private final CacheStore store;
   private final SortedMap<String, SourceTree.Entry> entries = new TreeMap<>();
-  private final SortedMap<String, Path> files = new TreeMap<>();
+  private final SortedMap<String, Path> pendingFiles = new TreeMap<>();
   private final Set<String> executables = new HashSet<>();
-  private long bytes;
+  private long totalBytes;
 
-  CheckoutSnapshot(Path top, CacheStore store) {
-    this.top = top;
+  CheckoutSnapshot(Path root, CacheStore store) {
+    this.root = root;
     this.store = store;
   }
 
-  Path top() {
-    return top;
+  Path root() {
+    return root;
   }
 
-  String name(Path place) {
-    return PortablePath.between(top, place);
+  String relativePath(Path path) {
+    return PortablePath.between(root, path);
   }
 
-  boolean has(Path place) {
-    return entries.containsKey(name(place)) || files.containsKey(name(place));
+  boolean contains(Path path) {
+    return entries.containsKey(relativePath(path)) || pendingFiles.containsKey(relativePath(path));
   }
 
-  /// Adds a regular file; anything else is skipped.
-  void file(Path place, Path content) throws IOException {
-    if (Files.isRegularFile(content, LinkOption.NOFOLLOW_LINKS)
-        && files.putIfAbsent(name(place), content) == null) {
-      bytes += Files.size(content);
+  /// Adds `sourceFile` to the snapshot at `path`. Does nothing unless `sourceFile` is a regular
+  /// file.
+  void addFile(Path path, Path sourceFile) throws IOException {
+    if (Files.isRegularFile(sourceFile, LinkOption.NOFOLLOW_LINKS)
+        && pendingFiles.putIfAbsent(relativePath(path), sourceFile) == null) {
+      totalBytes += Files.size(sourceFile);
     }
   }
 
-  /// The same where the file system does not know what is executable.
-  void file(Path place, Path content, boolean executable) throws IOException {
-    file(place, content);
+  /// Adds a regular file with an explicit executable bit, for file systems that do not store one.
+  void addFile(Path path, Path sourceFile, boolean executable) throws IOException {
+    addFile(path, sourceFile);
     if (executable) {
-      executables.add(name(place));
+      executables.add(relativePath(path));
     }
   }
 
-  void text(Path place, String text) {
-    entries.put(name(place), new SourceTree.Entry.File(store.putText(text)));
+  void addText(Path path, String text) {
+    entries.put(relativePath(path), new SourceTree.Entry.File(store.putText(text)));
   }
 
-  void content(Path place, byte[] content, boolean executable) {
-    bytes += content.length;
-    entries.put(name(place), new SourceTree.Entry.File(store.put(content), executable));
+  void addBytes(Path path, byte[] content, boolean executable) {
+    totalBytes += content.length;
+    entries.put(relativePath(path), new SourceTree.Entry.File(store.put(content), executable));
   }
 
   CacheStore store() {
     return store;
   }
 
-  void folder(Path place) {
-    entries.put(name(place), new SourceTree.Entry.Folder());
+  void addFolder(Path path) {
+    entries.put(relativePath(path), new SourceTree.Entry.Folder());
   }
 
-  void link(Path place, Path target) {
-    link(place, text(target));
+  void addSymlink(Path path, Path target) {
+    addSymlink(path, formatSymlinkTarget(target));
   }
 
-  void link(Path place, String target) {
-    entries.put(name(place), new SourceTree.Entry.Link(target));
+  void addSymlink(Path path, String target) {
+    entries.put(relativePath(path), new SourceTree.Entry.Link(target));
   }
 
-  /// The target of a link, as git stores it.
-  static String text(Path target) {
+  /// Formats a symlink target with forward slashes, as git stores it.
+  static String formatSymlinkTarget(Path target) {
     return target.toString().replace(File.separatorChar, '/');
   }
 
   boolean isTooLarge() {
-    return bytes > ArchiveLimits.DEFAULT.maxUnpackedBytes()
-        || files.size() + entries.size() > ArchiveLimits.DEFAULT.maxMembers();
+    return totalBytes > ArchiveLimits.DEFAULT.maxUnpackedBytes()
+        || pendingFiles.size() + entries.size() > ArchiveLimits.DEFAULT.maxMembers();
   }
 
-  SourceTree read() throws IOException {
-    for (var file : files.entrySet()) {
+  SourceTree readIntoCache() throws IOException {
+    for (var file : pendingFiles.entrySet()) {
       entries.put(
           file.getKey(),
           new SourceTree.Entry.File(

@@ -5,15 +5,15 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Recognizes the caches and environments that tools leave in a project.
+/// Recognizes the cache folders and virtual environments that tools create inside a project.
 public final class GeneratedDirectories {
   private static final Set<String> NAMES = Set.of("__pycache__", "node_modules", ".tox", ".nox");
 
   private GeneratedDirectories() {}
 
-  public static boolean includes(Path folder) {
+  public static boolean isGenerated(Path folder) {
     return NAMES.contains(String.valueOf(folder.getFileName()))
         || Stream.of("CACHEDIR.TAG", "pyvenv.cfg")
-            .anyMatch(file -> Files.exists(folder.resolve(file)));
+            .anyMatch(markerFile -> Files.exists(folder.resolve(markerFile)));
   }
 }

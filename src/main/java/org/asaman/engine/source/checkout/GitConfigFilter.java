@@ -4,42 +4,44 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/// The few settings of a repository that a build may see. None of them can hold a login.
+/// Reduces a repository's git config to a few allowed keys, so that no credentials reach a build.
 final class GitConfigFilter {
-  /// Their names, as a pattern for both git and Java.
-  static final String NAMES =
+  /// Matches the config keys that a build may see. The syntax must work in both Java and `git
+  /// config --get-regexp`.
+  static final String ALLOWED_KEYS_REGEX =
       "^(core\\.(filemode|autocrlf|eol|symlinks|ignorecase|abbrev)|extensions\\.objectformat|remote\\.origin\\.url)$";
 
   private GitConfigFilter() {}
 
-  /// Reads the plain `name = value` lines of a `config` file, and follows no include.
+  /// Parses the simple `key = value` lines of a git config file. Includes are not followed.
   static Map<String, String> parse(String config) {
     Map<String, String> settings = new LinkedHashMap<>();
     String section = "";
     for (String line : config.lines().map(String::strip).toList()) {
-      String[] words = line.replace("\"", "").split("=", 2);
+      String[] keyAndValue = line.replace("\"", "").split("=", 2);
       if (line.startsWith("[")) {
-        section = words[0].substring(1).replaceFirst("].*", "").replace(' ', '.');
-      } else if (words.length == 2 && section.length() < 100) {
-        settings.put((section + "." + words[0].strip()).toLowerCase(Locale.ROOT), words[1].strip());
+        section = keyAndValue[0].substring(1).replaceFirst("].*", "").replace(' ', '.');
+      } else if (keyAndValue.length == 2 && section.length() < 100) {
+        settings.put((section + "." + keyAndValue[0].strip()).toLowerCase(Locale.ROOT), keyAndValue[1].strip());
       }
     }
     return settings;
   }
 
-  /// The `config` file for the sandbox.
-  static String filtered(Map<String, String> settings) {
-    StringBuilder text = new StringBuilder("[core]\nrepositoryformatversion = 1\n");
-    settings.forEach((name, value) -> {
-      String[] words = name.split("\\.", -1);
-      if (name.matches(NAMES) && words.length == 2 && value.matches("\\w+")) {
-        text.append("[%s]\n%s = %s\n".formatted(words[0], words[1], value));
+  /// Returns the text of the sandbox's `.git/config`: only the allowed keys, with credentials
+  /// removed from the origin URL.
+  static String renderAllowed(Map<String, String> settings) {
+    StringBuilder config = new StringBuilder("[core]\nrepositoryformatversion = 1\n");
+    settings.forEach((key, value) -> {
+      String[] keyParts = key.split("\\.", -1);
+      if (key.matches(ALLOWED_KEYS_REGEX) && keyParts.length == 2 && value.matches("\\w+")) {
+        config.append("[%s]\n%s = %s\n".formatted(keyParts[0], keyParts[1], value));
       }
     });
     String url = settings.getOrDefault("remote.origin.url", "").replaceFirst("^([^/]*//).*@", "$1");
     if (url.matches("[\\w@:/.~+-]+")) {
-      text.append("[remote \"origin\"]\nurl = ").append(url).append('\n');
+      config.append("[remote \"origin\"]\nurl = ").append(url).append('\n');
     }
-    return text.toString();
+    return config.toString();
   }
 }

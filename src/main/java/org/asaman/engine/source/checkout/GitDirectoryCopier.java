@@ -11,95 +11,99 @@ import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.formats.project.FolderListing;
 import org.asaman.formats.requirements.PortablePath;
 
-/// Copies history, names and index from a repository that git did not read for us: git is missing
-/// or refuses it, or it is untracked.
+/// Copies the objects, refs and index of a git directory into a snapshot without running git. This
+/// is used if git is missing or rejects the repository, and for untracked nested repositories.
 ///
-/// Only known files are copied, because logs, hooks and `FETCH_HEAD` can hold a login too.
-record GitDirectoryCopier(CheckoutSnapshot into, Consumer<ProgressEvent> events) {
-  private static final Pattern FOLDERS =
+/// Only allowlisted files are copied, because reflogs, hooks and `FETCH_HEAD` can contain
+/// credentials, just like the config.
+record GitDirectoryCopier(CheckoutSnapshot snapshot, Consumer<ProgressEvent> listener) {
+  private static final Pattern ALLOWED_FOLDERS =
       Pattern.compile("(objects|refs|modules|worktrees)(/.*)?|info");
-  private static final Pattern FILES =
+  private static final Pattern ALLOWED_FILES =
       Pattern.compile(
           "HEAD|index|sharedindex\\.\\w+|shallow|packed-refs|refs/.*|info/(exclude|attributes|grafts)"
               + "|objects/(\\w\\w/\\w+|pack/[\\w-]+\\.(pack|idx)|info/alternates)"
               + "|worktrees/[^/]+/(HEAD|index|commondir)");
 
-  /// The folders with the content of files. They hold no settings and no logs.
-  private static final Pattern OBJECTS =
+  /// Folders that hold only object data. They have no config or reflogs, so they are not searched
+  /// for credentials.
+  private static final Pattern OBJECT_FOLDERS =
       Pattern.compile("objects/(\\w\\w|pack|info/commit-graphs?)|lfs/objects");
 
-  private static final Pattern LOGIN = Pattern.compile("(?i)//[^/@\\s]*@|\\[(http|credential)");
+  private static final Pattern CREDENTIALS_PATTERN = Pattern.compile("(?i)//[^/@\\s]*@|\\[(http|credential)");
 
-  /// A repository under another name than `.git` may be test data. It stays whole unless it can
-  /// hold a login.
-  static boolean isAt(Path folder) throws IOException {
-    return folder.endsWith(".git") || (isRepository(folder) && canHoldLogin(folder, folder));
+  /// Returns true if `folder` is a git directory that must be filtered by [#copy]. A repository
+  /// that is not named `.git` may be test data, so it is filtered only if it may contain
+  /// credentials.
+  static boolean needsFiltering(Path folder) throws IOException {
+    return folder.endsWith(".git") || (isGitDirectory(folder) && mayContainCredentials(folder, folder));
   }
 
-  /// Searches the files that [#add] would leave out. One that is too large to search counts too.
-  private static boolean canHoldLogin(Path repository, Path path) throws IOException {
-    String name = PortablePath.between(repository, path);
-    if (!Files.isReadable(path) || OBJECTS.matcher(name).matches()) {
+  /// Searches the files that [#copy] would omit for credentials. A file that is too large to search
+  /// is assumed to contain some.
+  private static boolean mayContainCredentials(Path gitDirectory, Path path) throws IOException {
+    String relativePath = PortablePath.between(gitDirectory, path);
+    if (!Files.isReadable(path) || OBJECT_FOLDERS.matcher(relativePath).matches()) {
       return false;
     }
-    if (name.equals("reftable")) {
-      return true; // its logs are compressed
+    if (relativePath.equals("reftable")) {
+      return true; // A reftable's reflogs are compressed, so they cannot be searched.
     }
     if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-      for (Path inner : readable(path)) {
-        if (canHoldLogin(repository, inner)) {
+      for (Path child : listReadable(path)) {
+        if (mayContainCredentials(gitDirectory, child)) {
           return true;
         }
       }
       return false;
     }
-    return !FILES.matcher(name).matches()
-        && (Files.size(path) >= SandboxGitDirectory.MOST_TEXT || LOGIN.matcher(SandboxGitDirectory.text(path)).find());
+    return !ALLOWED_FILES.matcher(relativePath).matches()
+        && (Files.size(path) >= SandboxGitDirectory.MAX_TEXT_BYTES || CREDENTIALS_PATTERN.matcher(SandboxGitDirectory.readTextOrEmpty(path)).find());
   }
 
-  private static List<Path> readable(Path folder) throws IOException {
+  private static List<Path> listReadable(Path folder) throws IOException {
     return FolderListing.list(folder).stream().filter(Files::isReadable).toList();
   }
 
-  private static boolean isRepository(Path folder) {
+  private static boolean isGitDirectory(Path folder) {
     return Files.exists(folder.resolve("HEAD")) && Files.isDirectory(folder.resolve("objects"));
   }
 
-  private static String config(Path repository) throws IOException {
-    Path file = repository.resolve("config");
-    return Files.isReadable(file) ? SandboxGitDirectory.text(file) : "";
+  private static String readConfig(Path gitDirectory) throws IOException {
+    Path file = gitDirectory.resolve("config");
+    return Files.isReadable(file) ? SandboxGitDirectory.readTextOrEmpty(file) : "";
   }
 
-  void add(Path repository) throws IOException {
-    if (Files.exists(repository.resolve("reftable"))) {
-      events.accept(
+  void copy(Path gitDirectory) throws IOException {
+    if (Files.exists(gitDirectory.resolve("reftable"))) {
+      listener.accept(
           new ProgressEvent.Warning(
               "the build does not see "
-                  + into.name(repository)
+                  + snapshot.relativePath(gitDirectory)
                   + ", because its reftable can hold logins; if it needs it, use git clone --ref-format=files"));
       return;
     }
-    into.folder(repository.resolve("refs"));
-    into.folder(repository.resolve("objects"));
-    into.text(
-        repository.resolve("config"), GitConfigFilter.filtered(GitConfigFilter.parse(config(repository))));
-    addFiles(repository, repository);
+    snapshot.addFolder(gitDirectory.resolve("refs"));
+    snapshot.addFolder(gitDirectory.resolve("objects"));
+    snapshot.addText(
+        gitDirectory.resolve("config"), GitConfigFilter.renderAllowed(GitConfigFilter.parse(readConfig(gitDirectory))));
+    copyAllowedFiles(gitDirectory, gitDirectory);
   }
 
-  private void addFiles(Path repository, Path folder) throws IOException {
-    for (Path path : readable(folder)) {
-      if (into.isTooLarge()) {
+  private void copyAllowedFiles(Path gitDirectory, Path folder) throws IOException {
+    for (Path path : listReadable(folder)) {
+      if (snapshot.isTooLarge()) {
         return;
       }
-      String name = PortablePath.between(repository, path);
+      String relativePath = PortablePath.between(gitDirectory, path);
       if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-        if (FILES.matcher(name).matches()) {
-          into.file(path, path);
+        if (ALLOWED_FILES.matcher(relativePath).matches()) {
+          snapshot.addFile(path, path);
         }
-      } else if (name.startsWith("modules/") && isRepository(path)) {
-        add(path);
-      } else if (FOLDERS.matcher(name).matches()) {
-        addFiles(repository, path);
+      } else if (relativePath.startsWith("modules/") && isGitDirectory(path)) {
+        copy(path);
+      } else if (ALLOWED_FOLDERS.matcher(relativePath).matches()) {
+        copyAllowedFiles(gitDirectory, path);
       }
     }
   }

@@ -25,138 +25,139 @@ import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PortablePath;
 
-/// The git work tree around a project, or that of a submodule. Paths are relative to its top.
+/// The git work tree that contains a project, or the work tree of a submodule.
 ///
-/// @param tracked what git's index lists
-/// @param committed what the checked-out commit holds
+/// @param head the id of the checked-out commit, or empty before the first commit
+/// @param indexEntries the entries of the git index, by path relative to the root
+/// @param headEntries the entries of the checked-out commit, by path relative to the root
 record GitWorkTree(
     GitRunner git,
     Optional<String> head,
-    Map<String, Item> tracked,
-    Map<String, Item> committed,
-    OperatingSystem system) {
-  /// A file, link or submodule, with git's mode and object name.
-  record Item(String mode, String id) {
+    Map<String, Entry> indexEntries,
+    Map<String, Entry> headEntries,
+    OperatingSystem operatingSystem) {
+  /// The git file mode and object id of a file, symlink or submodule.
+  record Entry(String mode, String id) {
     boolean isSubmodule() {
       return mode.equals("160000");
     }
   }
 
-  /// The nearest folder with a `.git`, from this one upwards.
-  static Optional<Path> topOf(Path folder) {
+  /// Returns the nearest folder that contains `.git`, searching upwards from `folder`.
+  static Optional<Path> findRoot(Path folder) {
     return Stream.iterate(folder, Objects::nonNull, Path::getParent)
-        .filter(above -> Files.exists(above.resolve(".git")))
+        .filter(ancestor -> Files.exists(ancestor.resolve(".git")))
         .findFirst();
   }
 
-  static GitWorkTree at(Path top, Map<String, String> environment, OperatingSystem system) {
-    GitRunner git = new GitRunner(top, environment, Duration.ofMinutes(2), 256L << 20);
-    if (!git.text("rev-parse", "--show-cdup").isEmpty()) {
-      throw AsamanException.badFile(top.resolve(".git"), "is not a repository", "");
+  static GitWorkTree open(Path root, Map<String, String> environment, OperatingSystem operatingSystem) {
+    GitRunner git = new GitRunner(root, environment, Duration.ofMinutes(2), 256L << 20);
+    if (!git.run("rev-parse", "--show-cdup").isEmpty()) {
+      throw AsamanException.badFile(root.resolve(".git"), "is not a repository", "");
     }
-    Optional<String> head = git.find("rev-parse", "--quiet", "--verify", "HEAD");
+    Optional<String> head = git.runOptional("rev-parse", "--quiet", "--verify", "HEAD");
     return new GitWorkTree(
         git,
         head,
-        items(git.text("ls-files", "--stage", "-z"), 1),
-        items(head.map(commit -> git.text("ls-tree", "-r", "-z", commit)).orElse(""), 2),
-        system);
+        parseEntries(git.run("ls-files", "--stage", "-z"), 1),
+        parseEntries(head.map(commit -> git.run("ls-tree", "-r", "-z", commit)).orElse(""), 2),
+        operatingSystem);
   }
 
-  private static Map<String, Item> items(String listing, int idColumn) {
-    Map<String, Item> items = new TreeMap<>();
+  private static Map<String, Entry> parseEntries(String listing, int idColumn) {
+    Map<String, Entry> entries = new TreeMap<>();
     for (String line : listing.split("\0")) {
       int tab = line.indexOf('\t');
       if (tab > 0) {
         String[] columns = line.substring(0, tab).split(" ");
-        items.put(line.substring(tab + 1), new Item(columns[0], columns[idColumn]));
+        entries.put(line.substring(tab + 1), new Entry(columns[0], columns[idColumn]));
       }
     }
-    return items;
+    return entries;
   }
 
-  /// The work tree of a submodule.
-  GitWorkTree inner(Path folder) {
-    return at(folder, git.environment(), system);
+  GitWorkTree openSubmodule(Path folder) {
+    return open(folder, git.environment(), operatingSystem);
   }
 
-  Optional<WindowsCheckoutNormalizer> onWindows() {
-    return system == OperatingSystem.WINDOWS
+  Optional<WindowsCheckoutNormalizer> createWindowsNormalizer() {
+    return operatingSystem == OperatingSystem.WINDOWS
         ? Optional.of(WindowsCheckoutNormalizer.of(this))
         : Optional.empty();
   }
 
-  Path top() {
+  Path root() {
     return git.folder();
   }
 
-  /// Whether a folder belongs to this repository. An ignored one does not, nor an untracked one
-  /// below a repository of the user's dot files.
+  /// Returns true if `folder` belongs to this repository. Ignored folders do not. Neither do
+  /// untracked folders if the repository is rooted at the home directory, as a dotfiles repository
+  /// is.
   boolean owns(Path folder) {
-    if (folder.equals(top())) {
+    if (folder.equals(root())) {
       return true;
     }
-    String prefix = PortablePath.between(top(), folder) + "/";
-    return tracked.keySet().stream().anyMatch(path -> path.startsWith(prefix))
-        || (!system.home(git.environment()).equals(Optional.of(top()))
-            && !git.text("ls-files", "--others", "--exclude-standard", "--", ":(literal)" + prefix)
+    String prefix = PortablePath.between(root(), folder) + "/";
+    return indexEntries.keySet().stream().anyMatch(path -> path.startsWith(prefix))
+        || (!operatingSystem.home(git.environment()).equals(Optional.of(root()))
+            && !git.run("ls-files", "--others", "--exclude-standard", "--", ":(literal)" + prefix)
                 .isEmpty());
   }
 
-  Optional<Instant> commitTime() {
+  Optional<Instant> readCommitTime() {
     return head.map(
-            commit -> git.text("log", "-1", "--no-show-signature", "--format=%ct", commit, "--"))
+            commit -> git.run("log", "-1", "--no-show-signature", "--format=%ct", commit, "--"))
         .filter(seconds -> seconds.matches("[0-9]{1,11}"))
         .map(seconds -> Instant.ofEpochSecond(Long.parseLong(seconds)));
   }
 
-  /// The tracked paths that differ from the commit. `git status` would run the repository's filters
-  /// outside the sandbox.
-  List<String> changed() throws IOException {
+  /// Returns the tracked paths that differ from `HEAD`. This avoids `git status`, which would run
+  /// the repository's filter commands outside the sandbox.
+  List<String> findChangedPaths() throws IOException {
 
-    SortedSet<String> paths = new TreeSet<>(tracked.keySet());
-    paths.addAll(committed.keySet());
-    List<String> changed = new ArrayList<>();
-    Optional<WindowsCheckoutNormalizer> windows = onWindows();
+    SortedSet<String> paths = new TreeSet<>(indexEntries.keySet());
+    paths.addAll(headEntries.keySet());
+    List<String> changedPaths = new ArrayList<>();
+    Optional<WindowsCheckoutNormalizer> normalizer = createWindowsNormalizer();
     for (String path : paths) {
-      Item item = committed.get(path);
-      if (item == null || !tracked.containsKey(path) || !isAsCommitted(path, item, windows)) {
-        changed.add(path);
+      Entry entry = headEntries.get(path);
+      if (entry == null || !indexEntries.containsKey(path) || !matchesCommit(path, entry, normalizer)) {
+        changedPaths.add(path);
       }
     }
-    return changed;
+    return changedPaths;
   }
 
-  private boolean isAsCommitted(String path, Item item, Optional<WindowsCheckoutNormalizer> windows)
+  private boolean matchesCommit(String path, Entry entry, Optional<WindowsCheckoutNormalizer> normalizer)
       throws IOException {
-    Path file = top().resolve(path);
-    if (item.isSubmodule()) {
+    Path file = root().resolve(path);
+    if (entry.isSubmodule()) {
       return Files.exists(file.resolve(".git"))
-          && inner(file).head().equals(Optional.of(item.id()));
+          && openSubmodule(file).head().equals(Optional.of(entry.id()));
     }
     if (Files.isSymbolicLink(file)) {
-      return holds(item, CheckoutSnapshot.text(Files.readSymbolicLink(file)).getBytes(UTF_8));
+      return matchesBlob(entry, CheckoutSnapshot.formatSymlinkTarget(Files.readSymbolicLink(file)).getBytes(UTF_8));
     }
     String mode =
-        windows.isPresent()
-            ? Objects.requireNonNull(tracked.get(path)).mode()
+        normalizer.isPresent()
+            ? Objects.requireNonNull(indexEntries.get(path)).mode()
             : Files.isRegularFile(file) && FilePermissions.isExecutable(file) ? "100755" : "100644";
-    if (!Files.isRegularFile(file) || !item.mode().equals(mode)) {
+    if (!Files.isRegularFile(file) || !entry.mode().equals(mode)) {
       return false;
     }
-    if (windows.isPresent() && windows.get().holds(path, item)) {
+    if (normalizer.isPresent() && normalizer.get().matchesAfterNormalizing(path, entry)) {
       return true;
     }
     long size = Files.size(file);
     try (InputStream content = Files.newInputStream(file)) {
-      return GitBlobId.names(item.id(), size, content)
+      return GitBlobId.matches(entry.id(), size, content)
           || (size < 16 << 20
-              && git.text("check-attr", "eol", "--", path).endsWith(": crlf")
-              && holds(item, WindowsCheckoutNormalizer.withLineFeeds(file)));
+              && git.run("check-attr", "eol", "--", path).endsWith(": crlf")
+              && matchesBlob(entry, WindowsCheckoutNormalizer.readWithLfEndings(file)));
     }
   }
 
-  static boolean holds(Item item, byte[] content) throws IOException {
-    return GitBlobId.names(item.id(), content.length, new ByteArrayInputStream(content));
+  static boolean matchesBlob(Entry entry, byte[] content) throws IOException {
+    return GitBlobId.matches(entry.id(), content.length, new ByteArrayInputStream(content));
   }
 }

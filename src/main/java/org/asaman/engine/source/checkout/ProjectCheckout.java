@@ -22,97 +22,98 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.PortablePath;
 
-/// A project folder as its build backend sees it: with the tracked files and the history of the
-/// repository around it.
+/// A project folder as its build backend sees it, including the tracked files and git history of
+/// the enclosing repository.
 public final class ProjectCheckout {
-  private final Path top;
-  private final String directory;
+  private final Path root;
+  private final String subdirectory;
   private final SourceTree files;
-  private final List<GitWorkTree> trees;
+  private final List<GitWorkTree> workTrees;
 
-  private ProjectCheckout(CheckoutSnapshot snapshot, Path project, List<GitWorkTree> trees) throws IOException {
-    this.top = snapshot.top();
-    this.directory = project.equals(top) ? "" : snapshot.name(project);
-    this.files = snapshot.read();
-    this.trees = trees;
+  private ProjectCheckout(CheckoutSnapshot snapshot, Path project, List<GitWorkTree> workTrees) throws IOException {
+    this.root = snapshot.root();
+    this.subdirectory = project.equals(root) ? "" : snapshot.relativePath(project);
+    this.files = snapshot.readIntoCache();
+    this.workTrees = workTrees;
   }
 
-  /// How much is read: the first of these that fits the limits.
-  private enum Extent {
-    ALL,
+  /// Selects the files to include in the snapshot. Scopes are tried in order until one fits the
+  /// size limits.
+  private enum Scope {
+    TRACKED_AND_PROJECT_FOLDER,
     TRACKED_ONLY,
-    FOLDER_ONLY
+    PROJECT_FOLDER_ONLY
   }
 
-  /// Reads a project into the store.
+  /// Copies a project and its enclosing repository into the cache.
   ///
-  /// @param output where this run writes its results
-  /// @param detached whether to hide the current branch, which differs between clones of a commit
-  ///   and which setuptools-scm writes down
+  /// @param outputFolder this run's output folder, whose wheels and sdists are excluded
+  /// @param detached if true, the build sees a detached `HEAD`. setuptools-scm records the branch
+  ///   name, which can differ between clones of the same commit.
   public static ProjectCheckout read(
       Path folder,
-      Path output,
+      Path outputFolder,
       boolean detached,
       CacheStore store,
       Map<String, String> environment,
       ProgressListener listener,
-      OperatingSystem system) {
+      OperatingSystem operatingSystem) {
     try {
       Path project = folder.toRealPath();
-      Optional<Path> top = GitWorkTree.topOf(project);
-      Optional<GitWorkTree> tree =
-          top.flatMap(found -> repository(found, project, environment, listener, system));
-      boolean inGit =
-          tree.isPresent() || (top.isPresent() && !Files.exists(project.resolve("PKG-INFO")));
-      for (Extent extent :
-          tree.isPresent() ? List.of(Extent.values()) : List.of(Extent.FOLDER_ONLY)) {
-        boolean withGit = extent != Extent.FOLDER_ONLY;
-        CheckoutSnapshot snapshot = new CheckoutSnapshot(withGit ? top.orElseThrow() : project, store);
+      Optional<Path> root = GitWorkTree.findRoot(project);
+      Optional<GitWorkTree> workTree =
+          root.flatMap(gitRoot -> openWorkTree(gitRoot, project, environment, listener, operatingSystem));
+      boolean versionFromGit =
+          workTree.isPresent() || (root.isPresent() && !Files.exists(project.resolve("PKG-INFO")));
+      for (Scope scope :
+          workTree.isPresent() ? List.of(Scope.values()) : List.of(Scope.PROJECT_FOLDER_ONLY)) {
+        boolean withGit = scope != Scope.PROJECT_FOLDER_ONLY;
+        CheckoutSnapshot snapshot = new CheckoutSnapshot(withGit ? root.orElseThrow() : project, store);
         Set<ProgressEvent> events = new LinkedHashSet<>();
-        CheckoutFileSelector chosen =
+        CheckoutFileSelector selector =
             new CheckoutFileSelector(
                 snapshot,
                 project,
-                Files.exists(output) ? output.toRealPath() : output,
-                inGit,
+                Files.exists(outputFolder) ? outputFolder.toRealPath() : outputFolder,
+                versionFromGit,
                 events::add);
-        List<GitWorkTree> trees =
-            withGit ? chosen.addTracked(tree.orElseThrow(), detached) : List.of();
-        if (extent != Extent.TRACKED_ONLY) {
-          chosen.addFolder(project);
+        List<GitWorkTree> workTrees =
+            withGit ? selector.addTracked(workTree.orElseThrow(), detached) : List.of();
+        if (scope != Scope.TRACKED_ONLY) {
+          selector.addFolder(project);
         }
         if (!snapshot.isTooLarge()) {
-          if (tree.isPresent() && extent != Extent.ALL) {
+          if (workTree.isPresent() && scope != Scope.TRACKED_AND_PROJECT_FOLDER) {
             events.add(
                 new ProgressEvent.Warning(
                     "the checkout has more than "
-                        + CheckoutSnapshot.LIMITS
+                        + CheckoutSnapshot.LIMITS_DESCRIPTION
                         + ", so the build sees "
                         + (withGit
                             ? "only the files that git tracks"
                             : "only " + folder + ", without git")));
           }
           events.forEach(listener::onEvent);
-          return new ProjectCheckout(snapshot, project, trees);
+          return new ProjectCheckout(snapshot, project, workTrees);
         }
       }
       throw AsamanException.badFile(
           folder,
-          "has more than " + CheckoutSnapshot.LIMITS,
+          "has more than " + CheckoutSnapshot.LIMITS_DESCRIPTION,
           "move data out of the project, or build a shallow clone");
     } catch (IOException e) {
       throw AsamanException.badFile(folder, "cannot be read as a project", e, "");
     }
   }
 
-  private static Optional<GitWorkTree> repository(
-      Path top,
+  private static Optional<GitWorkTree> openWorkTree(
+      Path root,
       Path project,
       Map<String, String> environment,
       ProgressListener listener,
-      OperatingSystem system) {
+      OperatingSystem operatingSystem) {
     try {
-      return Optional.of(GitWorkTree.at(top, environment, system)).filter(tree -> tree.owns(project));
+      return Optional.of(GitWorkTree.open(root, environment, operatingSystem)).filter(workTree -> workTree.owns(project));
     } catch (AsamanException e) {
       listener.warn(
           "the build sees only the project's own folder: " + ProblemFormatter.oneLine(e.problem()));
@@ -124,48 +125,48 @@ public final class ProjectCheckout {
     return files;
   }
 
-  /// Where the project lies in [#files]; empty for the top.
-  public String directory() {
-    return directory;
+  /// Returns the project's path within [#files], or an empty string if the project is at the root.
+  public String subdirectory() {
+    return subdirectory;
   }
 
-  public Optional<Instant> commitTime() {
-    return trees.stream().findFirst().flatMap(GitWorkTree::commitTime);
+  public Optional<Instant> readCommitTime() {
+    return workTrees.stream().findFirst().flatMap(GitWorkTree::readCommitTime);
   }
 
-  /// The tracked files that differ from the commit. Those outside the project count too: they can
-  /// change its version.
-  public List<String> uncommitted() {
-    List<String> changed = new ArrayList<>();
+  /// Returns the tracked files that differ from `HEAD`, relative to the project. Files outside the
+  /// project are included, because they can change its git-derived version.
+  public List<String> findUncommittedChanges() {
+    List<String> changedPaths = new ArrayList<>();
     try {
-      for (GitWorkTree tree : trees) {
-        tree.changed()
+      for (GitWorkTree workTree : workTrees) {
+        workTree.findChangedPaths()
             .forEach(path ->
-                changed.add(
-                    PortablePath.between(top.resolve(directory), tree.top().resolve(path))));
+                changedPaths.add(
+                    PortablePath.between(root.resolve(subdirectory), workTree.root().resolve(path))));
       }
     } catch (IOException e) {
-      throw AsamanException.unreadable(top, e);
+      throw AsamanException.unreadable(root, e);
     }
-    return changed;
+    return changedPaths;
   }
 
-  /// The files of a source distribution that are copies of files which git does not track.
-  public List<String> untrackedIn(SdistListing sdist) {
-    Set<Path> tracked = new HashSet<>();
-    trees.forEach(
-        tree -> tree.tracked().keySet().forEach(path -> tracked.add(tree.top().resolve(path))));
-    SourceTree own = files.below(directory);
-    Stream<String> copies =
+  /// Returns the files and links in `sdist` that were copied from untracked files of the project.
+  public List<String> findUntrackedFiles(SdistListing sdist) {
+    Set<Path> trackedPaths = new HashSet<>();
+    workTrees.forEach(
+        workTree -> workTree.indexEntries().keySet().forEach(path -> trackedPaths.add(workTree.root().resolve(path))));
+    SourceTree projectFiles = files.below(subdirectory);
+    Stream<String> copiedPaths =
         sdist.files().entrySet().stream()
             .filter(file ->
-                own.file(file.getKey()).stream()
-                    .allMatch(content -> content.hash().equals(file.getValue().sha256())))
+                projectFiles.file(file.getKey()).stream()
+                    .allMatch(digest -> digest.hash().equals(file.getValue().sha256())))
             .map(Map.Entry::getKey);
-    return Stream.concat(copies, sdist.links().stream())
+    return Stream.concat(copiedPaths, sdist.links().stream())
         .filter(path ->
-            own.entries().containsKey(path)
-                && !tracked.contains(top.resolve(directory).resolve(path)))
+            projectFiles.entries().containsKey(path)
+                && !trackedPaths.contains(root.resolve(subdirectory).resolve(path)))
         .sorted()
         .toList();
   }

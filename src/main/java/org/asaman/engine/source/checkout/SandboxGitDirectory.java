@@ -14,115 +14,117 @@ import java.util.stream.Stream;
 import org.asaman.engine.source.git.GitRunner;
 import org.asaman.formats.requirements.PortablePath;
 
-/// Makes a self-contained `.git` for the sandbox, also of a linked work tree, a submodule or a
-/// shared clone. It has history, names and index, but no hooks and no credentials.
+/// Creates a self-contained `.git` directory for the sandbox, even for a linked work tree, a
+/// submodule or a shared clone. The directory has objects, refs and the index, but no hooks or
+/// credentials.
 ///
-/// @param detached whether to hide which branch is checked out
-record SandboxGitDirectory(GitWorkTree tree, CheckoutSnapshot into, boolean detached) {
+/// @param detached if true, `HEAD` is detached to hide the current branch
+record SandboxGitDirectory(GitWorkTree workTree, CheckoutSnapshot snapshot, boolean detached) {
 
-  static final int MOST_TEXT = 1 << 20;
+  static final int MAX_TEXT_BYTES = 1 << 20;
 
-  /// As many shared clones in a row as git follows.
-  private static final int MOST_ALTERNATES = 5;
+  /// Matches git's own limit on the nesting of `objects/info/alternates`.
+  private static final int MAX_ALTERNATES = 5;
 
-  void add(Optional<WindowsCheckoutNormalizer> windows) throws IOException {
-    GitRunner git = tree.git();
-    into.folder(inside("refs"));
-    into.folder(inside("objects"));
+  void addToSnapshot(Optional<WindowsCheckoutNormalizer> normalizer) throws IOException {
+    GitRunner git = workTree.git();
+    snapshot.addFolder(snapshotPath("refs"));
+    snapshot.addFolder(snapshotPath("objects"));
     Optional<String> branch =
-        detached && tree.head().isPresent()
+        detached && workTree.head().isPresent()
             ? Optional.empty()
-            : git.find("symbolic-ref", "--quiet", "HEAD");
-    into.text(inside("HEAD"), branch.map(name -> "ref: " + name).or(tree::head).orElse("") + "\n");
-    into.text(
-        inside("packed-refs"),
-        git.text("for-each-ref", "--format=%(objectname) %(refname)")
+            : git.runOptional("symbolic-ref", "--quiet", "HEAD");
+    snapshot.addText(snapshotPath("HEAD"), branch.map(name -> "ref: " + name).or(workTree::head).orElse("") + "\n");
+    snapshot.addText(
+        snapshotPath("packed-refs"),
+        git.run("for-each-ref", "--format=%(objectname) %(refname)")
             .lines()
             .map(line -> line + "\n")
             .collect(Collectors.joining()));
-    // Some build scripts read the branch's file themselves.
+    // Some build scripts read the branch's loose ref file directly, without running git.
     branch.ifPresent(
-        name -> tree.head().ifPresent(commit -> into.text(inside(name), commit + "\n")));
-    into.text(inside("config"), settings());
-    Path ignores = userIgnores();
-    into.text(
-        inside("info/exclude"),
-        text(Files.exists(ignores) ? ignores.toRealPath() : ignores)
+        name -> workTree.head().ifPresent(commit -> snapshot.addText(snapshotPath(name), commit + "\n")));
+    snapshot.addText(snapshotPath("config"), renderConfig());
+    Path excludesFile = findGlobalExcludesFile();
+    snapshot.addText(
+        snapshotPath("info/exclude"),
+        readTextOrEmpty(Files.exists(excludesFile) ? excludesFile.toRealPath() : excludesFile)
             + "\n"
-            + text(real("info/exclude")));
-    if (windows.isPresent()) {
-      into.content(inside("index"), windows.get().index(into.store()), /* executable= */ false);
+            + readTextOrEmpty(resolveGitPath("info/exclude")));
+    if (normalizer.isPresent()) {
+      snapshot.addBytes(snapshotPath("index"), normalizer.get().createIndex(snapshot.store()), /* executable= */ false);
     } else {
-      into.file(inside("index"), real("index"));
+      snapshot.addFile(snapshotPath("index"), resolveGitPath("index"));
     }
-    into.file(inside("shallow"), real("shallow"));
-    String shared = git.text("rev-parse", "--shared-index-path");
-    if (!shared.isEmpty()) {
-      into.file(inside(String.valueOf(Path.of(shared).getFileName())), tree.top().resolve(shared));
+    snapshot.addFile(snapshotPath("shallow"), resolveGitPath("shallow"));
+    String sharedIndex = git.run("rev-parse", "--shared-index-path");
+    if (!sharedIndex.isEmpty()) {
+      snapshot.addFile(snapshotPath(String.valueOf(Path.of(sharedIndex).getFileName())), workTree.root().resolve(sharedIndex));
     }
-    objects(real("objects"), MOST_ALTERNATES);
+    addObjects(resolveGitPath("objects"), MAX_ALTERNATES);
   }
 
-  private Path inside(String name) {
-    return tree.top().resolve(".git").resolve(name);
+  private Path snapshotPath(String name) {
+    return workTree.root().resolve(".git").resolve(name);
   }
 
-  private Path real(String name) {
-    return tree.top().resolve(tree.git().text("rev-parse", "--git-path", name));
+  private Path resolveGitPath(String name) {
+    return workTree.root().resolve(workTree.git().run("rev-parse", "--git-path", name));
   }
 
-  private String settings() {
+  private String renderConfig() {
     Map<String, String> settings = new LinkedHashMap<>();
-    tree.git().find("config", "--get-regexp", GitConfigFilter.NAMES).stream()
+    workTree.git().runOptional("config", "--get-regexp", GitConfigFilter.ALLOWED_KEYS_REGEX).stream()
         .flatMap(String::lines)
         .map(line -> line.split(" ", 2))
-        .filter(words -> words.length == 2)
-        .forEach(words -> settings.put(words[0], words[1]));
-    return GitConfigFilter.filtered(settings);
+        .filter(keyAndValue -> keyAndValue.length == 2)
+        .forEach(keyAndValue -> settings.put(keyAndValue[0], keyAndValue[1]));
+    return GitConfigFilter.renderAllowed(settings);
   }
 
-  /// The user's own list. The repository must not name a file of this machine.
-  private Path userIgnores() {
-    Map<String, String> variables = tree.git().environment();
-    Optional<Path> home = tree.system().home(variables);
-    Optional<String> named =
+  /// Returns the user's global gitignore file. The repository's own `core.excludesFile` is ignored,
+  /// because it could expose any file on this machine.
+  private Path findGlobalExcludesFile() {
+    Map<String, String> environment = workTree.git().environment();
+    Optional<Path> home = workTree.operatingSystem().home(environment);
+    Optional<String> configuredPath =
         home.isPresent()
-            ? tree.git().find("config", "--global", "--path", "--get", "core.excludesFile")
+            ? workTree.git().runOptional("config", "--global", "--path", "--get", "core.excludesFile")
             : Optional.empty();
-    return named
+    return configuredPath
         .map(Path::of)
         .orElse(
             Path.of(
-                variables.getOrDefault(
+                environment.getOrDefault(
                     "XDG_CONFIG_HOME", home.map(Path::toString).orElse("") + "/.config"),
                 "git/ignore"));
   }
 
-  private void objects(Path folder, int depth) throws IOException {
-    if (depth < 0 || !Files.isDirectory(folder)) {
+  private void addObjects(Path folder, int remainingDepth) throws IOException {
+    if (remainingDepth < 0 || !Files.isDirectory(folder)) {
       return;
     }
-    Path real = folder.toRealPath();
-    try (Stream<Path> files = Files.walk(real, 2)) {
+    Path realFolder = folder.toRealPath();
+    try (Stream<Path> files = Files.walk(realFolder, 2)) {
       for (Path file : files.toList()) {
-        String name = PortablePath.between(real, file);
+        String name = PortablePath.between(realFolder, file);
         if (name.matches("[0-9a-f]{2}/[0-9a-f]{38,62}|pack/[\\w-]+\\.(pack|idx)")) {
-          into.file(inside("objects/" + name), file);
+          snapshot.addFile(snapshotPath("objects/" + name), file);
         }
       }
     }
-    for (String other :
-        text(real.resolve("info/alternates"))
+    for (String alternate :
+        readTextOrEmpty(realFolder.resolve("info/alternates"))
             .lines()
             .filter(line -> !line.isBlank())
-            .limit(MOST_ALTERNATES)
+            .limit(MAX_ALTERNATES)
             .toList()) {
-      objects(real.resolve(other), depth - 1);
+      addObjects(realFolder.resolve(alternate), remainingDepth - 1);
     }
   }
 
-  static String text(Path file) throws IOException {
-    return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && Files.size(file) < MOST_TEXT
+  static String readTextOrEmpty(Path file) throws IOException {
+    return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && Files.size(file) < MAX_TEXT_BYTES
         ? new String(Files.readAllBytes(file), UTF_8)
         : "";
   }

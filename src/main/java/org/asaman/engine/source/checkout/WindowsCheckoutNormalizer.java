@@ -12,78 +12,78 @@ import org.asaman.engine.source.git.GitRunner;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.cache.CacheStore;
 
-/// Undoes what git does to a work tree on Windows, so that a build sees the files of a checkout on
-/// Linux: line feeds, executable files and links.
+/// Makes a Windows checkout look like a Linux checkout to the build, by restoring LF line endings,
+/// executable bits and symlinks.
 ///
-/// @param converted the files that got CRLF from `core.autocrlf` or `core.eol`, and not by an
-///   attribute
-record WindowsCheckoutNormalizer(GitWorkTree tree, Set<String> converted) {
-  private static final String LINK = "120000";
-  private static final int MOST_TEXT = 64 << 20;
+/// @param convertedPaths the files that git converted to CRLF because of `core.autocrlf` or
+///   `core.eol`, rather than an `eol=crlf` attribute
+record WindowsCheckoutNormalizer(GitWorkTree workTree, Set<String> convertedPaths) {
+  private static final String SYMLINK_MODE = "120000";
+  private static final int MAX_TEXT_BYTES = 64 << 20;
 
-  static WindowsCheckoutNormalizer of(GitWorkTree tree) {
+  static WindowsCheckoutNormalizer of(GitWorkTree workTree) {
     return new WindowsCheckoutNormalizer(
-        tree,
-        Stream.of(tree.git().text("ls-files", "--eol", "-z").split("\0"))
+        workTree,
+        Stream.of(workTree.git().run("ls-files", "--eol", "-z").split("\0"))
             .map(line -> line.split("\t", 2))
             .filter(parts -> parts[0].matches("i/lf +w/crlf .*") && !parts[0].contains("eol=crlf"))
             .map(parts -> parts[1])
             .collect(Collectors.toSet()));
   }
 
-  /// Adds a tracked regular file.
-  void add(String path, GitWorkTree.Item item, CheckoutSnapshot into) throws IOException {
-    Path file = tree.top().resolve(path);
-    boolean executable = item.mode().equals("100755");
-    if (item.mode().equals(LINK)) {
-      into.link(file, SandboxGitDirectory.text(file));
+  /// Adds a tracked regular file to the snapshot, as git would have checked it out on Linux.
+  void addFile(String path, GitWorkTree.Entry entry, CheckoutSnapshot snapshot) throws IOException {
+    Path file = workTree.root().resolve(path);
+    boolean executable = entry.mode().equals("100755");
+    if (entry.mode().equals(SYMLINK_MODE)) {
+      snapshot.addSymlink(file, SandboxGitDirectory.readTextOrEmpty(file));
     } else if (isConverted(path)) {
-      into.content(file, withLineFeeds(file), executable);
+      snapshot.addBytes(file, readWithLfEndings(file), executable);
     } else {
-      into.file(file, file, executable);
+      snapshot.addFile(file, file, executable);
     }
   }
 
-  /// Whether a regular file has the commit's content, but for what git has done to it.
-  boolean holds(String path, GitWorkTree.Item item) throws IOException {
-    return isConverted(path) && GitWorkTree.holds(item, withLineFeeds(tree.top().resolve(path)));
+  /// Returns true if git converted the file to CRLF, and it matches `entry` when converted back.
+  boolean matchesAfterNormalizing(String path, GitWorkTree.Entry entry) throws IOException {
+    return isConverted(path) && GitWorkTree.matchesBlob(entry, readWithLfEndings(workTree.root().resolve(path)));
   }
 
   private boolean isConverted(String path) throws IOException {
-    return converted.contains(path) && Files.size(tree.top().resolve(path)) < MOST_TEXT;
+    return convertedPaths.contains(path) && Files.size(workTree.root().resolve(path)) < MAX_TEXT_BYTES;
   }
 
-  static byte[] withLineFeeds(Path file) throws IOException {
+  static byte[] readWithLfEndings(Path file) throws IOException {
     return Files.readString(file, ISO_8859_1).replace("\r\n", "\n").getBytes(ISO_8859_1);
   }
 
-  /// An index for these files. Git would call a file changed whose size is not that in the user's
-  /// index, and so a link that has become a copy.
-  byte[] index(CacheStore store) throws IOException {
+  /// Creates a git index for the normalized files. With the user's index, git would report a file
+  /// as modified if its size has changed, or if it is a symlink that was replaced by a copy.
+  byte[] createIndex(CacheStore store) throws IOException {
     try (ScratchFolder folder = store.scratchFolder("index")) {
-      GitRunner git = new GitRunner(folder.path(), tree.git().environment(), tree.git().limit(), 1 << 20);
+      GitRunner git = new GitRunner(folder.path(), workTree.git().environment(), workTree.git().timeout(), 1 << 20);
       var _ =
-          git.text(
+          git.run(
               "init",
               "--quiet",
               "--template=",
-              "--object-format=" + tree.git().text("rev-parse", "--show-object-format"));
-      StringBuilder entries = new StringBuilder();
-      StringBuilder links = new StringBuilder();
-      tree.tracked()
-          .forEach((path, item) -> {
-            entries.append(item.mode() + " " + item.id() + "\t" + path + "\0");
-            links.append(item.mode().equals(LINK) ? path + "\0" : "");
+              "--object-format=" + workTree.git().run("rev-parse", "--show-object-format"));
+      StringBuilder indexInfo = new StringBuilder();
+      StringBuilder symlinkPaths = new StringBuilder();
+      workTree.indexEntries()
+          .forEach((path, entry) -> {
+            indexInfo.append(entry.mode() + " " + entry.id() + "\t" + path + "\0");
+            symlinkPaths.append(entry.mode().equals(SYMLINK_MODE) ? path + "\0" : "");
           });
-      git.stream(
-          entries.toString(),
+      git.runStreaming(
+          indexInfo.toString(),
           _ -> {},
           "update-index",
           "--no-split-index",
           "--force-write-index",
           "-z",
           "--index-info");
-      git.stream(links.toString(), _ -> {}, "update-index", "--assume-unchanged", "-z", "--stdin");
+      git.runStreaming(symlinkPaths.toString(), _ -> {}, "update-index", "--assume-unchanged", "-z", "--stdin");
       return Files.readAllBytes(folder.resolve(".git/index"));
     }
   }

@@ -25,7 +25,7 @@ record GitCrate(String name, String url, String reference, String commit, GitRem
     }
     String address =
         new GitHostAllowlist(List.of())
-            .repository(parts.group(1))
+            .toRepositoryUrl(parts.group(1))
             .orElseThrow(() ->
                 new IllegalArgumentException(
                     "the crate "

@@ -129,7 +129,7 @@ record GitCrateVendorer(CacheStore store, Map<String, String> environment, Optio
                   0,
                   CommitArchive.GitDirectory.EXCLUDE,
                   tree -> {
-                    CommitCheckout.of(repository, crate.commit(), tree).write(List.of());
+                    CommitCheckout.fetch(repository, crate.commit(), tree).write(List.of());
                     return tree;
                   })
               .archive();

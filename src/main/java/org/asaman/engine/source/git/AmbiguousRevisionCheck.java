@@ -8,24 +8,25 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Finds out whether the name of a revision can mean more than one commit.
+/// Detects revision names that could refer to more than one commit.
 ///
-/// Git prefers a tag to a branch, and at most warns of it. So whoever can push a tag named
-/// `origin/main` could choose the commit that a verification trusts.
+/// Git prefers a tag over a branch of the same name, and at most prints a warning. So anyone who
+/// can push a tag named `origin/main` could choose the commit that a verification trusts.
 ///
-/// @param name without suffixes such as `~1`
+/// @param name the revision without suffixes such as `~1`
 public record AmbiguousRevisionCheck(String name) {
-  /// Where git looks for a name, as `gitrevisions(7)` lists it.
-  private static final List<String> PREFIXES =
+  /// The prefixes that git tries when it resolves a ref name. See `gitrevisions(7)`.
+  private static final List<String> REF_PREFIXES =
       List.of("", "refs/", "refs/tags/", "refs/heads/", "refs/remotes/");
 
-  private static final String PSEUDO_REF = "([A-Z_]+_)?HEAD";
+  private static final String PSEUDO_REF_REGEX = "([A-Z_]+_)?HEAD";
 
-  /// A shorter name, or a date such as `20240131`, is an ordinary name for a tag.
-  private static final String HASH = "(?!\\d{1,14}$)\\p{XDigit}{7,64}";
+  /// Matches a full or abbreviated commit hash. Names under seven characters and dates such as
+  /// `20240131` are excluded, because they are ordinary tag names.
+  private static final String COMMIT_HASH_REGEX = "(?!\\d{1,14}$)\\p{XDigit}{7,64}";
 
-  /// Returns the name in a revision, or both names in `A...B`.
-  public static List<AmbiguousRevisionCheck> in(String revision) {
+  /// Returns a check for the name in `revision`, or one for each side of `A...B`.
+  public static List<AmbiguousRevisionCheck> forRevision(String revision) {
     return Stream.of(revision.split("\\.\\.\\.", 2))
         .map(side -> side.split("[~^:]|@\\{", 2)[0])
         .filter(name -> !name.isEmpty())
@@ -33,45 +34,50 @@ public record AmbiguousRevisionCheck(String name) {
         .toList();
   }
 
-  /// Whether a reader would take this name for a revision in any repository.
-  public boolean isConventional() {
-    return name.matches(PSEUDO_REF + "|" + HASH + "|(refs|origin|upstream)/.*");
+  /// Returns true if the name is recognizable as a revision by its form alone, like `HEAD`,
+  /// `origin/main` or a commit hash.
+  public boolean looksLikeRevision() {
+    return name.matches(PSEUDO_REF_REGEX + "|" + COMMIT_HASH_REGEX + "|(refs|origin|upstream)/.*");
   }
 
-  /// Describes each thing that the name can mean. Returns none if all are the same commit.
+  /// Returns the refs and commits that the name could refer to, or an empty list if they all
+  /// resolve to the same commit.
   ///
-  /// A meaning that the clone lacks counts too, such as a remote branch that was never fetched.
-  public List<String> conflicts(GitRunner git) {
-    Set<String> refs = Set.copyOf(git.text("for-each-ref", "--format=%(refname)").lines().toList());
-    List<String> remotes = remotes(git);
+  /// Candidates that are missing from the clone count too, such as a remote branch that was never
+  /// fetched.
+  public List<String> findConflicts(GitRunner git) {
+    Set<String> refs = Set.copyOf(git.run("for-each-ref", "--format=%(refname)").lines().toList());
+    List<String> remotes = listRemotes(git);
     List<String> candidates = new ArrayList<>();
-    PREFIXES.forEach(prefix -> candidates.add(prefix + name));
+    REF_PREFIXES.forEach(prefix -> candidates.add(prefix + name));
     candidates.add("refs/remotes/" + name + "/HEAD");
     if (refs.contains("refs/tags/" + name)) {
-      // A checkout in CI has `origin/main`, but no local branch `main`.
+      // Compare the tag with remote branches too: a CI checkout has `origin/main`, but no local
+      // `main`.
       remotes.forEach(remote -> candidates.add("refs/remotes/" + remote + "/" + name));
     }
-    Map<String, Optional<String>> commits = new LinkedHashMap<>();
+    Map<String, Optional<String>> commitsByMeaning = new LinkedHashMap<>();
     candidates.stream()
         .filter(refs::contains)
-        .forEach(ref -> commits.put(ref, LocalGitRevision.commit(git, ref)));
-    if (commits.isEmpty()) {
+        .forEach(ref -> commitsByMeaning.put(ref, LocalGitRevision.resolveCommit(git, ref)));
+    if (commitsByMeaning.isEmpty()) {
       return List.of();
     }
     impliedRef(remotes)
         .filter(ref -> !refs.contains(ref))
-        .ifPresent(ref -> commits.put(ref, Optional.empty()));
-    List<String> hashes = commitsByHash(git);
-    hashes.forEach(hash -> commits.put("the commit " + hash, Optional.of(hash)));
-    if (hashes.isEmpty() && name.matches(HASH)) {
-      commits.put("a commit that this clone lacks", Optional.empty());
+        .ifPresent(ref -> commitsByMeaning.put(ref, Optional.empty()));
+    List<String> hashes = findCommitsByHashPrefix(git);
+    hashes.forEach(hash -> commitsByMeaning.put("the commit " + hash, Optional.of(hash)));
+    if (hashes.isEmpty() && name.matches(COMMIT_HASH_REGEX)) {
+      commitsByMeaning.put("a commit that this clone lacks", Optional.empty());
     }
-    return Set.copyOf(commits.values()).size() > 1 ? List.copyOf(commits.keySet()) : List.of();
+    return Set.copyOf(commitsByMeaning.values()).size() > 1 ? List.copyOf(commitsByMeaning.keySet()) : List.of();
   }
 
-  /// Returns the ref that the form of the name suggests, whether it exists or not.
+  /// Returns the full ref that the name implies, even if it does not exist. For example,
+  /// `origin/main` implies `refs/remotes/origin/main`.
   private Optional<String> impliedRef(List<String> remotes) {
-    if (name.matches(PSEUDO_REF + "|refs/.*")) {
+    if (name.matches(PSEUDO_REF_REGEX + "|refs/.*")) {
       return Optional.of(name);
     }
     if (name.matches("(heads|tags|remotes)/.*")) {
@@ -83,21 +89,22 @@ public record AmbiguousRevisionCheck(String name) {
         .map(remote -> "refs/remotes/" + name + (name.equals(remote) ? "/HEAD" : ""));
   }
 
-  /// Returns the commits that the name abbreviates, also in the form of `git describe`.
-  private List<String> commitsByHash(GitRunner git) {
+  /// Returns the commits whose hash starts with the name. Also accepts `git describe` output such
+  /// as `v1.0-2-gabc1234`.
+  private List<String> findCommitsByHashPrefix(GitRunner git) {
     String prefix = name.replaceFirst(".*-g", "");
     return prefix.matches("\\p{XDigit}{4,64}")
-        ? git.text("rev-parse", "--disambiguate=" + prefix)
+        ? git.run("rev-parse", "--disambiguate=" + prefix)
             .lines()
-            .flatMap(object -> LocalGitRevision.commit(git, object).stream())
+            .flatMap(objectId -> LocalGitRevision.resolveCommit(git, objectId).stream())
             .toList()
         : List.of();
   }
 
-  private static List<String> remotes(GitRunner git) {
+  private static List<String> listRemotes(GitRunner git) {
     return Stream.concat(
             Stream.of("origin", "upstream"),
-            git.find("config", "--name-only", "--get-regexp", "^remote\\..*\\.url$").stream()
+            git.runOptional("config", "--name-only", "--get-regexp", "^remote\\..*\\.url$").stream()
                 .flatMap(String::lines)
                 .map(key -> key.replaceAll("^remote\\.|\\.url$", "")))
         .toList();

@@ -16,25 +16,27 @@ import org.asaman.engine.source.git.CommitTree.Entry;
 import org.asaman.engine.source.git.GitRefs.Ref;
 import org.asaman.formats.problem.AsamanException;
 
-/// The cached copy of one repository, open for one thread. It fetches objects when they are needed.
+/// A cached partial clone of one repository, which fetches objects on demand. Instances are not
+/// thread-safe.
 public final class CachedClone implements AutoCloseable {
-  static final int MOST_OBJECT_BYTES = 16 << 20;
+  static final int MAX_OBJECT_BYTES = 16 << 20;
 
-  /// Folders stay in memory up to this many entries in all.
-  private static final int KEPT_ENTRIES = 20_000;
+  /// Limits the total number of entries in the in-memory LRU cache of parsed git trees.
+  private static final int MAX_CACHED_TREE_ENTRIES = 20_000;
 
   private final GitCache cache;
   private final GitRemote remote;
   private final boolean isSubmodule;
-  private final GitRemoteClient origin;
+  private final GitRemoteClient client;
 
-  /// The first id tells which format the repository has.
-  private final Map<GitObjectFormat, CommitHistory> copies = new EnumMap<>(GitObjectFormat.class);
+  /// Populated lazily, because only the length of an object id reveals whether the repository uses
+  /// SHA-1 or SHA-256.
+  private final Map<GitObjectFormat, CommitHistory> historiesByFormat = new EnumMap<>(GitObjectFormat.class);
 
   private final Map<GitRemote, CachedClone> submodules = new HashMap<>();
-  private final LinkedHashMap<String, Map<String, Entry>> folders =
+  private final LinkedHashMap<String, Map<String, Entry>> treeCache =
       new LinkedHashMap<>(64, 0.75f, true);
-  private int keptEntries;
+  private int cachedEntryCount;
 
   CachedClone(GitCache cache, GitRemote remote) {
     this(cache, remote, /* isSubmodule= */ false);
@@ -44,21 +46,21 @@ public final class CachedClone implements AutoCloseable {
     this.cache = cache;
     this.remote = remote;
     this.isSubmodule = isSubmodule;
-    this.origin =
+    this.client =
         new GitRemoteClient(
             cache,
             remote,
             remote.fromUser() && !isSubmodule,
-            cache.copy(remote, isSubmodule, GitObjectFormat.SHA1));
+            cache.runnerForClone(remote, isSubmodule, GitObjectFormat.SHA1));
   }
 
-  private CommitHistory copyFor(String id) {
-    return copies.computeIfAbsent(
-        GitObjectFormat.of(id),
+  private CommitHistory historyFor(String id) {
+    return historiesByFormat.computeIfAbsent(
+        GitObjectFormat.fromObjectId(id),
         format -> {
-          GitRunner git = cache.copy(remote, isSubmodule, format);
+          GitRunner git = cache.runnerForClone(remote, isSubmodule, format);
           return new CommitHistory(
-              git, new GitFetcher(cache.mostBytes(), remote, origin, git), new GitObjectReader(git));
+              git, new GitFetcher(cache.maxBytes(), remote, client, git), new GitObjectReader(git));
         });
   }
 
@@ -70,157 +72,164 @@ public final class CachedClone implements AutoCloseable {
     return cache;
   }
 
-  /// As the remote listed them when this run first asked.
+  /// Returns the remote's branches and tags. They are listed once per run and then cached.
   public GitRefs refs() {
-    return cache.contacts().refs(remote, origin::refs);
+    return cache.remoteState().cachedRefs(remote, client::listRefs);
   }
 
-  /// Always asks the remote.
-  public GitRefs currentRefs() {
-    return origin.refs();
+  /// Lists the remote's branches and tags, bypassing the cache of [#refs].
+  public GitRefs fetchRefs() {
+    return client.listRefs();
   }
 
-  /// Fetches the commits of branches or tags. Older ancestors follow when a question needs them.
+  /// Fetches the recent commits of the given branches or tags. Older ancestors are fetched on
+  /// demand.
   public void fetchHistory(Collection<Ref> refs) {
-    List<String> ids = refs.stream().map(Ref::object).toList();
+    List<String> ids = refs.stream().map(Ref::objectId).toList();
     if (!ids.isEmpty()) {
-      copyFor(ids.getFirst()).fetcher().recent(ids);
+      historyFor(ids.getFirst()).fetcher().fetchRecentHistory(ids);
     }
   }
 
   /// Fetches blobs or trees in one request.
   public void fetchObjects(Collection<String> ids) {
-    ids.stream().findFirst().ifPresent(id -> copyFor(id).fetcher().objects(ids));
+    ids.stream().findFirst().ifPresent(id -> historyFor(id).fetcher().fetchObjects(ids));
   }
 
-  /// Empty if it was not fetched, or is no commit.
-  public Optional<GitCommit> commit(String id) {
-    return copyFor(id).commit(id);
+  /// Returns the commit with this id, or empty if the object has not been fetched or is not a
+  /// commit.
+  public Optional<GitCommit> findCommit(String id) {
+    return historyFor(id).findCommit(id);
   }
 
-  String formatted(String commit, String format) {
-    return copyFor(commit).formatted(commit, format);
+  String formatCommit(String commit, String format) {
+    return historyFor(commit).formatCommit(commit, format);
   }
 
-  /// Whether that is shown. A commit is its own ancestor.
-  public boolean isAncestor(String commit, String of) {
-    return copyFor(of).isAncestor(commit, of);
+  /// Returns true if `commit` is provably an ancestor of `descendant`. A commit is its own
+  /// ancestor.
+  public boolean isAncestor(String commit, String descendant) {
+    return historyFor(descendant).isAncestor(commit, descendant);
   }
 
-  /// Like [#isAncestor], but also true if the remote is a shallow clone that cannot rule it out.
-  public boolean mayBeAncestor(String commit, String of) {
-    return copyFor(of).mayBeAncestor(commit, of);
+  /// Like [#isAncestor], but also returns true if the remote is a shallow clone with too little
+  /// history to decide.
+  public boolean mayBeAncestor(String commit, String descendant) {
+    return historyFor(descendant).mayBeAncestor(commit, descendant);
   }
 
-  /// Whether the remote lacks older commits of these branches.
+  /// Returns true if the remote itself is a shallow clone that lacks older commits of these
+  /// branches.
   public boolean isShallow(List<Ref> branches) {
     List<String> tips = branches.stream().map(Ref::commit).toList();
     if (tips.isEmpty()) {
       return false;
     }
-    CommitHistory history = copyFor(tips.getFirst());
-    history.complete(tips);
-    return history.isCut(tips);
+    CommitHistory history = historyFor(tips.getFirst());
+    history.ensureFullHistory(tips);
+    return history.isShallow(tips);
   }
 
-  /// Visits the commits of branches, the newest first, each with a branch that holds it.
-  public void history(
-      List<Ref> branches, Optional<Instant> before, int most, BiConsumer<GitCommit, Ref> visitor) {
+  /// Visits the commits of `branches`, newest first. The visitor receives each commit and a branch
+  /// that contains it.
+  public void walkHistory(
+      List<Ref> branches, Optional<Instant> before, int maxCommits, BiConsumer<GitCommit, Ref> visitor) {
     if (!branches.isEmpty()) {
-      copyFor(branches.getFirst().commit()).visit(branches, before, most, visitor);
+      historyFor(branches.getFirst().commit()).walk(branches, before, maxCommits, visitor);
     }
   }
 
-  /// Usable until this copy is closed.
-  public CommitTree files(GitCommit commit, Optional<String> tag) {
+  /// Returns a lazily loaded view of the commit's files, which is valid until this clone is closed.
+  public CommitTree openTree(GitCommit commit, Optional<String> tag) {
     return new LazyCommitTree(this, commit, tag);
   }
 
-  /// The entries of a tree by name. Their paths are these names.
-  public Map<String, Entry> folder(String tree) {
-    Map<String, Entry> entries = folders.get(tree);
+  /// Returns the entries of a git tree object by name. Each entry's path is just its file name.
+  public Map<String, Entry> readTree(String treeId) {
+    Map<String, Entry> entries = treeCache.get(treeId);
     if (entries == null) {
       entries =
-          read(tree, "tree", MOST_OBJECT_BYTES)
-              .flatMap(content -> GitTreeParser.parse(content, tree.length() / 2))
+          readObject(treeId, "tree", MAX_OBJECT_BYTES)
+              .flatMap(content -> GitTreeParser.parse(content, treeId.length() / 2))
               .orElseThrow(
-                  () -> remote.overLimit("has a malformed or oversized folder (" + tree + ")"));
-      // The last few stay whatever their size, or each lookup in a huge folder would parse it
-      // again.
-      while (keptEntries > KEPT_ENTRIES && folders.size() > 16) {
-        keptEntries -= folders.pollFirstEntry().getValue().size();
+                  () -> remote.limitError("has a malformed or oversized folder (" + treeId + ")"));
+      // Always keep the most recently used trees, however large. Otherwise every lookup in a huge
+      // folder would parse its tree again.
+      while (cachedEntryCount > MAX_CACHED_TREE_ENTRIES && treeCache.size() > 16) {
+        cachedEntryCount -= treeCache.pollFirstEntry().getValue().size();
       }
-      folders.put(tree, entries);
-      keptEntries += entries.size();
+      treeCache.put(treeId, entries);
+      cachedEntryCount += entries.size();
     }
     return entries;
   }
 
-  Optional<byte[]> read(String id, String type, int mostBytes) {
+  Optional<byte[]> readObject(String id, String type, int maxBytes) {
     ByteArrayOutputStream content = new ByteArrayOutputStream();
-    return copy(id, type, mostBytes, content)
+    return copyObject(id, type, maxBytes, content)
         ? Optional.of(content.toByteArray())
         : Optional.empty();
   }
 
-  /// False if the object is too large.
-  boolean copy(String id, String type, long mostBytes, OutputStream target) {
-    GitObjectReader objects = copyFor(id).objects();
-    GitObjectReader.Answer answer = objects.copy(id, type, mostBytes, target);
-    if (answer == GitObjectReader.Answer.MISSING) {
+  /// Writes an object's content to `out`, fetching it if necessary. Returns false if the object
+  /// exceeds `maxBytes`.
+  boolean copyObject(String id, String type, long maxBytes, OutputStream out) {
+    GitObjectReader objectReader = historyFor(id).objectReader();
+    GitObjectReader.CopyResult result = objectReader.copy(id, type, maxBytes, out);
+    if (result == GitObjectReader.CopyResult.MISSING) {
       fetchObjects(List.of(id));
-      answer = objects.copy(id, type, mostBytes, target);
+      result = objectReader.copy(id, type, maxBytes, out);
     }
-    return switch (answer) {
+    return switch (result) {
       case COPIED -> true;
       case TOO_LARGE -> false;
-      case MISSING, OTHER_TYPE -> throw refusal("has no " + type + " " + id);
+      case MISSING, WRONG_TYPE -> throw error("has no " + type + " " + id);
     };
   }
 
-  /// The address of each submodule by its path, as git reads them from a `.gitmodules`.
-  Map<String, String> submoduleUrls(String blob) {
-    if (read(blob, "blob", 1 << 20).isEmpty()) {
-      throw refusal("has a .gitmodules of more than 1 MiB");
+  /// Parses a `.gitmodules` blob with git, and returns each submodule's URL by its path.
+  Map<String, String> readSubmoduleUrls(String blobId) {
+    if (readObject(blobId, "blob", 1 << 20).isEmpty()) {
+      throw error("has a .gitmodules of more than 1 MiB");
     }
-    Map<String, String> values = new LinkedHashMap<>();
+    Map<String, String> config = new LinkedHashMap<>();
     Stream.of(
-            copyFor(blob)
+            historyFor(blobId)
                 .git()
-                .text("config", "--no-includes", "--null", "--list", "--blob", blob)
+                .run("config", "--no-includes", "--null", "--list", "--blob", blobId)
                 .split("\0"))
         .map(line -> line.split("\n", 2))
         .filter(pair -> pair.length == 2)
-        .forEach(pair -> values.put(pair[0], pair[1]));
+        .forEach(pair -> config.put(pair[0], pair[1]));
     Map<String, String> urls = new HashMap<>();
-    values.forEach((key, path) -> {
+    config.forEach((key, path) -> {
       if (key.matches("submodule\\..*\\.path")) {
-        urls.put(path, values.getOrDefault(key.replaceFirst("path$", "url"), ""));
+        urls.put(path, config.getOrDefault(key.replaceFirst("path$", "url"), ""));
       }
     });
     return urls;
   }
 
-  /// The copy of a submodule's repository; it is closed with this one.
-  CachedClone submodule(GitRemote other) {
-    return submodules.computeIfAbsent(other, _ -> new CachedClone(cache, other, /* isSubmodule= */ true));
+  /// Returns the clone of a submodule's repository. Closing this clone also closes the submodule's.
+  CachedClone openSubmodule(GitRemote submoduleRemote) {
+    return submodules.computeIfAbsent(submoduleRemote, _ -> new CachedClone(cache, submoduleRemote, /* isSubmodule= */ true));
   }
 
-  GitCommit pinned(String id) {
-    if (commit(id).isEmpty()) {
-      copyFor(id).fetcher().shallow(id);
+  GitCommit fetchPinnedCommit(String id) {
+    if (findCommit(id).isEmpty()) {
+      historyFor(id).fetcher().fetchSingleCommit(id);
     }
-    return commit(id).orElseThrow(() -> refusal("has no commit " + id));
+    return findCommit(id).orElseThrow(() -> error("has no commit " + id));
   }
 
-  AsamanException refusal(String what) {
-    return AsamanException.badFile(remote, what, "");
+  AsamanException error(String message) {
+    return AsamanException.badFile(remote, message, "");
   }
 
   @Override
   public void close() {
-    copies.values().forEach(copy -> copy.objects().close());
+    historiesByFormat.values().forEach(history -> history.objectReader().close());
     submodules.values().forEach(CachedClone::close);
-    origin.close();
+    client.close();
   }
 }

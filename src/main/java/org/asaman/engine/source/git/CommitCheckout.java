@@ -21,54 +21,56 @@ import java.util.stream.Collectors;
 import org.asaman.formats.archive.ZlibWriter;
 import org.asaman.formats.requirements.Version;
 
-/// Writes a commit as a small clone would have it, since many backends ask git for their files and
-/// their version. The same commit gives the same bytes.
+/// Checks out a commit with a minimal `.git` directory, because many build backends run git to get
+/// their file list and version. The output is byte-for-byte reproducible.
 public record CommitCheckout(CachedClone repository, GitCommit commit, Path target) {
-  private static final int MOST_HISTORY = 2000;
-  private static final int LARGEST_FILE = 256 << 20;
+  private static final int MAX_HISTORY_COMMITS = 2000;
+  private static final int MAX_FILE_BYTES = 256 << 20;
 
-  /// Fetches the commit.
+  /// Fetches a commit and returns a checkout that is ready to be written.
   ///
   /// @param target an empty folder
-  public static CommitCheckout of(CachedClone repository, String id, Path target) {
+  public static CommitCheckout fetch(CachedClone repository, String id, Path target) {
     repository.fetchHistory(List.of(new GitRefs.Ref("", id, id)));
     return new CommitCheckout(
         repository,
-        repository.commit(id).orElseThrow(() -> repository.refusal("has no commit " + id)),
+        repository.findCommit(id).orElseThrow(() -> repository.error("has no commit " + id)),
         target);
   }
 
-  public Instant time() {
+  public Instant commitTime() {
     return commit.time();
   }
 
-  /// Writes its files and submodules, without history.
+  /// Writes the commit's files and submodules without history, and points `tags` at the commit.
+  /// Throws if a submodule cannot be fetched.
   public void write(List<String> tags) throws IOException {
     LazyCommitTree files = new LazyCommitTree(repository, commit, Optional.empty());
-    write(files, tags);
+    writeAvailable(files, tags);
     requireSubmodules(files);
   }
 
-  /// The same without the submodules that cannot be fetched.
-  void write(LazyCommitTree files, List<String> tags) throws IOException {
+  /// Like [#write], but skips submodules that cannot be fetched.
+  void writeAvailable(LazyCommitTree files, List<String> tags) throws IOException {
     writeFiles(files);
     writeHistory(
         Set.of(commit.id()),
         tags.stream().map(tag -> new GitRefs.Ref(tag, commit.id(), commit.id())).toList());
   }
 
-  /// The same with its recent ancestors and their tags, which the repository's owner can change.
+  /// Like [#write], but includes recent ancestors and their tags. The result can vary over time,
+  /// because the repository's owner can change tags.
   ///
-  /// @param hiddenTags how many of the tags nearest to the commit are left out
-  public void writeWithHistory(int hiddenTags) throws IOException {
+  /// @param hiddenTagCount the number of tags to omit, starting with the one nearest to the commit
+  public void writeWithHistory(int hiddenTagCount) throws IOException {
     LazyCommitTree files = new LazyCommitTree(repository, commit, Optional.empty());
     writeFiles(files);
     requireSubmodules(files);
     Map<String, Integer> distances = new HashMap<>();
-    repository.history(
+    repository.walkHistory(
         List.of(new GitRefs.Ref("", commit.id(), commit.id())),
         Optional.empty(),
-        MOST_HISTORY,
+        MAX_HISTORY_COMMITS,
         (ancestor, _) -> distances.putIfAbsent(ancestor.id(), distances.size()));
     List<GitRefs.Ref> tags = new ArrayList<>(repository.refs().tags());
     tags.removeIf(tag -> !distances.containsKey(tag.commit()));
@@ -81,19 +83,19 @@ public record CommitCheckout(CachedClone repository, GitCommit commit, Path targ
                             Version.tryParse(tag.name().replaceFirst("^\\D*", ""))
                                 .orElse(Version.parse("0")),
                         Comparator.reverseOrder()))
-            .limit(hiddenTags)
+            .limit(hiddenTagCount)
             .toList());
     writeHistory(distances.keySet(), tags);
   }
 
   private void requireSubmodules(LazyCommitTree files) {
-    for (CommitTree.Submodule inner : files.submodules()) {
-      if (inner.unavailable().isPresent()) {
-        throw repository.refusal(
+    for (CommitTree.Submodule submodule : files.visitedSubmodules()) {
+      if (submodule.unavailableReason().isPresent()) {
+        throw repository.error(
             "its submodule "
-                + inner.path()
+                + submodule.path()
                 + " cannot be fetched ("
-                + inner.unavailable().get()
+                + submodule.unavailableReason().get()
                 + ")");
       }
     }
@@ -102,37 +104,37 @@ public record CommitCheckout(CachedClone repository, GitCommit commit, Path targ
   private void writeFiles(LazyCommitTree files) throws IOException {
     files.export(target);
     writeGitFolder();
-    for (CommitTree.Submodule inner : files.submodules()) {
-      if (inner.unavailable().isPresent()) {
+    for (CommitTree.Submodule submodule : files.visitedSubmodules()) {
+      if (submodule.unavailableReason().isPresent()) {
         continue;
       }
-      CachedClone copy = files.owner(inner.path());
+      CachedClone submoduleClone = files.cloneContaining(submodule.path());
       CommitCheckout checkout =
-          new CommitCheckout(copy, copy.pinned(inner.commit()), target.resolve(inner.path()));
+          new CommitCheckout(submoduleClone, submoduleClone.fetchPinnedCommit(submodule.commit()), target.resolve(submodule.path()));
       if (Files.isDirectory(checkout.target, LinkOption.NOFOLLOW_LINKS)) {
         checkout.writeGitFolder();
-        checkout.writeHistory(Set.of(inner.commit()), List.of());
+        checkout.writeHistory(Set.of(submodule.commit()), List.of());
       }
     }
   }
 
   private void writeGitFolder() throws IOException {
     if (Files.exists(target.resolve(".git"), LinkOption.NOFOLLOW_LINKS)) {
-      throw repository.refusal("has a file named .git");
+      throw repository.error("has a file named .git");
     }
 
-    StringBuilder index = new StringBuilder();
-    writeFolder(commit.tree(), "", index);
-    text("HEAD", commit.id() + "\n");
-    String format =
-        GitObjectFormat.of(commit.id()) == GitObjectFormat.SHA1
+    StringBuilder indexInfo = new StringBuilder();
+    writeTree(commit.treeId(), "", indexInfo);
+    writeGitFile("HEAD", commit.id() + "\n");
+    String formatConfig =
+        GitObjectFormat.fromObjectId(commit.id()) == GitObjectFormat.SHA1
             ? ""
             : "[core]\nrepositoryformatversion = 1\n[extensions]\nobjectformat = sha256\n";
-    text("config", format + "[submodule]\nactive = .\n");
-    text("refs/locked", commit.id() + "\n");
-    // The user's settings must not change the form of the index.
-    new GitRunner(target, repository.cache().environment(), repository.cache().limit(), 1 << 20)
-            .with(
+    writeGitFile("config", formatConfig + "[submodule]\nactive = .\n");
+    writeGitFile("refs/locked", commit.id() + "\n");
+    // Override the user's git config where it would change the bytes of the index file.
+    new GitRunner(target, repository.cache().environment(), repository.cache().timeout(), 1 << 20)
+            .withConfig(
                 List.of(
                     "index.skipHash=false",
                     "index.threads=1",
@@ -140,8 +142,8 @@ public record CommitCheckout(CachedClone repository, GitCommit commit, Path targ
                     "core.splitIndex=false",
                     "core.ignoreStat=false"),
                 repository.cache().environment())
-            .stream(
-                index.toString(),
+            .runStreaming(
+                indexInfo.toString(),
                 _ -> {},
                 "update-index",
                 "--index-version=2",
@@ -149,15 +151,15 @@ public record CommitCheckout(CachedClone repository, GitCommit commit, Path targ
                 "--index-info");
   }
 
-  private void writeFolder(String tree, String path, StringBuilder index) throws IOException {
-    copy(tree, "tree");
-    for (CommitTree.Entry entry : repository.folder(tree).values()) {
+  private void writeTree(String treeId, String pathPrefix, StringBuilder indexInfo) throws IOException {
+    writeLooseObject(treeId, "tree");
+    for (CommitTree.Entry entry : repository.readTree(treeId).values()) {
       if (entry.mode() == CommitTree.Mode.FOLDER) {
-        writeFolder(entry.id(), path + entry.path() + "/", index);
+        writeTree(entry.id(), pathPrefix + entry.path() + "/", indexInfo);
         continue;
       }
       if (entry.isBlob()) {
-        copy(entry.id(), "blob");
+        writeLooseObject(entry.id(), "blob");
       }
       String mode =
           switch (entry.mode()) {
@@ -166,43 +168,44 @@ public record CommitCheckout(CachedClone repository, GitCommit commit, Path targ
             case SUBMODULE -> "160000";
             default -> "100644";
           };
-      index.append(mode + " " + entry.id() + "\t" + path + entry.path() + "\0");
+      indexInfo.append(mode + " " + entry.id() + "\t" + pathPrefix + entry.path() + "\0");
     }
   }
 
   private void writeHistory(Set<String> commits, List<GitRefs.Ref> tags) throws IOException {
-    StringBuilder shallow = new StringBuilder();
+    StringBuilder shallowCommits = new StringBuilder();
     for (String id : new TreeSet<>(commits)) {
-      if (new String(copy(id, "commit"), UTF_8)
+      if (new String(writeLooseObject(id, "commit"), UTF_8)
           .lines()
           .skip(1)
           .takeWhile(line -> line.startsWith("parent "))
           .anyMatch(line -> !commits.contains(line.substring("parent ".length())))) {
-        shallow.append(id).append('\n');
+        shallowCommits.append(id).append('\n');
       }
     }
-    if (!shallow.isEmpty()) {
-      text("shallow", shallow.toString());
+    if (!shallowCommits.isEmpty()) {
+      writeGitFile("shallow", shallowCommits.toString());
     }
-    text(
+    writeGitFile(
         "packed-refs",
         tags.stream()
             .map(tag -> tag.commit() + " refs/tags/" + tag.name() + "\n")
             .collect(Collectors.joining()));
   }
 
-  /// Git would compress with the system's zlib, whose bytes differ between machines.
-  private byte[] copy(String id, String type) throws IOException {
+  /// Writes a loose git object and returns its content. Git itself is not used, because it
+  /// compresses with the system's zlib, whose output differs between machines.
+  private byte[] writeLooseObject(String id, String type) throws IOException {
     byte[] content =
         repository
-            .read(id, type, LARGEST_FILE)
+            .readObject(id, type, MAX_FILE_BYTES)
             .orElseThrow(() ->
                 repository
                     .remote()
-                    .overLimit("has a file of more than " + (LARGEST_FILE >> 20) + " MiB"));
+                    .limitError("has a file of more than " + (MAX_FILE_BYTES >> 20) + " MiB"));
     byte[] header = (type + " " + content.length + "\0").getBytes(UTF_8);
     try (OutputStream out =
-        Files.newOutputStream(file("objects/" + id.substring(0, 2) + "/" + id.substring(2)))) {
+        Files.newOutputStream(prepareGitFile("objects/" + id.substring(0, 2) + "/" + id.substring(2)))) {
       ZlibWriter.write(
           ByteBuffer.allocate(header.length + content.length).put(header).put(content).array(),
           out);
@@ -210,11 +213,11 @@ public record CommitCheckout(CachedClone repository, GitCommit commit, Path targ
     return content;
   }
 
-  private void text(String name, String content) throws IOException {
-    Files.writeString(file(name), content);
+  private void writeGitFile(String name, String content) throws IOException {
+    Files.writeString(prepareGitFile(name), content);
   }
 
-  private Path file(String name) throws IOException {
+  private Path prepareGitFile(String name) throws IOException {
     Path file = target.resolve(".git").resolve(name);
     Files.createDirectories(file.resolveSibling(""));
     return file;

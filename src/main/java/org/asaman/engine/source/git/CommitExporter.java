@@ -19,25 +19,26 @@ import org.asaman.engine.host.files.ConfinedDirectory;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.formats.problem.AsamanException;
 
-/// Writes a commit's files exactly as they are stored: no attribute or filter applies.
+/// Writes a commit's files to a folder exactly as git stores them, without applying
+/// `.gitattributes` or filters.
 final class CommitExporter {
-  private static final int BATCH = 10_000;
-  private static final int BLOCK = 4096;
+  private static final int BATCH_SIZE = 10_000;
+  private static final int DISK_BLOCK_BYTES = 4096;
   private final CommitTree tree;
-  private final Function<Entry, CachedClone> owner;
+  private final Function<Entry, CachedClone> cloneForEntry;
   private final Path target;
-  private final long mostBytes;
+  private final long maxBytes;
   private final List<Entry> batch = new ArrayList<>();
-  private long written;
+  private long bytesWritten;
 
-  CommitExporter(CommitTree tree, Function<Entry, CachedClone> owner, Path target, long mostBytes) {
+  CommitExporter(CommitTree tree, Function<Entry, CachedClone> cloneForEntry, Path target, long maxBytes) {
     this.tree = tree;
-    this.owner = owner;
+    this.cloneForEntry = cloneForEntry;
     this.target = target;
-    this.mostBytes = mostBytes;
+    this.maxBytes = maxBytes;
   }
 
-  void run() {
+  void export() {
     tree.walk("", this::add);
     flush();
   }
@@ -48,7 +49,7 @@ final class CommitExporter {
       return;
     }
     batch.add(entry);
-    if (batch.size() == BATCH) {
+    if (batch.size() == BATCH_SIZE) {
       flush();
     }
   }
@@ -61,7 +62,7 @@ final class CommitExporter {
       } catch (IOException e) {
         throw AsamanException.badFile(entry.path(), "cannot be exported", e, "");
       } catch (InvalidPathException _) {
-        throw owner.apply(entry).refusal("has an invalid name or link at " + entry.path());
+        throw cloneForEntry.apply(entry).error("has an invalid name or link at " + entry.path());
       }
     }
     batch.clear();
@@ -71,31 +72,32 @@ final class CommitExporter {
     ConfinedDirectory.requireName(entry.path());
     Path file = target;
     for (Path name : target.getFileSystem().getPath(entry.path())) {
-      // Where case is ignored, a link could already have the name of this folder.
+      // Do not follow symlinks: on a case-insensitive file system, an earlier symlink could have
+      // this folder's name.
       if (!Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
         Files.createDirectory(file);
       }
       file = file.resolve(name);
     }
-    written += BLOCK;
-    // On Windows a link becomes a file with its target, as in git's own checkouts.
+    bytesWritten += DISK_BLOCK_BYTES;
+    // On Windows, write a symlink as a regular file that contains the target path, as git does.
     if (entry.mode() == Mode.LINK && !OperatingSystem.isWindows()) {
-      byte[] link =
-          tree.content(entry, Math.clamp(mostBytes - written, 0, BLOCK))
-              .orElseThrow(() -> tooLarge(entry));
-      Files.createSymbolicLink(file, Path.of(new String(link, UTF_8)));
+      byte[] linkTarget =
+          tree.readBlob(entry, Math.clamp(maxBytes - bytesWritten, 0, DISK_BLOCK_BYTES))
+              .orElseThrow(() -> tooLargeError(entry));
+      Files.createSymbolicLink(file, Path.of(new String(linkTarget, UTF_8)));
       return;
     }
     try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW)) {
-      if (!owner.apply(entry).copy(entry.id(), "blob", mostBytes - written, out)) {
-        throw tooLarge(entry);
+      if (!cloneForEntry.apply(entry).copyObject(entry.id(), "blob", maxBytes - bytesWritten, out)) {
+        throw tooLargeError(entry);
       }
     }
-    written += Files.size(file);
+    bytesWritten += Files.size(file);
     FilePermissions.set(file, entry.mode() == Mode.EXECUTABLE ? "rwxr-xr-x" : "rw-r--r--");
   }
 
-  private AsamanException tooLarge(Entry entry) {
-    return owner.apply(entry).remote().overLimit("is too large to export, at " + entry.path());
+  private AsamanException tooLargeError(Entry entry) {
+    return cloneForEntry.apply(entry).remote().limitError("is too large to export, at " + entry.path());
   }
 }

@@ -18,37 +18,38 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.engine.source.git.GitRefs.Ref;
 
-/// Answers questions about the commits of a copy, which may have only the recent ones.
+/// Queries the commit graph of a cached clone, which may hold only recent commits.
 ///
-/// A path between two commits is true in any part of the history. That there is none is believed
-/// only of a whole history, so the rest is fetched first.
-record CommitHistory(GitRunner git, GitFetcher fetcher, GitObjectReader objects) {
-  private static final Pattern TREE = Pattern.compile("tree (" + GitObjectFormat.ID + ")\n");
-  private static final Pattern TIME = Pattern.compile("\ncommitter [^\n]*> (\\d{1,11}) ");
+/// A partial history can prove that one commit is an ancestor of another, but cannot disprove it.
+/// So the full history is fetched before a negative result is returned.
+record CommitHistory(GitRunner git, GitFetcher fetcher, GitObjectReader objectReader) {
+  private static final Pattern TREE_PATTERN = Pattern.compile("tree (" + GitObjectFormat.OBJECT_ID_REGEX + ")\n");
+  private static final Pattern COMMIT_TIME_PATTERN = Pattern.compile("\ncommitter [^\n]*> (\\d{1,11}) ");
 
-  Optional<GitCommit> commit(String id) {
-    String text = text(id);
-    Matcher tree = TREE.matcher(text);
-    Matcher time = TIME.matcher(text);
-    return tree.lookingAt()
+  Optional<GitCommit> findCommit(String id) {
+    String rawCommit = readRawCommit(id);
+    Matcher treeMatcher = TREE_PATTERN.matcher(rawCommit);
+    Matcher timeMatcher = COMMIT_TIME_PATTERN.matcher(rawCommit);
+    return treeMatcher.lookingAt()
         ? Optional.of(
             new GitCommit(
                 id,
-                tree.group(1),
-                Instant.ofEpochSecond(time.find() ? Long.parseLong(time.group(1)) : 0)))
+                treeMatcher.group(1),
+                Instant.ofEpochSecond(timeMatcher.find() ? Long.parseLong(timeMatcher.group(1)) : 0)))
         : Optional.empty();
   }
 
-  private String text(String commit) {
+  private String readRawCommit(String commit) {
     ByteArrayOutputStream content = new ByteArrayOutputStream();
-    var _ = objects.copy(commit, "commit", CachedClone.MOST_OBJECT_BYTES, content);
+    var _ = objectReader.copy(commit, "commit", CachedClone.MAX_OBJECT_BYTES, content);
     return content.toString(ISO_8859_1);
   }
 
-  /// With one character for each byte.
-  String formatted(String commit, String format) {
-    String text =
-        git.text(
+  /// Returns the output of `git log --format` for one commit. Its UTF-8 bytes are decoded as
+  /// ISO-8859-1, so each character represents one byte.
+  String formatCommit(String commit, String format) {
+    String output =
+        git.run(
             "log",
             "-1",
             "--no-show-signature",
@@ -57,65 +58,66 @@ record CommitHistory(GitRunner git, GitFetcher fetcher, GitObjectReader objects)
             "--encoding=UTF-8",
             "--format=format:" + format + ".",
             commit);
-    return new String(text.substring(0, text.length() - 1).getBytes(UTF_8), ISO_8859_1);
+    return new String(output.substring(0, output.length() - 1).getBytes(UTF_8), ISO_8859_1);
   }
 
-  /// Fetches all ancestors that the remote has.
-  void complete(Collection<String> tips) {
-    if (!fetcher.missing(tips).isEmpty() || isCut(tips)) {
-      fetcher.history(tips);
+  /// Fetches all ancestors of `tips` that the remote has, unless the clone already has them.
+  void ensureFullHistory(Collection<String> tips) {
+    if (!fetcher.findMissing(tips).isEmpty() || isShallow(tips)) {
+      fetcher.fetchFullHistory(tips);
     }
   }
 
-  /// Whether the history ends at a commit that has parents.
-  boolean isCut(Collection<String> tips) {
+  /// Returns true if the local history of `tips` is truncated: it ends at a commit whose parents
+  /// have not been fetched.
+  boolean isShallow(Collection<String> tips) {
     List<String> roots = new ArrayList<>();
-    log(tips, roots::add, "--format=%H", "--max-parents=0");
+    runLog(tips, roots::add, "--format=%H", "--max-parents=0");
     return roots.stream()
-        .map(this::text)
-        .anyMatch(text -> !text.matches("(?s)tree \\w+\nauthor .*"));
+        .map(this::readRawCommit)
+        .anyMatch(rawCommit -> !rawCommit.matches("(?s)tree \\w+\nauthor .*"));
   }
 
-  boolean isAncestor(String commit, String of) {
-    if (leadsTo(commit, of)) {
+  boolean isAncestor(String commit, String descendant) {
+    if (isAncestorLocally(commit, descendant)) {
       return true;
     }
-    complete(List.of(of));
-    return leadsTo(commit, of);
+    ensureFullHistory(List.of(descendant));
+    return isAncestorLocally(commit, descendant);
   }
 
-  boolean mayBeAncestor(String commit, String of) {
-    boolean later = !commit.equals(of) && leadsTo(of, commit);
-    return !later && (isAncestor(commit, of) || isCut(List.of(of)));
+  boolean mayBeAncestor(String commit, String descendant) {
+    boolean isNewer = !commit.equals(descendant) && isAncestorLocally(descendant, commit);
+    return !isNewer && (isAncestor(commit, descendant) || isShallow(List.of(descendant)));
   }
 
-  private boolean leadsTo(String commit, String tip) {
-    return commit.equals(tip) || git.find("merge-base", "--is-ancestor", commit, tip).isPresent();
+  private boolean isAncestorLocally(String commit, String tip) {
+    return commit.equals(tip) || git.runOptional("merge-base", "--is-ancestor", commit, tip).isPresent();
   }
 
-  void visit(
-      List<Ref> branches, Optional<Instant> before, int most, BiConsumer<GitCommit, Ref> visitor) {
+  void walk(
+      List<Ref> branches, Optional<Instant> before, int maxCommits, BiConsumer<GitCommit, Ref> visitor) {
     Map<String, Ref> tips = new LinkedHashMap<>();
     branches.forEach(branch -> tips.putIfAbsent(branch.commit(), branch));
-    complete(tips.keySet());
-    List<String> options = new ArrayList<>(List.of("--format=%H %T %S %ct", "--max-count=" + most));
-    before.ifPresent(time -> options.add("--min-age=" + time.getEpochSecond()));
-    log(
+    ensureFullHistory(tips.keySet());
+    List<String> options = new ArrayList<>(List.of("--format=%H %T %S %ct", "--max-count=" + maxCommits));
+    before.ifPresent(cutoff -> options.add("--min-age=" + cutoff.getEpochSecond()));
+    runLog(
         tips.keySet(),
         line -> {
-          String[] words = line.split(" ", -1);
-          long time = words[3].isEmpty() || words[3].length() > 11 ? 0 : Long.parseLong(words[3]);
+          String[] fields = line.split(" ", -1);
+          long epochSeconds = fields[3].isEmpty() || fields[3].length() > 11 ? 0 : Long.parseLong(fields[3]);
           visitor.accept(
-              new GitCommit(words[0], words[1], Instant.ofEpochSecond(time)),
-              Objects.requireNonNull(tips.get(words[2])));
+              new GitCommit(fields[0], fields[1], Instant.ofEpochSecond(epochSeconds)),
+              Objects.requireNonNull(tips.get(fields[2])));
         },
         options.toArray(String[]::new));
   }
 
-  private void log(Collection<String> tips, Consumer<String> reader, String... options) {
+  private void runLog(Collection<String> tips, Consumer<String> lineConsumer, String... options) {
     List<String> command =
         new ArrayList<>(List.of("log", "--stdin", "--no-show-signature", "--encoding=UTF-8"));
     command.addAll(List.of(options));
-    git.lines(String.join("\n", tips) + "\n", reader, command.toArray(String[]::new));
+    git.forEachOutputLine(String.join("\n", tips) + "\n", lineConsumer, command.toArray(String[]::new));
   }
 }

@@ -8,23 +8,24 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// The files of one commit, with those of its submodules at their pinned commits.
+/// The files of one commit, including the files of its submodules at their pinned commits.
 ///
-/// Paths start at the repository's root, which is `""`. Folders, submodules and content are loaded
-/// on demand. So every method may throw an `AsamanException`, which says nothing about the files.
+/// Paths are relative to the repository root, which is `""`. Folders, submodules and blobs are
+/// fetched on demand, so any method may throw an `AsamanException`. That means loading failed, not
+/// that a file is missing or different.
 public interface CommitTree {
   enum Mode {
     FILE,
     EXECUTABLE,
-    /// Its content is the link's target.
+    /// A symlink, whose blob contains the target path.
     LINK,
     FOLDER,
     SUBMODULE
   }
 
-  /// One entry of the tree.
+  /// A file, symlink, folder or submodule in the commit.
   ///
-  /// @param id git's SHA-1 of the blob, of the folder, or of the submodule's commit
+  /// @param id the git object id of the blob, the tree or the submodule's commit
   record Entry(String path, Mode mode, String id) {
     public boolean isBlob() {
       return mode != Mode.FOLDER && mode != Mode.SUBMODULE;
@@ -33,8 +34,9 @@ public interface CommitTree {
 
   /// A submodule at its pinned commit.
   ///
-  /// @param unavailable why its files cannot be read; it then looks empty
-  record Submodule(String path, String commit, Optional<String> unavailable) {}
+  /// @param unavailableReason the error message if the submodule could not be fetched, in which
+  ///   case it appears empty
+  record Submodule(String path, String commit, Optional<String> unavailableReason) {}
 
   String commit();
 
@@ -42,35 +44,39 @@ public interface CommitTree {
 
   Optional<String> tag();
 
-  /// All tags that point at the commit now.
+  /// Returns all tags that currently point at the commit.
   List<String> tags();
 
-  /// What `git log` writes for one placeholder, such as `%an`, with one character for each byte.
-  /// Empty for those that do not follow from the commit alone.
-  Optional<String> formatted(String placeholder);
+  /// Expands one `git log` format placeholder, such as `%an`. Each character of the result
+  /// represents one byte. Returns empty for placeholders that depend on more than the commit
+  /// itself, such as ref names.
+  Optional<String> expandPlaceholder(String placeholder);
 
-  /// Looks into submodules, but follows no link. This is cheap, and fetches no content.
-  Optional<Entry> entry(String path);
+  /// Returns the entry at `path`, descending into submodules but not following symlinks. This is
+  /// cheap, because the file's content is not fetched.
+  Optional<Entry> findEntry(String path);
 
-  /// What lies directly in a folder or submodule.
+  /// Returns the direct children of a folder or submodule.
   List<Entry> list(String folder);
 
-  /// Visits the files and links below a folder. Submodules below it are visited, but not entered.
+  /// Visits the files and symlinks under a folder recursively. Submodules are passed to the
+  /// visitor, but their contents are not.
   void walk(String folder, Consumer<Entry> visitor);
 
-  /// The innermost submodule that a path lies in, whether or not the path exists.
-  Optional<Submodule> submodule(String path);
+  /// Returns the innermost submodule that contains `path`. The path need not exist.
+  Optional<Submodule> findSubmodule(String path);
 
-  /// Fetches blobs in one request. Otherwise [#content] makes a request for each.
+  /// Fetches blobs in one batch. Otherwise [#readBlob] makes one request per blob.
   void prefetch(Collection<Entry> blobs);
 
-  /// Empty if the blob is larger than `mostBytes`.
-  Optional<byte[]> content(Entry blob, int mostBytes);
+  /// Returns the blob's content, or empty if it exceeds `maxBytes`.
+  Optional<byte[]> readBlob(Entry blob, int maxBytes);
 
-  /// Writes all files and links into an empty folder, with those of the available submodules.
+  /// Writes all files and symlinks to an empty folder, including those of the submodules that can
+  /// be fetched.
   void export(Path target);
 
-  /// The same with a `.git` folder that has these tags. Returns whether every submodule was
-  /// available.
+  /// Like [#export], but also writes a `.git` directory in which `tags` point at the commit.
+  /// Returns true if every submodule could be fetched.
   boolean checkOut(Path target, List<String> tags) throws IOException;
 }

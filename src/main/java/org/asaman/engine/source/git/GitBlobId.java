@@ -10,20 +10,22 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import org.asaman.formats.digest.Digest;
 
-/// The name that git gives to content.
+/// Computes git blob ids, like `git hash-object`.
 public final class GitBlobId {
   private GitBlobId() {}
 
-  /// Whether content has this name, in a repository with SHA-1 or SHA-256.
-  public static boolean names(String id, long size, InputStream content) throws IOException {
-    return id.equals(of(id, size, content));
+  /// Returns true if `content` hashes to the blob id `id`, which may be SHA-1 or SHA-256.
+  public static boolean matches(String id, long size, InputStream content) throws IOException {
+    return id.equals(compute(id, size, content));
   }
 
-  /// The name in a repository that has `likeId`, the id of any of its objects.
-  public static String of(String likeId, long size, InputStream content) throws IOException {
-    MessageDigest hash = Digest.by(GitObjectFormat.of(likeId).algorithm());
-    hash.update(("blob " + size + "\0").getBytes(UTF_8));
-    content.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), hash));
-    return HexFormat.of().formatHex(hash.digest());
+  /// Returns the blob id of `content`.
+  ///
+  /// @param sampleId any object id from the same repository; its length selects SHA-1 or SHA-256
+  public static String compute(String sampleId, long size, InputStream content) throws IOException {
+    MessageDigest digest = Digest.by(GitObjectFormat.fromObjectId(sampleId).algorithm());
+    digest.update(("blob " + size + "\0").getBytes(UTF_8));
+    content.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+    return HexFormat.of().formatHex(digest.digest());
   }
 }

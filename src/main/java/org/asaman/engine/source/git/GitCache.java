@@ -11,66 +11,68 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
-/// Keeps partial copies of repositories in the store. Threads and processes may share them.
+/// Caches partial clones of git repositories on disk, where threads and processes can share them.
 ///
-/// An instance serves one run: it lists each repository once, and remembers a host that throttles.
+/// Use one instance per run: it lists each repository's refs only once, and tracks which hosts are
+/// rate-limiting requests.
 ///
-/// @param limit the time that one git command may take
-/// @param mostBytes the size that one copy may have, and one export
+/// @param timeout the time limit for each git command
+/// @param maxBytes the size limit for each clone and for each exported commit
 public record GitCache(
     CacheStore store,
     Map<String, String> environment,
-    GitHostAllowlist hosts,
-    Duration limit,
-    long mostBytes,
-    GitRemoteState contacts) {
-  private static final String PART = "git";
+    GitHostAllowlist allowedHosts,
+    Duration timeout,
+    long maxBytes,
+    GitRemoteState remoteState) {
+  private static final String CACHE_SECTION = "git";
 
-  public GitCache(CacheStore store, Map<String, String> environment, GitHostAllowlist hosts) {
+  public GitCache(CacheStore store, Map<String, String> environment, GitHostAllowlist allowedHosts) {
     this(
         store,
         environment,
-        hosts,
+        allowedHosts,
         Duration.ofMinutes(10),
         2L << 30,
         new GitRemoteState(new GitHostTokens(environment)));
   }
 
-  /// Contacts nobody yet.
+  /// Opens the cached clone of `remote`, without any network access.
   public CachedClone open(GitRemote remote) {
     return new CachedClone(this, remote);
   }
 
-  /// Submodules need no history, and are kept apart from the copies that may.
-  GitRunner copy(GitRemote remote, boolean submodule, GitObjectFormat format) {
+  /// Returns a git runner for the cached clone of `remote`, creating an empty clone if necessary.
+  /// Submodules get separate shallow clones, because they need no history.
+  GitRunner runnerForClone(GitRemote remote, boolean isSubmodule, GitObjectFormat format) {
     String kind =
-        (submodule ? "shallow" : "history") + (format == GitObjectFormat.SHA1 ? "" : "-sha256");
-    String name = Digest.ofUtf8(kind + " " + remote.fromUser() + " " + remote.identity()).hash();
-    Map<String, String> variables = new HashMap<>(environment);
-    // Git must not take a repository around the cache for a damaged copy.
-    variables.put("GIT_CEILING_DIRECTORIES", store.root().toAbsolutePath().toString());
-    // Or a fetch that misses an object starts another, which may miss it too.
-    variables.put("GIT_NO_LAZY_FETCH", "1");
+        (isSubmodule ? "shallow" : "history") + (format == GitObjectFormat.SHA1 ? "" : "-sha256");
+    String cacheKey = Digest.ofUtf8(kind + " " + remote.fromUser() + " " + remote.canonicalUrl()).hash();
+    Map<String, String> gitEnvironment = new HashMap<>(environment);
+    // If the clone is corrupt, git must not fall back to a repository that encloses the cache.
+    gitEnvironment.put("GIT_CEILING_DIRECTORIES", store.root().toAbsolutePath().toString());
+    // With lazy fetching, a fetch that lacks an object starts another fetch, which can recurse.
+    gitEnvironment.put("GIT_NO_LAZY_FETCH", "1");
     return new GitRunner(
-        store.folder(PART, name).orElseGet(() -> create(name, format)),
-        variables,
-        limit,
+        store.folder(CACHE_SECTION, cacheKey).orElseGet(() -> initClone(cacheKey, format)),
+        gitEnvironment,
+        timeout,
         1L << 30,
         List.of("core.deltaBaseCacheLimit=16m", "core.bigFileThreshold=16m"),
         () -> false);
   }
 
-  private Path create(String name, GitObjectFormat format) {
-    try (ScratchFolder made = store.scratchFolder(PART)) {
+  private Path initClone(String cacheKey, GitObjectFormat format) {
+    try (ScratchFolder scratch = store.scratchFolder(CACHE_SECTION)) {
       var _ =
-          new GitRunner(made.path(), environment, limit, 1 << 20)
-              .text(
+          new GitRunner(scratch.path(), environment, timeout, 1 << 20)
+              .run(
                   "init",
                   "--quiet",
                   "--template=",
                   "--object-format=" + format.algorithm(),
                   "copy");
-      return store.keepFolder(made.resolve("copy"), PART, name);
+      return store.keepFolder(scratch.resolve("copy"), CACHE_SECTION, cacheKey);
     } catch (IOException e) {
       throw AsamanException.badFile(store.root(), "cannot be written", e, "");
     }

@@ -2,8 +2,8 @@ package org.asaman.engine.source.git;
 
 import java.time.Instant;
 
-/// A commit, without its files.
+/// The metadata of a git commit.
 ///
-/// @param tree the id of its root folder
-/// @param time when it was committed, as its author says
-public record GitCommit(String id, String tree, Instant time) {}
+/// @param treeId the object id of the root tree
+/// @param time the committer timestamp, which the committer can set to any value
+public record GitCommit(String id, String treeId, Instant time) {}

@@ -26,172 +26,177 @@ import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.engine.host.files.FileLocks;
 import org.asaman.formats.problem.AsamanException;
 
-/// Brings objects into one copy, one fetch at a time.
+/// Fetches git objects into a cached clone. Fetches into the same clone are serialized across
+/// threads and processes.
 final class GitFetcher {
-  /// How many generations of commits the first fetch brings. The tag of a recent release is usually
-  /// this near to the tip of its branch.
-  private static final int RECENT = 50;
+  /// The history depth of a clone's first fetch. The tag of a recent release is usually within this
+  /// many commits of its branch tip.
+  private static final int INITIAL_DEPTH = 50;
 
-  /// These refs tell later fetches what is here.
-  private static final String KEPT = "refs/fetched/";
+  /// Each fetched tip gets a ref under this prefix, so that later fetches can tell the server which
+  /// commits the clone already has.
+  private static final String FETCHED_REF_PREFIX = "refs/fetched/";
 
-  /// A file lock keeps out other processes only.
-  private static final KeyedLocks<Path> LOCKS = new KeyedLocks<>();
+  /// Serializes fetches between threads, because a file lock only excludes other processes.
+  private static final KeyedLocks<Path> THREAD_LOCKS = new KeyedLocks<>();
 
-  private final long mostBytes;
+  private final long maxBytes;
   private final GitRemote remote;
-  private final GitRemoteClient origin;
+  private final GitRemoteClient client;
   private final GitRunner git;
   private final Path folder;
 
-  GitFetcher(long mostBytes, GitRemote remote, GitRemoteClient origin, GitRunner git) {
-    this.mostBytes = mostBytes;
+  GitFetcher(long maxBytes, GitRemote remote, GitRemoteClient client, GitRunner git) {
+    this.maxBytes = maxBytes;
     this.remote = remote;
-    this.origin = origin;
+    this.client = client;
     this.git = git;
     this.folder = git.folder();
   }
 
-  Set<String> missing(Collection<String> ids) {
-    Set<String> missing = new LinkedHashSet<>();
-    git.lines(
+  Set<String> findMissing(Collection<String> ids) {
+    Set<String> missingIds = new LinkedHashSet<>();
+    git.forEachOutputLine(
         String.join("\n", ids) + "\n",
         line -> {
           if (line.endsWith(" missing")) {
-            missing.add(line.substring(0, line.indexOf(' ')));
+            missingIds.add(line.substring(0, line.indexOf(' ')));
           }
         },
         "cat-file",
         "--batch-check",
         "--buffer");
-    return missing;
+    return missingIds;
   }
 
-  /// Commits with some of their ancestors. Only a copy's first fetch limits the depth, so a history
-  /// that was whole once stays whole.
-  void recent(Collection<String> ids) {
-    alone(() -> {
-      if (git.text("for-each-ref", "--count=1").isEmpty()) {
-        fetchAll(ids, RECENT);
+  /// Fetches commits and their recent ancestors. Only a clone's first fetch limits the depth, so a
+  /// complete history never becomes shallow again.
+  void fetchRecentHistory(Collection<String> ids) {
+    withFetchLock(() -> {
+      if (git.run("for-each-ref", "--count=1").isEmpty()) {
+        fetchWithoutNegotiation(ids, INITIAL_DEPTH);
       } else {
-        fetch(kept(missing(ids)), "default", "--filter=tree:0", "--update-shallow");
+        fetch(toRefspecs(findMissing(ids)), "default", "--filter=tree:0", "--update-shallow");
       }
     });
   }
 
-  /// Commits with all ancestors that the remote has, without folders and files.
-  void history(Collection<String> ids) {
-    alone(() ->
+  /// Fetches commits and all ancestors that the remote has, without trees or blobs.
+  void fetchFullHistory(Collection<String> ids) {
+    withFetchLock(() ->
         fetch(
-            kept(ids),
+            toRefspecs(ids),
             "default",
             "--filter=tree:0",
             Files.exists(folder.resolve(".git/shallow")) ? "--unshallow" : "--update-shallow"));
   }
 
-  private static List<String> kept(Collection<String> ids) {
-    return ids.stream().distinct().map(id -> id + ":" + KEPT + id).toList();
+  private static List<String> toRefspecs(Collection<String> ids) {
+    return ids.stream().distinct().map(id -> id + ":" + FETCHED_REF_PREFIX + id).toList();
   }
 
-  /// One commit with its folders.
-  void shallow(String commit) {
-    alone(() -> fetch(List.of(commit), "noop", "--filter=blob:none", "--depth=1"));
+  /// Fetches one commit and its trees, without ancestors or blobs.
+  void fetchSingleCommit(String commit) {
+    withFetchLock(() -> fetch(List.of(commit), "noop", "--filter=blob:none", "--depth=1"));
   }
 
-  /// Blobs, or trees with the trees below them.
-  void objects(Collection<String> ids) {
-    if (!missing(ids).isEmpty()) {
-      // Another thread may bring them while this one waits.
-      alone(() -> fetchAll(missing(ids), 0));
+  /// Fetches the given blobs and trees if they are missing. Trees come with their subtrees.
+  void fetchObjects(Collection<String> ids) {
+    if (!findMissing(ids).isEmpty()) {
+      // Check again under the lock, because another thread may have fetched the objects meanwhile.
+      withFetchLock(() -> fetchWithoutNegotiation(findMissing(ids), 0));
     }
   }
 
-  /// Fetches without telling the server what is here. That takes one request in an open session.
+  /// Fetches objects without telling the server which ones the clone already has. In an open HTTP
+  /// session this takes a single request.
   ///
-  /// @param depth 0 for blobs and trees; otherwise the copy has no commits yet
-  private void fetchAll(Collection<String> ids, int depth) {
+  /// @param depth the history depth, or 0 for blobs and trees. A positive depth requires a clone
+  ///   without commits.
+  private void fetchWithoutNegotiation(Collection<String> ids, int depth) {
     if (!ids.isEmpty()) {
-      ask(ready ->
-          origin
-              .session(ready)
-              .flatMap(session -> receive(session, ready, ids, depth))
+      executeWithSizeLimit(remoteGit ->
+          client
+              .openSession(remoteGit)
+              .flatMap(session -> downloadPack(session, remoteGit, ids, depth))
               .orElseGet(() ->
                   depth == 0
-                      ? command(ready, ids, "noop", "--filter=blob:none")
-                      : command(
-                          ready, kept(ids), "noop", "--filter=blob:none", "--depth=" + depth)));
+                      ? runGitFetch(remoteGit, ids, "noop", "--filter=blob:none")
+                      : runGitFetch(
+                          remoteGit, toRefspecs(ids), "noop", "--filter=blob:none", "--depth=" + depth)));
     }
   }
 
-  private Optional<ChildProcess.Ended> receive(
-      GitHttpSession session, GitRunner ready, Collection<String> ids, int depth) {
-    String name = ".git/objects/pack/pack-" + UUID.randomUUID();
-    Path pack = folder.resolve(name + ".pack");
+  private Optional<ChildProcess.Ended> downloadPack(
+      GitHttpSession session, GitRunner remoteGit, Collection<String> ids, int depth) {
+    String packBasePath = ".git/objects/pack/pack-" + UUID.randomUUID();
+    Path pack = folder.resolve(packBasePath + ".pack");
     try {
-      Optional<ChildProcess.Ended> answer;
-      try (OutputStream content = Files.newOutputStream(pack)) {
-        answer = session.fetch(ids, depth, content, mostBytes, git.limit());
+      Optional<ChildProcess.Ended> response;
+      try (OutputStream out = Files.newOutputStream(pack)) {
+        response = session.fetch(ids, depth, out, maxBytes, git.timeout());
       }
-      if (answer.isEmpty() || answer.get().exitCode() != 0) {
-        return answer;
+      if (response.isEmpty() || response.get().exitCode() != 0) {
+        return response;
       }
-      // The mark of a pack whose commits and folders may lack what they name.
-      Files.createFile(folder.resolve(name + ".promisor"));
-      String index = ".git/objects/pack/tmp_idx_new";
-      ChildProcess.Ended indexed =
-          ready
-              .with(List.of("pack.writeReverseIndex=false"), ready.environment())
-              .attempt(remote, "", "index-pack", "-o", index, name + ".pack");
-      if (indexed.exitCode() != 0) {
-        return Optional.of(indexed);
+      // A .promisor file tells git that this pack may refer to objects that have not been fetched.
+      Files.createFile(folder.resolve(packBasePath + ".promisor"));
+      String tempIndex = ".git/objects/pack/tmp_idx_new";
+      ChildProcess.Ended indexResult =
+          remoteGit
+              .withConfig(List.of("pack.writeReverseIndex=false"), remoteGit.environment())
+              .runAllowingFailure(remote, "", "index-pack", "-o", tempIndex, packBasePath + ".pack");
+      if (indexResult.exitCode() != 0) {
+        return Optional.of(indexResult);
       }
-      Files.move(folder.resolve(index), folder.resolve(name + ".idx"));
-      return Optional.of(depth == 0 ? indexed : keep(ready, ids, answer.get().output()));
+      Files.move(folder.resolve(tempIndex), folder.resolve(packBasePath + ".idx"));
+      return Optional.of(depth == 0 ? indexResult : recordFetchedCommits(remoteGit, ids, response.get().output()));
     } catch (IOException e) {
       throw AsamanException.badFile(folder, "cannot be written", e, "");
     }
   }
 
-  /// Notes where the history is cut, and keeps the commits if they are whole up to there.
-  private ChildProcess.Ended keep(GitRunner ready, Collection<String> ids, String answer)
+  /// Writes the response's shallow boundary to `.git/shallow`. Then creates refs for the fetched
+  /// commits, if their history is complete up to that boundary.
+  private ChildProcess.Ended recordFetchedCommits(GitRunner remoteGit, Collection<String> ids, String response)
       throws IOException {
-    List<String> cut =
-        answer
+    List<String> shallowCommits =
+        response
             .lines()
-            .filter(line -> line.matches("shallow " + GitObjectFormat.ID))
+            .filter(line -> line.matches("shallow " + GitObjectFormat.OBJECT_ID_REGEX))
             .map(line -> line.substring("shallow ".length()) + "\n")
             .toList();
-    if (!cut.isEmpty()) {
-      Path list = Files.writeString(folder.resolve(".git/shallow.lock"), String.join("", cut));
-      Files.move(list, list.resolveSibling("shallow"), StandardCopyOption.ATOMIC_MOVE);
+    if (!shallowCommits.isEmpty()) {
+      Path tempFile = Files.writeString(folder.resolve(".git/shallow.lock"), String.join("", shallowCommits));
+      Files.move(tempFile, tempFile.resolveSibling("shallow"), StandardCopyOption.ATOMIC_MOVE);
     }
-    String refs =
+    String refUpdates =
         ids.stream()
             .distinct()
-            .map(id -> "update " + KEPT + id + " " + id + "\n")
+            .map(id -> "update " + FETCHED_REF_PREFIX + id + " " + id + "\n")
             .collect(Collectors.joining());
-    ChildProcess.Ended walked =
-        ready.attempt(
+    ChildProcess.Ended logResult =
+        remoteGit.runAllowingFailure(
             remote,
             String.join("\n", ids) + "\n",
             "log",
             "--stdin",
             "--no-show-signature",
             "--format=");
-    return walked.exitCode() == 0 ? ready.attempt(remote, refs, "update-ref", "--stdin") : walked;
+    return logResult.exitCode() == 0 ? remoteGit.runAllowingFailure(remote, refUpdates, "update-ref", "--stdin") : logResult;
   }
 
-  private void fetch(Collection<String> wanted, String negotiation, String... options) {
-    if (!wanted.isEmpty()) {
-      ask(ready -> command(ready, wanted, negotiation, options));
+  private void fetch(Collection<String> refspecs, String negotiationAlgorithm, String... options) {
+    if (!refspecs.isEmpty()) {
+      executeWithSizeLimit(remoteGit -> runGitFetch(remoteGit, refspecs, negotiationAlgorithm, options));
     }
   }
 
-  private ChildProcess.Ended command(
-      GitRunner ready, Collection<String> wanted, String negotiation, String... options) {
-    List<String> settings =
+  private ChildProcess.Ended runGitFetch(
+      GitRunner remoteGit, Collection<String> refspecs, String negotiationAlgorithm, String... options) {
+    List<String> config =
         List.of(
-            "fetch.negotiationAlgorithm=" + negotiation,
+            "fetch.negotiationAlgorithm=" + negotiationAlgorithm,
             "fetch.unpackLimit=1",
             "fetch.writeCommitGraph=false");
     List<String> command =
@@ -205,41 +210,41 @@ final class GitFetcher {
                 "--no-auto-gc",
                 "--stdin"));
     command.addAll(List.of(options));
-    if (origin.isLocal()) {
+    if (client.isLocal()) {
       // By default, a repository on this machine would send every version of every file.
       command.add("--upload-pack=git -c uploadpack.allowFilter=true upload-pack");
     }
-    command.add(GitRemoteClient.NAME);
-    return ready
-        .with(settings, ready.environment())
-        .attempt(remote, String.join("\n", wanted) + "\n", command.toArray(String[]::new));
+    command.add(GitRemoteClient.REMOTE_NAME);
+    return remoteGit
+        .withConfig(config, remoteGit.environment())
+        .runAllowingFailure(remote, String.join("\n", refspecs) + "\n", command.toArray(String[]::new));
   }
 
-  private void ask(Function<GitRunner, ChildProcess.Ended> request) {
+  private void executeWithSizeLimit(Function<GitRunner, ChildProcess.Ended> request) {
     try {
-      if (!tooLarge()) {
+      if (!isTooLarge()) {
         var _ =
-            origin.ask(
-                new GitRunner(folder, git.environment(), git.limit(), 1 << 20, List.of(), this::tooLarge),
+            client.execute(
+                new GitRunner(folder, git.environment(), git.timeout(), 1 << 20, List.of(), this::isTooLarge),
                 request);
       }
     } catch (AsamanException e) {
-      if (!tooLarge()) {
+      if (!isTooLarge()) {
         throw e;
       }
     }
-    if (tooLarge()) {
-      throw remote.overLimit("needs more than " + mostBytes + " bytes");
+    if (isTooLarge()) {
+      throw remote.limitError("needs more than " + maxBytes + " bytes");
     }
   }
 
-  private void alone(Runnable fetch) {
-    ReentrantLock lock = LOCKS.of(folder);
+  private void withFetchLock(Runnable fetch) {
+    ReentrantLock lock = THREAD_LOCKS.of(folder);
     lock.lock();
-    try (FileChannel file =
+    try (FileChannel lockFile =
             FileChannel.open(
                 folder.resolve("fetching"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        FileLock _ = FileLocks.await(file)) {
+        FileLock _ = FileLocks.await(lockFile)) {
       removeLeftovers();
       try {
         fetch.run();
@@ -255,7 +260,7 @@ final class GitFetcher {
     }
   }
 
-  /// A git that was killed leaves its locks and half a pack.
+  /// Deletes the lock files and incomplete packs that a killed git process leaves behind.
   private void removeLeftovers() throws IOException {
     try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.filter(GitFetcher::isLeftover).toList()) {
@@ -271,9 +276,9 @@ final class GitFetcher {
             && !Files.exists(file.resolveSibling(name.replaceFirst("\\w+$", "idx"))));
   }
 
-  private boolean tooLarge() {
+  private boolean isTooLarge() {
     try (Stream<Path> packs = Files.list(folder.resolve(".git/objects/pack"))) {
-      return packs.mapToLong(pack -> pack.toFile().length()).sum() > mostBytes;
+      return packs.mapToLong(pack -> pack.toFile().length()).sum() > maxBytes;
     } catch (IOException e) {
       throw AsamanException.badFile(folder, "cannot be read", e, "delete it");
     }

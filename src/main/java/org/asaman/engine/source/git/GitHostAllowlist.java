@@ -11,93 +11,97 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Decides which addresses from packages and submodules are followed.
+/// Decides which repository URLs from package metadata and `.gitmodules` may be fetched.
 ///
-/// @param added the user's hosts, each as `name` or `name:port`
-/// @param besideParent whether a submodule on its parent's server is fetched in the same way, such
-///   as with ssh
-public record GitHostAllowlist(Collection<String> added, boolean besideParent) {
-  public GitHostAllowlist(Collection<String> added) {
-    this(added, /* besideParent= */ false);
+/// @param extraHosts the hosts that the user allows in addition to the defaults, as `name` or
+///   `name:port`
+/// @param allowParentServer if true, a submodule on the same server as its parent repository is
+///   allowed too, and may use protocols such as SSH
+public record GitHostAllowlist(Collection<String> extraHosts, boolean allowParentServer) {
+  public GitHostAllowlist(Collection<String> extraHosts) {
+    this(extraHosts, /* allowParentServer= */ false);
   }
 
-  /// The default hosts and, for a submodule, the server of its parent repository.
+  /// Returns an allowlist of the default hosts that also allows submodules on their parent
+  /// repository's server.
   public static GitHostAllowlist includingParentServer() {
-    return new GitHostAllowlist(List.of(), /* besideParent= */ true);
+    return new GitHostAllowlist(List.of(), /* allowParentServer= */ true);
   }
 
-  /// A repository is always `owner/name` on these. Others may have nested groups.
-  private static final Set<String> FLAT =
+  /// Hosts on which a repository's path is always `owner/name`. Other hosts may have nested groups.
+  private static final Set<String> OWNER_AND_NAME_HOSTS =
       Set.of("github.com", "codeberg.org", "bitbucket.org", "git.sr.ht", "opendev.org");
 
-  private static final Set<String> NESTED =
+  private static final Set<String> NESTED_GROUP_HOSTS =
       Set.of("gitlab.com", "salsa.debian.org", "gitlab.gnome.org", "gitlab.freedesktop.org");
-  private static final Set<String> NO_OWNERS = Set.of("sponsors", "orgs", "users", "groups");
-  private static final Set<String> PAGES =
+  private static final Set<String> RESERVED_OWNER_NAMES = Set.of("sponsors", "orgs", "users", "groups");
+  private static final Set<String> WEB_PAGE_SEGMENTS =
       Set.of("-", "tree", "blob", "src", "issues", "releases", "tags", "wiki", "wikis", "archive");
-  private static final Pattern ADDRESS =
+  private static final Pattern URL_PATTERN =
       Pattern.compile(
           "(?:(?:git\\+)?(?:https?://|git://|ssh://git@)(?:www\\.)?([\\w.-]+(?::\\d+)?)/|git@([\\w.-]+):)([^?#\\s]*)(?:[?#]\\S*)?");
-  private static final Pattern SERVER =
+  private static final Pattern SERVER_PATTERN =
       Pattern.compile(
           "(?:(?:https?|ssh|git|file)://(?:\\w[^/@]*@)?|\\w+@)([\\w.-]*(?::\\d+)?)(?:/|:(?![^/]*@))");
-  private static final Pattern NAME = Pattern.compile("\\.?[\\w~][\\w.~-]*");
+  private static final Pattern SEGMENT_PATTERN = Pattern.compile("\\.?[\\w~][\\w.~-]*");
 
-  /// The https address of the repository that a link leads into, if its host is known.
-  public Optional<String> repository(String link) {
-    Matcher parts = ADDRESS.matcher(link.strip());
-    if (link.length() > 1000 || !parts.matches()) {
+  /// Converts a clone URL, or a link to a page such as `owner/name/issues`, to the repository's
+  /// HTTPS URL. Returns empty if the host is not allowed or the URL names no repository.
+  public Optional<String> toRepositoryUrl(String url) {
+    Matcher matcher = URL_PATTERN.matcher(url.strip());
+    if (url.length() > 1000 || !matcher.matches()) {
       return Optional.empty();
     }
     String host =
-        Objects.requireNonNullElse(parts.group(1), parts.group(2)).toLowerCase(Locale.ROOT);
-    boolean builtIn = FLAT.contains(host) || NESTED.contains(host);
-    if (!builtIn && added.stream().noneMatch(host::equalsIgnoreCase)) {
+        Objects.requireNonNullElse(matcher.group(1), matcher.group(2)).toLowerCase(Locale.ROOT);
+    boolean isDefaultHost = OWNER_AND_NAME_HOSTS.contains(host) || NESTED_GROUP_HOSTS.contains(host);
+    if (!isDefaultHost && extraHosts.stream().noneMatch(host::equalsIgnoreCase)) {
       return Optional.empty();
     }
-    List<String> path = new ArrayList<>();
-    for (String name : parts.group(3).split("/", -1)) {
-      if (name.isEmpty() || (path.size() >= 2 && (FLAT.contains(host) || PAGES.contains(name)))) {
+    List<String> segments = new ArrayList<>();
+    for (String segment : matcher.group(3).split("/", -1)) {
+      if (segment.isEmpty() || (segments.size() >= 2 && (OWNER_AND_NAME_HOSTS.contains(host) || WEB_PAGE_SEGMENTS.contains(segment)))) {
         break;
       }
-      path.add(name);
+      segments.add(segment);
     }
-    if (path.size() < (builtIn ? 2 : 1)
-        || (builtIn && NO_OWNERS.contains(path.getFirst()))
-        || !path.stream().allMatch(NAME.asMatchPredicate())) {
+    if (segments.size() < (isDefaultHost ? 2 : 1)
+        || (isDefaultHost && RESERVED_OWNER_NAMES.contains(segments.getFirst()))
+        || !segments.stream().allMatch(SEGMENT_PATTERN.asMatchPredicate())) {
       return Optional.empty();
     }
-    String address = "https://" + host + "/" + String.join("/", path);
-    return Optional.of(builtIn ? address.replaceFirst("\\.git$", "") : address);
+    String repositoryUrl = "https://" + host + "/" + String.join("/", segments);
+    return Optional.of(isDefaultHost ? repositoryUrl.replaceFirst("\\.git$", "") : repositoryUrl);
   }
 
-  /// The same for the `url` of a submodule, which may be relative to its parent's address.
-  Optional<GitRemote> submodule(GitRemote parent, String url) {
-    Matcher server = SERVER.matcher(parent.address());
+  /// Resolves a submodule's `url`, which may be relative to its parent's URL. Returns empty if the
+  /// result is invalid or not allowed.
+  Optional<GitRemote> resolveSubmodule(GitRemote parent, String url) {
+    Matcher parentServer = SERVER_PATTERN.matcher(parent.url());
     try {
-      if (besideParent && server.lookingAt()) {
+      if (allowParentServer && parentServer.lookingAt()) {
         if (url.startsWith("../") || url.startsWith("./")) {
           String path =
-              URI.create("/" + parent.address().substring(server.end()) + "/")
+              URI.create("/" + parent.url().substring(parentServer.end()) + "/")
                   .resolve(url)
                   .getRawPath();
-          return Optional.of(GitRemote.fromUser(server.group() + path.substring(1)));
+          return Optional.of(GitRemote.fromUser(parentServer.group() + path.substring(1)));
         }
-        Matcher other = SERVER.matcher(url);
-        if (other.lookingAt()
-            && !server.group(1).isEmpty()
-            && other.group(1).equals(server.group(1))) {
+        Matcher submoduleServer = SERVER_PATTERN.matcher(url);
+        if (submoduleServer.lookingAt()
+            && !parentServer.group(1).isEmpty()
+            && submoduleServer.group(1).equals(parentServer.group(1))) {
           return Optional.of(GitRemote.fromUser(url));
         }
       }
-      Optional<String> absolute =
+      Optional<String> absoluteUrl =
           url.startsWith("../") || url.startsWith("./")
-              ? repository(parent.toString())
+              ? toRepositoryUrl(parent.toString())
                   .map(base -> URI.create(base + "/").resolve(url).toString())
               : Optional.of(url);
-      return absolute
-          .flatMap(this::repository)
-          .map(address -> new GitRemote(address, parent.fromUser()));
+      return absoluteUrl
+          .flatMap(this::toRepositoryUrl)
+          .map(repositoryUrl -> new GitRemote(repositoryUrl, parent.fromUser()));
     } catch (IllegalArgumentException _) {
       return Optional.empty();
     }

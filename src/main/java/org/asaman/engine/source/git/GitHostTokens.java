@@ -9,64 +9,66 @@ import java.util.Map;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.SetupException;
 
-/// The user's tokens for code hosts. A server is written `https://host/` here.
+/// The user's access tokens for git hosts, parsed from `ASAMAN_GIT_TOKENS`. All `server` parameters
+/// have the form `https://host/`.
 final class GitHostTokens {
-  static final String VARIABLE = "ASAMAN_GIT_TOKENS";
+  static final String ENVIRONMENT_VARIABLE = "ASAMAN_GIT_TOKENS";
 
-  private final Map<String, String> logins = new HashMap<>();
+  private final Map<String, String> credentialsByServer = new HashMap<>();
 
   GitHostTokens(Map<String, String> environment) {
-    for (String pair : environment.getOrDefault(VARIABLE, "").split("\\s+", -1)) {
-      if (pair.isEmpty()) {
+    for (String entry : environment.getOrDefault(ENVIRONMENT_VARIABLE, "").split("\\s+", -1)) {
+      if (entry.isEmpty()) {
         continue;
       }
-      if (!pair.matches("[\\w-]+(\\.[\\w-]+)*(:\\d+)?=([^=].*)?")) {
+      if (!entry.matches("[\\w-]+(\\.[\\w-]+)*(:\\d+)?=([^=].*)?")) {
         throw new SetupException(
             AsamanException.usage(
-                VARIABLE + " has an entry that is not HOST=TOKEN",
+                ENVIRONMENT_VARIABLE + " has an entry that is not HOST=TOKEN",
                 "write github.com=TOKEN, with spaces between the entries"));
       }
-      String[] parts = pair.split("=", 2);
-      // CI leaves a secret empty where a job may not read it.
-      if (!parts[1].isEmpty()) {
-        logins.put(
-            "https://" + parts[0].toLowerCase(Locale.ROOT) + "/",
-            parts[1].contains(":") ? parts[1] : "x-access-token:" + parts[1]);
+      String[] hostAndToken = entry.split("=", 2);
+      // Skip empty tokens: CI expands a secret to an empty string if the job may not read it.
+      if (!hostAndToken[1].isEmpty()) {
+        credentialsByServer.put(
+            "https://" + hostAndToken[0].toLowerCase(Locale.ROOT) + "/",
+            hostAndToken[1].contains(":") ? hostAndToken[1] : "x-access-token:" + hostAndToken[1]);
       }
     }
   }
 
-  boolean has(String server) {
-    return logins.containsKey(server);
+  boolean hasToken(String server) {
+    return credentialsByServer.containsKey(server);
   }
 
-  /// Has git send a server's token to that server. Other users cannot read a process's variables,
-  /// unlike its arguments.
-  void addTo(Map<String, String> variables, String server) {
-    String login =
-        Base64.getEncoder().encodeToString(logins.getOrDefault(server, "").getBytes(UTF_8));
-    authorize(variables, server, "Basic " + login);
+  /// Configures git to send the token for `server` to that server. The token is passed in the
+  /// environment, because other users can read a process's arguments.
+  void addBasicAuth(Map<String, String> environment, String server) {
+    String encodedCredentials =
+        Base64.getEncoder().encodeToString(credentialsByServer.getOrDefault(server, "").getBytes(UTF_8));
+    addAuthorizationHeader(environment, server, "Basic " + encodedCredentials);
   }
 
-  /// Has git send a server's token to the API of that server.
-  void addForApi(Map<String, String> variables, String server, String api) {
-    authorize(
-        variables, api, "Bearer " + logins.getOrDefault(server, "").replaceFirst("^[^:]*:", ""));
+  /// Configures git to send the token for `server` to that server's REST API at `apiUrl`.
+  void addBearerAuth(Map<String, String> environment, String server, String apiUrl) {
+    addAuthorizationHeader(
+        environment, apiUrl, "Bearer " + credentialsByServer.getOrDefault(server, "").replaceFirst("^[^:]*:", ""));
   }
 
-  private static void authorize(Map<String, String> variables, String address, String header) {
-    set(variables, "http." + address + ".extraHeader", "Authorization: " + header);
-    // These traces can list settings and variables.
-    for (String trace : new String[] {"GIT_TRACE2", "GIT_TRACE2_EVENT", "GIT_TRACE2_PERF"}) {
-      variables.put(trace, "0");
+  private static void addAuthorizationHeader(Map<String, String> environment, String url, String authorization) {
+    addGitConfig(environment, "http." + url + ".extraHeader", "Authorization: " + authorization);
+    // Disable Trace2, which could leak the token by logging config values and environment
+    // variables.
+    for (String traceVariable : new String[] {"GIT_TRACE2", "GIT_TRACE2_EVENT", "GIT_TRACE2_PERF"}) {
+      environment.put(traceVariable, "0");
     }
   }
 
-  private static void set(Map<String, String> variables, String name, String value) {
-    String count = variables.getOrDefault("GIT_CONFIG_COUNT", "").strip();
-    int next = count.matches("\\d{1,9}") ? Integer.parseInt(count) : 0;
-    variables.put("GIT_CONFIG_KEY_" + next, name);
-    variables.put("GIT_CONFIG_VALUE_" + next, value);
-    variables.put("GIT_CONFIG_COUNT", Integer.toString(next + 1));
+  private static void addGitConfig(Map<String, String> environment, String key, String value) {
+    String count = environment.getOrDefault("GIT_CONFIG_COUNT", "").strip();
+    int nextIndex = count.matches("\\d{1,9}") ? Integer.parseInt(count) : 0;
+    environment.put("GIT_CONFIG_KEY_" + nextIndex, key);
+    environment.put("GIT_CONFIG_VALUE_" + nextIndex, value);
+    environment.put("GIT_CONFIG_COUNT", Integer.toString(nextIndex + 1));
   }
 }

@@ -24,42 +24,44 @@ import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.jspecify.annotations.Nullable;
 
-/// Asks a server many things over one connection, where each git command would open its own.
+/// Sends multiple git protocol v2 requests over one HTTP connection. Separate git commands would
+/// each open their own.
 ///
-/// Git's HTTP helper carries the requests, so the user's proxy and certificates apply. See
+/// Requests go through `git remote-https`, so the user's proxy and certificate settings apply. See
 /// gitprotocol-v2(5), and `stateless-connect` in gitremote-helpers(7).
 final class GitHttpSession implements AutoCloseable {
   private static final int END_OF_RESPONSE = 2;
-  private static final int MOST_TEXT = 32 << 20;
+  private static final int MAX_RESPONSE_CHARS = 32 << 20;
 
   private final Process helper;
-  private final InputStream answers;
-  private final FutureTask<String> errors;
-  private final ShutdownHook atExit;
+  private final InputStream stdout;
+  private final FutureTask<String> stderr;
+  private final ShutdownHook shutdownHook;
   private final List<String> capabilities = new ArrayList<>();
-  private boolean greeted;
+  private boolean handshakeSent;
 
   GitHttpSession(GitRunner git) throws IOException {
-    Process started = git.builder("remote-https", GitRemoteClient.NAME).start();
-    helper = started;
-    answers = started.getInputStream();
-    errors = ChildProcess.beside(() -> ChildProcess.text(started.getErrorStream()));
-    atExit = new ShutdownHook(() -> ChildProcess.end(started));
+    Process process = git.processBuilder("remote-https", GitRemoteClient.REMOTE_NAME).start();
+    helper = process;
+    stdout = process.getInputStream();
+    stderr = ChildProcess.beside(() -> ChildProcess.text(process.getErrorStream()));
+    shutdownHook = new ShutdownHook(() -> ChildProcess.end(process));
   }
 
-  /// False once a request has failed.
+  /// Returns false once the helper process has exited, as it does after any failed request.
   boolean isUsable() {
     return helper.isAlive();
   }
 
-  /// Branches and tags, as `git ls-remote` prints them. Empty if the server lacks protocol 2.
-  Optional<ChildProcess.Ended> list(Duration limit) {
-    return within(
-        limit,
+  /// Lists branches and tags in the format of `git ls-remote`. Returns empty if the server does not
+  /// support protocol v2.
+  Optional<ChildProcess.Ended> listRefs(Duration timeout) {
+    return runWithTimeout(
+        timeout,
         () ->
-            offers("ls-refs")
+            supports("ls-refs")
                 ? Optional.of(
-                    ask(
+                    sendCommand(
                             "ls-refs",
                             List.of("peel", "ref-prefix refs/heads/", "ref-prefix refs/tags/"),
                             OutputStream.nullOutputStream(),
@@ -69,12 +71,13 @@ final class GitHttpSession implements AutoCloseable {
                 : Optional.empty());
   }
 
-  /// Writes a pack with these objects and the folders below them. The output has a line `shallow
-  /// ID` for each commit without its parents. Empty if the server has no filters.
+  /// Downloads a packfile with the given objects and their trees to `pack`. The result's output has
+  /// a `shallow ID` line for each commit whose parents were omitted. Returns empty if the server
+  /// does not support shallow, filtered fetches.
   ///
-  /// @param depth how many generations of commits to send; 0 if no commit is wanted
+  /// @param depth the history depth, or 0 if only blobs and trees are requested
   Optional<ChildProcess.Ended> fetch(
-      Collection<String> ids, int depth, OutputStream pack, long mostBytes, Duration limit) {
+      Collection<String> ids, int depth, OutputStream pack, long maxBytes, Duration timeout) {
     List<String> arguments =
         new ArrayList<>(List.of("ofs-delta", "no-progress", "filter blob:none"));
     if (depth > 0) {
@@ -82,112 +85,117 @@ final class GitHttpSession implements AutoCloseable {
     }
     ids.forEach(id -> arguments.add("want " + id));
     arguments.add("done");
-    return within(
-        limit,
+    return runWithTimeout(
+        timeout,
         () ->
-            offers("fetch", "shallow", "filter")
-                ? Optional.of(ask("fetch", arguments, pack, mostBytes))
+            supports("fetch", "shallow", "filter")
+                ? Optional.of(sendCommand("fetch", arguments, pack, maxBytes))
                 : Optional.empty());
   }
 
-  private Optional<ChildProcess.Ended> within(Duration limit, Callable<Optional<String>> request) {
+  private Optional<ChildProcess.Ended> runWithTimeout(Duration timeout, Callable<Optional<String>> request) {
     try {
       return ChildProcess.beside(request)
-          .get(limit.toMillis(), TimeUnit.MILLISECONDS)
+          .get(timeout.toMillis(), TimeUnit.MILLISECONDS)
           .map(output -> new ChildProcess.Ended(0, output, ""));
     } catch (ExecutionException e) {
-      return failed(Objects.requireNonNullElse(e.getCause(), e).getMessage());
+      return abort(Objects.requireNonNullElse(e.getCause(), e).getMessage());
     } catch (TimeoutException _) {
-      return failed("no end within " + limit.toSeconds() + " s");
+      return abort("no end within " + timeout.toSeconds() + " s");
     } catch (InterruptedException _) {
       close();
       throw ParallelTasks.cancelled("interrupted while git was running");
     }
   }
 
-  /// The helper's own errors come first: they have the server's status.
-  private Optional<ChildProcess.Ended> failed(@Nullable String why) {
-    String said = "";
-    // The helper ends with its input. This fails only if it has ended already.
+  /// Stops the helper process and returns a failed result. The helper's stderr precedes `reason`,
+  /// because it contains the HTTP status.
+  private Optional<ChildProcess.Ended> abort(@Nullable String reason) {
+    String helperErrors = "";
+    // Closing stdin makes the helper exit. The close fails only if the helper has already exited.
     ExceptionTranslator.quietly(helper.getOutputStream()::close);
     try {
-      said = errors.get(2, TimeUnit.SECONDS);
+      helperErrors = stderr.get(2, TimeUnit.SECONDS);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException _) {
-      // It still waits for the server.
+      // The helper is still waiting for the server, so continue without its stderr.
     }
     ChildProcess.end(helper);
-    return Optional.of(new ChildProcess.Ended(1, "", said + "\nfatal: " + why));
+    return Optional.of(new ChildProcess.Ended(1, "", helperErrors + "\nfatal: " + reason));
   }
 
-  /// The lines of the answer, up to a pack.
-  private String ask(String command, List<String> arguments, OutputStream pack, long mostBytes)
+  /// Sends a protocol v2 command and returns the text lines of the response. Packfile data is
+  /// written to `pack`.
+  private String sendCommand(String command, List<String> arguments, OutputStream pack, long maxBytes)
       throws IOException {
-    StringBuilder request = new StringBuilder(packet("command=" + command));
+    StringBuilder request = new StringBuilder(encodePacket("command=" + command));
     capabilities.stream()
         .filter(line -> line.matches("object-format=sha(1|256)"))
-        .map(GitHttpSession::packet)
+        .map(GitHttpSession::encodePacket)
         .forEach(request::append);
     request.append("0001");
-    arguments.stream().map(GitHttpSession::packet).forEach(request::append);
+    arguments.stream().map(GitHttpSession::encodePacket).forEach(request::append);
     send(request + "0000");
 
     StringBuilder lines = new StringBuilder();
     boolean inPack = false;
-    boolean whole = false;
-    long written = 0;
-    for (int length = length(); length != END_OF_RESPONSE; length = length()) {
-      byte[] content = content(length);
-      whole = length == 0;
-      if (content.length == 0) {
+    boolean endedWithFlush = false;
+    long packBytes = 0;
+    for (int length = readPacketLength(); length != END_OF_RESPONSE; length = readPacketLength()) {
+      byte[] payload = readPayload(length);
+      endedWithFlush = length == 0;
+      if (payload.length == 0) {
         continue;
       }
-      if (inPack && content[0] == 1) {
-        pack.write(content, 1, content.length - 1);
-        written += content.length - 1;
+      if (inPack && payload[0] == 1) {
+        pack.write(payload, 1, payload.length - 1);
+        packBytes += payload.length - 1;
       } else {
-        String line = line(content);
-        if (line.startsWith("ERR ") || (inPack && content[0] == 3)) {
+        String line = decodeLine(payload);
+        if (line.startsWith("ERR ") || (inPack && payload[0] == 3)) {
           throw new IOException("remote error: " + line.substring(inPack ? 1 : 4));
         }
         inPack |= line.equals("packfile");
         lines.append(line).append('\n');
       }
-      if (written > mostBytes || lines.length() > MOST_TEXT) {
+      if (packBytes > maxBytes || lines.length() > MAX_RESPONSE_CHARS) {
         throw new IOException("the answer is too large");
       }
     }
-    // The helper also ends a response that it did not get.
-    if (!whole) {
+    // The helper sends an end-of-response packet even after a failed request. Only a final flush
+    // packet shows that the response is complete.
+    if (!endedWithFlush) {
       throw new EOFException("the answer is incomplete");
     }
     return lines.toString();
   }
 
-  /// Whether the server has a command with all these features.
-  private boolean offers(String command, String... features) throws IOException {
-    if (!greeted) {
-      greeted = true;
+  /// Returns true if the server advertises `command` with all of `features`. The first call
+  /// performs the handshake.
+  private boolean supports(String command, String... features) throws IOException {
+    if (!handshakeSent) {
+      handshakeSent = true;
       send("stateless-connect git-upload-pack\n");
-      // An empty line, or the word "fallback".
-      if (read(1)[0] == '\n') {
-        for (int length = length(); length != 0 && capabilities.size() < 1000; length = length()) {
-          capabilities.add(line(content(length)));
+      // The helper replies with an empty line if it has connected, and otherwise with "fallback".
+      if (readExactly(1)[0] == '\n') {
+        for (int length = readPacketLength(); length != 0 && capabilities.size() < 1000; length = readPacketLength()) {
+          capabilities.add(decodeLine(readPayload(length)));
         }
       }
     }
     return capabilities.stream()
         .map(line -> List.of(line.split("[= ]")))
-        .anyMatch(words -> words.indexOf(command) == 0 && words.containsAll(List.of(features)));
+        .anyMatch(tokens -> tokens.indexOf(command) == 0 && tokens.containsAll(List.of(features)));
   }
 
-  /// Other white space stays: it may be part of a ref's name.
-  private static String line(byte[] content) {
-    return new String(content, UTF_8).replaceFirst("\n\\z", "");
+  /// Decodes a packet and strips only the final newline. Other whitespace may be part of a ref
+  /// name.
+  private static String decodeLine(byte[] payload) {
+    return new String(payload, UTF_8).replaceFirst("\n\\z", "");
   }
 
-  private static String packet(String line) {
+  private static String encodePacket(String line) {
     return "%04x%s\n".formatted(line.length() + 5, line);
   }
 
@@ -196,16 +204,16 @@ final class GitHttpSession implements AutoCloseable {
     helper.getOutputStream().flush();
   }
 
-  private int length() throws IOException {
-    return HexFormat.fromHexDigits(new String(read(4), UTF_8));
+  private int readPacketLength() throws IOException {
+    return HexFormat.fromHexDigits(new String(readExactly(4), UTF_8));
   }
 
-  private byte[] content(int length) throws IOException {
-    return read(Math.max(0, length - 4));
+  private byte[] readPayload(int length) throws IOException {
+    return readExactly(Math.max(0, length - 4));
   }
 
-  private byte[] read(int count) throws IOException {
-    byte[] bytes = answers.readNBytes(count);
+  private byte[] readExactly(int count) throws IOException {
+    byte[] bytes = stdout.readNBytes(count);
     if (bytes.length < count) {
       throw new EOFException("the server hung up");
     }
@@ -215,7 +223,7 @@ final class GitHttpSession implements AutoCloseable {
   @Override
   public void close() {
     ChildProcess.end(helper);
-    helper.destroy(); // closes the pipes
-    atExit.close();
+    helper.destroy(); // Closes the pipes.
+    shutdownHook.close();
   }
 }

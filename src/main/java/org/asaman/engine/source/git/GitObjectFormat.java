@@ -2,19 +2,19 @@ package org.asaman.engine.source.git;
 
 import java.util.Locale;
 
-/// The hash by which a repository names its objects.
+/// The hash algorithm that a git repository uses for object ids.
 enum GitObjectFormat {
   SHA1,
   SHA256;
 
-  /// A regular expression for an id of either format.
-  static final String ID = "[0-9a-f]{40}(?:[0-9a-f]{24})?";
+  /// Matches a full SHA-1 or SHA-256 object id.
+  static final String OBJECT_ID_REGEX = "[0-9a-f]{40}(?:[0-9a-f]{24})?";
 
-  static GitObjectFormat of(String id) {
+  static GitObjectFormat fromObjectId(String id) {
     return id.length() == 64 ? SHA256 : SHA1;
   }
 
-  /// As git spells it.
+  /// Returns the algorithm's name as `git init --object-format` expects it.
   String algorithm() {
     return name().toLowerCase(Locale.ROOT);
   }

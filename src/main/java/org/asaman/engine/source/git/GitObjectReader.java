@@ -13,79 +13,80 @@ import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.problem.AsamanException;
 import org.jspecify.annotations.Nullable;
 
-/// Reads many objects through one `git cat-file`.
+/// Reads git objects through one long-running `git cat-file --batch` process.
 final class GitObjectReader implements AutoCloseable {
   private final GitRunner git;
   private @Nullable Process process;
-  private @Nullable ShutdownHook atExit;
+  private @Nullable ShutdownHook shutdownHook;
 
-  enum Answer {
+  enum CopyResult {
     COPIED,
     MISSING,
     TOO_LARGE,
-    OTHER_TYPE
+    WRONG_TYPE
   }
 
   GitObjectReader(GitRunner git) {
     this.git = git;
   }
 
-  synchronized Answer copy(String id, String type, long mostBytes, OutputStream target) {
+  synchronized CopyResult copy(String id, String type, long maxBytes, OutputStream out) {
     if (Thread.currentThread().isInterrupted()) {
       throw new CancellationException("interrupted while reading a repository");
     }
     try {
       if (process == null) {
-        Process started =
-            git.builder("cat-file", "--batch")
+        Process newProcess =
+            git.processBuilder("cat-file", "--batch")
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
-        process = started;
-        atExit = new ShutdownHook(() -> ChildProcess.end(started));
+        process = newProcess;
+        shutdownHook = new ShutdownHook(() -> ChildProcess.end(newProcess));
       }
       process.getOutputStream().write((id + "\n").getBytes(UTF_8));
       process.getOutputStream().flush();
-      InputStream answer = process.getInputStream();
-      String[] header = line(answer).split(" ", -1);
+      InputStream stdout = process.getInputStream();
+      String[] header = readLine(stdout).split(" ", -1);
       if (header.length != 3) {
-        return Answer.MISSING;
+        return CopyResult.MISSING;
       }
       long size = Long.parseLong(header[2]);
-      if (size > mostBytes || !header[1].equals(type)) {
+      if (size > maxBytes || !header[1].equals(type)) {
         close();
-        return header[1].equals(type) ? Answer.TOO_LARGE : Answer.OTHER_TYPE;
+        return header[1].equals(type) ? CopyResult.TOO_LARGE : CopyResult.WRONG_TYPE;
       }
-      IOUtils.copyLarge(answer, target, 0, size);
-      var _ = line(answer); // fails if the content was cut short
-      return Answer.COPIED;
+      IOUtils.copyLarge(stdout, out, 0, size);
+      // Consume the trailing newline. This throws if the content was truncated.
+      var _ = readLine(stdout);
+      return CopyResult.COPIED;
     } catch (IOException e) {
       close();
       throw AsamanException.badFile(git.folder(), "cannot be read", e, "delete it, and try again");
     }
   }
 
-  private static String line(InputStream answer) throws IOException {
+  private static String readLine(InputStream in) throws IOException {
     StringBuilder line = new StringBuilder();
-    for (int next = answer.read(); next != '\n'; next = answer.read()) {
-      if (next < 0) {
+    for (int nextByte = in.read(); nextByte != '\n'; nextByte = in.read()) {
+      if (nextByte < 0) {
         throw new EOFException("git ended early");
       }
-      line.append((char) next);
+      line.append((char) nextByte);
     }
     return line.toString();
   }
 
-  /// The next read starts git again.
+  /// Stops the git process. The reader stays usable: the next read starts a new process.
   @Override
   public synchronized void close() {
     if (process != null) {
       ChildProcess.end(process);
-      process.destroy(); // closes the pipes
+      process.destroy(); // Closes the pipes.
       process = null;
     }
-    if (atExit != null) {
-      atExit.close();
-      atExit = null;
+    if (shutdownHook != null) {
+      shutdownHook.close();
+      shutdownHook = null;
     }
   }
 }

@@ -9,43 +9,46 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.SetupException;
 import org.jspecify.annotations.Nullable;
 
-/// Holds back all threads from a server that limits requests, and gives up on it for all.
+/// Coordinates the backoff of all threads that use one rate-limited git server. Once a thread gives
+/// up, the requests of all threads fail.
 final class GitRateLimiter {
-  private static final Backoff PAUSE = new Backoff(Duration.ofSeconds(8), Duration.ofMinutes(1));
+  private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(8), Duration.ofMinutes(1));
 
-  private Instant notBefore = Instant.EPOCH;
-  private @Nullable AsamanException givenUp;
+  private Instant pausedUntil = Instant.EPOCH;
+  private @Nullable AsamanException permanentFailure;
 
-  /// Returns when the server may be asked.
+  /// Blocks until the current backoff has ended. Throws if [#giveUp] has been called.
   synchronized void await() {
-    while (givenUp == null && Instant.now().isBefore(notBefore)) {
+    while (permanentFailure == null && Instant.now().isBefore(pausedUntil)) {
       try {
-        wait(Math.max(1, Duration.between(Instant.now(), notBefore).toMillis()));
+        wait(Math.max(1, Duration.between(Instant.now(), pausedUntil).toMillis()));
       } catch (InterruptedException _) {
         throw ParallelTasks.cancelled("interrupted between two tries");
       }
     }
-    if (givenUp != null) {
-      throw new SetupException(givenUp);
+    if (permanentFailure != null) {
+      throw new SetupException(permanentFailure);
     }
   }
 
-  /// Starts a pause. False if the server asks for too long a pause.
+  /// Pauses all requests to the server. Returns false, without pausing, if `retryAfter` exceeds the
+  /// maximum backoff.
   ///
-  /// @param earlier how many pauses this request has had
-  synchronized boolean pause(int earlier, Optional<Duration> asked) {
-    if (asked.filter(time -> time.compareTo(PAUSE.longest()) > 0).isPresent()) {
+  /// @param previousPauses the number of times that the current request has already been paused
+  synchronized boolean tryPause(int previousPauses, Optional<Duration> retryAfter) {
+    if (retryAfter.filter(delay -> delay.compareTo(BACKOFF.longest()) > 0).isPresent()) {
       return false;
     }
-    Instant end = Instant.now().plus(asked.orElseGet(() -> PAUSE.after(earlier)));
-    notBefore = end.isAfter(notBefore) ? end : notBefore;
+    Instant end = Instant.now().plus(retryAfter.orElseGet(() -> BACKOFF.after(previousPauses)));
+    pausedUntil = end.isAfter(pausedUntil) ? end : pausedUntil;
     return true;
   }
 
-  /// From now on, every request fails with this.
-  synchronized SetupException giveUp(AsamanException why) {
-    givenUp = why;
+  /// Makes all waiting and future requests fail with `failure`. Returns the exception for the
+  /// caller to throw.
+  synchronized SetupException giveUp(AsamanException failure) {
+    permanentFailure = failure;
     notifyAll();
-    return new SetupException(why);
+    return new SetupException(failure);
   }
 }

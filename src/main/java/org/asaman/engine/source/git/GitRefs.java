@@ -10,80 +10,85 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The branches and tags of a repository. Pull requests are left out: anyone can open one.
+/// The branches and tags of a repository. Pull request refs are excluded, because anyone can open a
+/// pull request.
 ///
-/// @param mainBranches those with the usual names of a main branch, or the only branch
+/// @param mainBranches the branches with a conventional name such as `main` or `master`, or the
+///   repository's only branch
 public record GitRefs(List<Ref> branches, List<Ref> mainBranches, List<Ref> tags) {
-  private static final List<String> MAIN = List.of("main", "master", "trunk", "develop");
-  private static final Pattern LINE =
-      Pattern.compile("(" + GitObjectFormat.ID + ")\t([^\\s^]+)(\\^\\{})?");
+  private static final List<String> MAIN_BRANCH_NAMES = List.of("main", "master", "trunk", "develop");
+  private static final Pattern REF_LINE_PATTERN =
+      Pattern.compile("(" + GitObjectFormat.OBJECT_ID_REGEX + ")\t([^\\s^]+)(\\^\\{})?");
 
-  /// How hosts and CI systems name them: `pull/7/merge`, `origin/pr/7`, `origin/PR-7`.
-  private static final Pattern PULL_REQUEST =
+  /// Matches the pull request refs of git hosts and CI systems, such as `pull/7/merge`,
+  /// `origin/pr/7` and `origin/PR-7`.
+  private static final Pattern PULL_REQUEST_PATTERN =
       Pattern.compile(
           "(?i)refs/(?!heads/|tags/)(.*/)?(pull|pr|mr|change|(pull|merge)[-_]?request)s?[-/]\\d+([-/].*)?");
 
   /// A branch or tag.
   ///
-  /// @param object the commit, or the annotated tag that leads to it
-  public record Ref(String name, String object, String commit) {}
+  /// @param objectId the id of the tag object for an annotated tag, and otherwise equal to `commit`
+  public record Ref(String name, String objectId, String commit) {}
 
-  /// Reads the output of `git ls-remote --symref`.
+  /// Parses the output of `git ls-remote --symref`.
   ///
-  /// @param ownClone whether remote-tracking branches and a detached `HEAD` count as branches
-  static GitRefs parse(String listing, boolean ownClone) {
-    Map<String, Ref> all = new LinkedHashMap<>();
-    Set<String> symbolic = new HashSet<>();
+  /// @param isUserClone true for the user's local clone, where remote-tracking branches and a
+  ///   detached `HEAD` also count as branches
+  static GitRefs parse(String listing, boolean isUserClone) {
+    Map<String, Ref> refsByName = new LinkedHashMap<>();
+    Set<String> symbolicRefs = new HashSet<>();
     listing
         .lines()
         .forEach(line -> {
-          Matcher ref = LINE.matcher(line);
-          if (ref.matches()) {
-            all.merge(
-                ref.group(2),
-                new Ref(ref.group(2), ref.group(1), ref.group(1)),
-                (tag, peeled) ->
-                    ref.group(3) == null
+          Matcher matcher = REF_LINE_PATTERN.matcher(line);
+          if (matcher.matches()) {
+            refsByName.merge(
+                matcher.group(2),
+                new Ref(matcher.group(2), matcher.group(1), matcher.group(1)),
+                (tag, peeledRef) ->
+                    matcher.group(3) == null
                         ? tag
-                        : new Ref(tag.name(), tag.object(), peeled.commit()));
+                        : new Ref(tag.name(), tag.objectId(), peeledRef.commit()));
           } else if (line.startsWith("ref: ")) {
-            symbolic.add(line.substring(line.indexOf('\t') + 1));
+            symbolicRefs.add(line.substring(line.indexOf('\t') + 1));
           }
         });
-    List<Ref> branches = new ArrayList<>(below(all, "refs/heads/"));
-    List<Ref> main = new ArrayList<>(branches.size() == 1 ? branches : main(branches, ""));
-    if (ownClone) {
-      List<Ref> tracking =
-          below(all, "refs/remotes/").stream()
+    List<Ref> branches = new ArrayList<>(refsUnder(refsByName, "refs/heads/"));
+    List<Ref> mainBranches = new ArrayList<>(branches.size() == 1 ? branches : main(branches, ""));
+    if (isUserClone) {
+      List<Ref> trackingBranches =
+          refsUnder(refsByName, "refs/remotes/").stream()
               .filter(ref -> !ref.name().endsWith("/HEAD"))
-              .filter(ref -> !PULL_REQUEST.matcher("refs/remotes/" + ref.name()).matches())
+              .filter(ref -> !PULL_REQUEST_PATTERN.matcher("refs/remotes/" + ref.name()).matches())
               .toList();
-      branches.addAll(tracking);
-      main.addAll(main(tracking, "origin/"));
-      Optional<Ref> detached =
-          Optional.ofNullable(all.get("HEAD"))
-              .filter(head -> !symbolic.contains("HEAD") && !isPullRequest(head, all));
-      detached.ifPresent(branches::add);
-      detached.filter(_ -> main.isEmpty()).ifPresent(main::add);
+      branches.addAll(trackingBranches);
+      mainBranches.addAll(main(trackingBranches, "origin/"));
+      Optional<Ref> detachedHead =
+          Optional.ofNullable(refsByName.get("HEAD"))
+              .filter(head -> !symbolicRefs.contains("HEAD") && !isPullRequest(head, refsByName));
+      detachedHead.ifPresent(branches::add);
+      detachedHead.filter(_ -> mainBranches.isEmpty()).ifPresent(mainBranches::add);
     }
-    return new GitRefs(List.copyOf(branches), List.copyOf(main), below(all, "refs/tags/"));
+    return new GitRefs(List.copyOf(branches), List.copyOf(mainBranches), refsUnder(refsByName, "refs/tags/"));
   }
 
-  private static boolean isPullRequest(Ref head, Map<String, Ref> all) {
-    return all.values().stream()
+  private static boolean isPullRequest(Ref head, Map<String, Ref> refsByName) {
+    return refsByName.values().stream()
         .anyMatch(ref ->
-            ref.commit().equals(head.commit()) && PULL_REQUEST.matcher(ref.name()).matches());
+            ref.commit().equals(head.commit()) && PULL_REQUEST_PATTERN.matcher(ref.name()).matches());
   }
 
-  private static List<Ref> below(Map<String, Ref> all, String prefix) {
-    return all.values().stream()
+  private static List<Ref> refsUnder(Map<String, Ref> refsByName, String prefix) {
+    return refsByName.values().stream()
         .filter(ref -> ref.name().startsWith(prefix))
-        .map(ref -> new Ref(ref.name().substring(prefix.length()), ref.object(), ref.commit()))
+        .map(ref -> new Ref(ref.name().substring(prefix.length()), ref.objectId(), ref.commit()))
         .toList();
   }
 
+  /// Returns the branches whose name is `prefix` followed by one of [#MAIN_BRANCH_NAMES].
   private static List<Ref> main(List<Ref> branches, String prefix) {
-    return MAIN.stream()
+    return MAIN_BRANCH_NAMES.stream()
         .flatMap(name -> branches.stream().filter(branch -> branch.name().equals(prefix + name)))
         .toList();
   }

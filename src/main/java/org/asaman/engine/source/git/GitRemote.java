@@ -4,45 +4,48 @@ import java.util.Locale;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// Where a repository is.
+/// The location of a git repository, and whether the user or a package supplied it.
 ///
-/// @param address a URL or an absolute path
-/// @param fromUser whether the user named it. Only then may git ask its credential helpers, since a
-///   package could name a private repository to have its lines printed.
-public record GitRemote(String address, boolean fromUser) {
-  public static GitRemote fromUser(String address) {
-    return new GitRemote(address, /* fromUser= */ true);
+/// @param url a URL or an absolute path
+/// @param fromUser true if the user specified the repository. Only then may git use credential
+///   helpers, because a malicious package could point at a private repository to get its contents
+///   printed.
+public record GitRemote(String url, boolean fromUser) {
+  public static GitRemote fromUser(String url) {
+    return new GitRemote(url, /* fromUser= */ true);
   }
 
-  /// A repository that a package names, for example in its metadata.
-  public static GitRemote fromPackage(String address) {
-    return new GitRemote(address, /* fromUser= */ false);
+  /// Returns a remote for an untrusted URL that a package supplied, for example in its metadata.
+  public static GitRemote fromPackage(String url) {
+    return new GitRemote(url, /* fromUser= */ false);
   }
 
-  /// Code hosts ignore case, and a final `.git`.
-  public String identity() {
-    String plain = toString();
-    return plain.startsWith("https://")
-        ? plain.toLowerCase(Locale.ROOT).replaceFirst("(\\.git)?/?$", "")
-        : plain;
+  /// Returns the URL without credentials, normalized for comparison. HTTPS URLs are lowercased and
+  /// lose a trailing `.git`, because git hosts ignore both differences.
+  public String canonicalUrl() {
+    String redactedUrl = toString();
+    return redactedUrl.startsWith("https://")
+        ? redactedUrl.toLowerCase(Locale.ROOT).replaceFirst("(\\.git)?/?$", "")
+        : redactedUrl;
   }
 
-  /// Without credentials.
+  /// Returns the URL without credentials.
   @Override
   public String toString() {
-    return withoutCredentials(address);
+    return withoutCredentials(url);
   }
 
-  public static String withoutCredentials(String address) {
-    return address.replaceFirst("://[^/]*@", "://");
+  public static String withoutCredentials(String url) {
+    return url.replaceFirst("://[^/]*@", "://");
   }
 
-  /// Unlike a failed fetch, this will happen again.
-  AsamanException overLimit(String what) {
-    return AsamanException.badArchive(toString(), "", what);
+  /// Creates the error for a repository that exceeds a size limit. Unlike a failed fetch, this
+  /// error is permanent.
+  AsamanException limitError(String message) {
+    return AsamanException.badArchive(toString(), "", message);
   }
 
-  public boolean isOverLimit(Problem problem) {
-    return problem instanceof Problem.BadArchive limit && limit.archive().equals(toString());
+  public boolean isLimitError(Problem problem) {
+    return problem instanceof Problem.BadArchive badArchive && badArchive.archive().equals(toString());
   }
 }

@@ -24,82 +24,86 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Sends git's requests to one repository: follows redirects, waits for a server that throttles,
-/// and decides when the token may be used.
+/// Sends git requests to one remote repository. Handles redirects, retries and rate limits, and
+/// decides when the user's token may be sent.
 ///
-/// The address is never written into a copy. So no other git command can fetch on its own.
+/// The remote's URL is never written to the clone's config, so other git commands cannot fetch
+/// implicitly.
 final class GitRemoteClient implements AutoCloseable {
-  static final String NAME = "asaman";
-  private static final Duration LISTING_TIME = Duration.ofMinutes(1);
-  private static final int MOST_REDIRECTS = 3;
-  private static final int MOST_PAUSES = 3;
-  private static final Backoff AFTER_FAULT =
+  static final String REMOTE_NAME = "asaman";
+  private static final Duration LIST_REFS_TIMEOUT = Duration.ofMinutes(1);
+  private static final int MAX_REDIRECTS = 3;
+  private static final int MAX_RETRIES = 3;
+  private static final Backoff TRANSIENT_ERROR_BACKOFF =
       new Backoff(Duration.ofMillis(500), Duration.ofSeconds(10));
-  private static final String API = "https://api.github.com/";
-  private static final String GITHUB = "https://github.com/";
+  private static final String GITHUB_API_URL = "https://api.github.com/";
+  private static final String GITHUB_URL = "https://github.com/";
 
-  /// GitHub shows this page of a repository only to those who may read its code.
-  private static final String PAGE = "/tags";
+  /// The web page that is requested to test whether a repository is public. GitHub serves it only
+  /// to visitors who may read the code.
+  private static final String PROBE_PAGE_PATH = "/tags";
 
   private final GitCache cache;
-  private final GitRemoteState contacts;
+  private final GitRemoteState remoteState;
   private final GitRemote remote;
-  private final boolean mayBePrivate;
-  private final GitRunner lister;
-  private String address;
-  private List<String> rewriting = List.of();
-  private @Nullable String url;
+  private final boolean allowPrivate;
+  private final GitRunner metadataGit;
+  private String remoteUrl;
+  private List<String> rewriteConfig = List.of();
+  private @Nullable String effectiveUrl;
   private boolean onGitHub;
-  private int redirects;
-  private boolean tokenBarred;
+  private int redirectCount;
+  private boolean tokenForbidden;
   private @Nullable GitHttpSession session;
 
-  /// The address and the variables with which the session began.
+  /// The URL and environment of the current session. If either changes, a new session is opened.
   private List<Object> sessionKey = List.of();
 
-  /// Contacts nobody yet.
+  /// Creates a client, without any network access.
   ///
-  /// @param mayBePrivate whether the token may be used without a sign that the repository is public
-  /// @param git runs in any copy
-  GitRemoteClient(GitCache cache, GitRemote remote, boolean mayBePrivate, GitRunner git) {
+  /// @param allowPrivate if true, the token may be sent without first confirming that the
+  ///   repository is public
+  /// @param git a runner for any cached clone
+  GitRemoteClient(GitCache cache, GitRemote remote, boolean allowPrivate, GitRunner git) {
     this.cache = cache;
-    this.contacts = cache.contacts();
+    this.remoteState = cache.remoteState();
     this.remote = remote;
-    this.mayBePrivate = mayBePrivate;
-    this.lister =
+    this.allowPrivate = allowPrivate;
+    this.metadataGit =
         new GitRunner(
             git.folder(),
             git.environment(),
-            Collections.min(List.of(LISTING_TIME, cache.limit())),
+            Collections.min(List.of(LIST_REFS_TIMEOUT, cache.timeout())),
             32 << 20);
-    this.address = remote.address();
-    this.onGitHub = remote.identity().startsWith(GITHUB);
+    this.remoteUrl = remote.url();
+    this.onGitHub = remote.canonicalUrl().startsWith(GITHUB_URL);
   }
 
-  GitRefs refs() {
-    boolean ownClone = remote.fromUser() && isLocal();
+  GitRefs listRefs() {
+    boolean isUserClone = remote.fromUser() && isLocal();
     String[] command =
-        ownClone
-            ? new String[] {"ls-remote", "--symref", NAME}
-            : new String[] {"ls-remote", "--heads", "--tags", NAME};
+        isUserClone
+            ? new String[] {"ls-remote", "--symref", REMOTE_NAME}
+            : new String[] {"ls-remote", "--heads", "--tags", REMOTE_NAME};
     return GitRefs.parse(
-        ask(
-            lister,
+        execute(
+            metadataGit,
             git ->
-                session(git)
-                    .flatMap(open -> open.list(git.limit()))
-                    .orElseGet(() -> git.attempt(remote, "", command))),
-        ownClone);
+                openSession(git)
+                    .flatMap(httpSession -> httpSession.listRefs(git.timeout()))
+                    .orElseGet(() -> git.runAllowingFailure(remote, "", command))),
+        isUserClone);
   }
 
-  /// The open connection to an HTTP server, or a new one.
+  /// Returns an HTTP session, reusing the current one if possible. Returns empty if the remote does
+  /// not use HTTP.
   ///
-  /// @param git as [#ask] has prepared it
-  Optional<GitHttpSession> session(GitRunner git) {
+  /// @param git the runner that [#execute] passed to the request
+  Optional<GitHttpSession> openSession(GitRunner git) {
     if (!isHttp()) {
       return Optional.empty();
     }
-    List<Object> key = List.of(url(), git.environment());
+    List<Object> key = List.of(effectiveUrl(), git.environment());
     if (session == null || !session.isUsable() || !key.equals(sessionKey)) {
       close();
       try {
@@ -120,155 +124,161 @@ final class GitRemoteClient implements AutoCloseable {
   }
 
   private boolean isHttp() {
-    return url().matches("https?://.*");
+    return effectiveUrl().matches("https?://.*");
   }
 
   boolean isLocal() {
-    return url().matches("(file://|/|[A-Za-z]:[/\\\\]).*");
+    return effectiveUrl().matches("(file://|/|[A-Za-z]:[/\\\\]).*");
   }
 
-  /// The address after the user's `insteadOf` settings.
-  private String url() {
-    if (url == null) {
-      url = rewritten(address);
+  /// Returns the remote's URL after applying the user's `insteadOf` git config.
+  private String effectiveUrl() {
+    if (effectiveUrl == null) {
+      effectiveUrl = applyInsteadOf(remoteUrl);
     }
-    return url;
+    return effectiveUrl;
   }
 
-  private String rewritten(String to) {
-    return lister.with(settings(to), lister.environment()).text("ls-remote", "--get-url", NAME);
+  private String applyInsteadOf(String url) {
+    return metadataGit.withConfig(remoteConfig(url), metadataGit.environment()).run("ls-remote", "--get-url", REMOTE_NAME);
   }
 
-  /// As `https://host/`, without a login.
-  private String server() {
-    return url().replaceFirst("(://)(?:[^/]*@)?([^/]*/).*", "$1$2").toLowerCase(Locale.ROOT);
+  /// Returns the remote's server as `https://host/`, without credentials.
+  private String serverUrl() {
+    return effectiveUrl().replaceFirst("(://)(?:[^/]*@)?([^/]*/).*", "$1$2").toLowerCase(Locale.ROOT);
   }
 
-  /// The output of a request, made with a git that knows the remote [#NAME].
+  /// Runs `request`, handling retries and redirects, and returns its output. The request receives a
+  /// runner in which the remote [#REMOTE_NAME] is configured.
   ///
-  /// @throws SetupException if the server keeps throttling, or refuses the token
-  String ask(GitRunner git, Function<GitRunner, ChildProcess.Ended> request) {
-    int pauses = 0;
-    int faults = 0;
-    redirects = 0;
+  /// @throws SetupException if rate limiting persists, or the server rejects the token
+  String execute(GitRunner git, Function<GitRunner, ChildProcess.Ended> request) {
+    int rateLimitRetries = 0;
+    int errorRetries = 0;
+    redirectCount = 0;
     while (true) {
-      if (hasToken() && !mayBePrivate && contacts.limiting.contains(server())) {
-        var _ = lookUp();
+      if (hasToken() && !allowPrivate && remoteState.rateLimitingServers.contains(serverUrl())) {
+        var _ = probeVisibility();
       }
-      boolean withToken = hasToken() && (mayBePrivate || isPublic());
-      GitServerResponse reply = new GitServerResponse(request.apply(prepare(git, address, withToken, remote.fromUser())));
-      switch (reply.kind()) {
+      boolean withToken = hasToken() && (allowPrivate || isKnownPublic());
+      GitServerResponse response = new GitServerResponse(request.apply(prepare(git, remoteUrl, withToken, remote.fromUser())));
+      switch (response.kind()) {
         case DONE -> {
           if (!remote.fromUser()) {
-            contacts.shownPublic.add(url());
+            remoteState.publicRepositories.add(effectiveUrl());
           }
-          return reply.ended().output();
+          return response.result().output();
         }
-        case MOVED -> follow(reply, "/info/refs");
+        case MOVED -> followRedirect(response, "/info/refs");
         case UNAUTHORIZED, THROTTLED -> {
-          if (withToken || !mayUseTokenAfter(reply)) {
-            pause(pauses++, reply, withToken);
+          if (withToken || !canRetryWithToken(response)) {
+            pauseOrGiveUp(rateLimitRetries++, response, withToken);
           }
         }
         case FORBIDDEN -> {
           if (!withToken) {
-            throw failure(reply);
+            throw toException(response);
           }
-          // An organisation may refuse other people's tokens, and still serve its public code.
-          tokenBarred = true;
+          // Retry without the token: an organization may reject outsiders' tokens but still serve
+          // its public code anonymously.
+          tokenForbidden = true;
         }
         case BUSY -> {
-          if (!AFTER_FAULT.again(faults++, MOST_PAUSES, reply.retryAfter())) {
-            throw failure(reply);
+          if (!TRANSIENT_ERROR_BACKOFF.again(errorRetries++, MAX_RETRIES, response.retryAfter())) {
+            throw toException(response);
           }
         }
-        case PAGE, NOT_FOUND, FAILED -> throw failure(reply);
+        case PAGE, NOT_FOUND, FAILED -> throw toException(response);
       }
     }
   }
 
-  /// Tells throttling from a repository that is missing or private: GitHub answers both with 401.
-  private boolean mayUseTokenAfter(GitServerResponse refusal) {
-    boolean unauthorized = refusal.kind() == Kind.UNAUTHORIZED;
+  /// Returns true if a rejected anonymous request may be retried with the token. Throws if the
+  /// repository is missing or private. This needs a separate probe, because GitHub also responds
+  /// with 401 when it is rate-limiting.
+  private boolean canRetryWithToken(GitServerResponse response) {
+    boolean unauthorized = response.kind() == Kind.UNAUTHORIZED;
     if (!unauthorized && !hasToken()) {
       return false;
     }
-    Kind page = lookUp();
-    if (page == Kind.NOT_FOUND || (unauthorized && !isPublic() && page != Kind.THROTTLED)) {
+    Kind visibility = probeVisibility();
+    if (visibility == Kind.NOT_FOUND || (unauthorized && !isKnownPublic() && visibility != Kind.THROTTLED)) {
       throw AsamanException.badFile(
           remote,
-          tokenBarred ? "refuses the token (status 403)" : "does not exist, or needs a login",
-          tokenBarred ? "check what the token may read" : "");
+          tokenForbidden ? "refuses the token (status 403)" : "does not exist, or needs a login",
+          tokenForbidden ? "check what the token may read" : "");
     }
-    contacts.limiting.add(server());
-    return hasToken() && isPublic();
+    remoteState.rateLimitingServers.add(serverUrl());
+    return hasToken() && isKnownPublic();
   }
 
-  private void pause(int earlier, GitServerResponse reply, boolean withToken) {
-    GitRateLimiter throttle = contacts.throttle(server());
-    String host = server().replaceAll(".*://|/", "");
-    if (withToken && reply.kind() == Kind.UNAUTHORIZED) {
-      throw throttle.giveUp(
-          AsamanException.badFile(host, "refuses the token", "check " + GitHostTokens.VARIABLE));
+  private void pauseOrGiveUp(int previousPauses, GitServerResponse response, boolean withToken) {
+    GitRateLimiter rateLimiter = remoteState.rateLimiter(serverUrl());
+    String host = serverUrl().replaceAll(".*://|/", "");
+    if (withToken && response.kind() == Kind.UNAUTHORIZED) {
+      throw rateLimiter.giveUp(
+          AsamanException.badFile(host, "refuses the token", "check " + GitHostTokens.ENVIRONMENT_VARIABLE));
     }
-    if (earlier == MOST_PAUSES || !throttle.pause(earlier, reply.retryAfter())) {
-      throw throttle.giveUp(
+    if (previousPauses == MAX_RETRIES || !rateLimiter.tryPause(previousPauses, response.retryAfter())) {
+      throw rateLimiter.giveUp(
           AsamanException.badFile(
               host,
               "is limiting git requests from this machine",
-              contacts.tokens.has(server())
+              remoteState.tokens.hasToken(serverUrl())
                   ? "try again later; what was fetched is kept"
-                  : "set %s to %s=TOKEN, or try again later".formatted(GitHostTokens.VARIABLE, host)));
+                  : "set %s to %s=TOKEN, or try again later".formatted(GitHostTokens.ENVIRONMENT_VARIABLE, host)));
     }
   }
 
   private boolean hasToken() {
-    return !tokenBarred && contacts.tokens.has(server());
+    return !tokenForbidden && remoteState.tokens.hasToken(serverUrl());
   }
 
-  private boolean isPublic() {
-    return contacts.shownPublic.contains(url());
+  private boolean isKnownPublic() {
+    return remoteState.publicRepositories.contains(effectiveUrl());
   }
 
-  /// Finds out whether the repository is public. GitHub limits anonymous pages too, so its API
-  /// comes first.
-  private Kind lookUp() {
+  /// Checks whether the repository is public, and caches a positive result for [#isKnownPublic].
+  /// Tries GitHub's API first, because anonymous requests for web pages are rate-limited too.
+  private Kind probeVisibility() {
     Optional<Boolean> isPrivate =
-        !isPublic() && onGitHub && hasToken() ? isPrivateByApi() : Optional.empty();
+        !isKnownPublic() && onGitHub && hasToken() ? fetchPrivateFlag() : Optional.empty();
     if (isPrivate.isEmpty()) {
-      return lookAtPage();
+      return probeWebPage();
     }
     if (isPrivate.get()) {
       return Kind.NOT_FOUND;
     }
-    contacts.shownPublic.add(url());
+    remoteState.publicRepositories.add(effectiveUrl());
     return Kind.PAGE;
   }
 
-  /// Empty if the API does not say. The token of a mirror stays on that mirror.
-  private Optional<Boolean> isPrivateByApi() {
-    String api = rewritten(API);
-    Matcher name = Pattern.compile("/([\\w-]+/[\\w.-]+?)(\\.git)?/?$").matcher(url());
-    if (!name.find() || !api.startsWith(server().equals(GITHUB) ? API : server())) {
+  /// Returns true if GitHub's API reports the repository as private or missing, or empty if the
+  /// result is unknown. A mirror's token is only sent to an API on that mirror.
+  private Optional<Boolean> fetchPrivateFlag() {
+    String apiUrl = applyInsteadOf(GITHUB_API_URL);
+    Matcher repositoryMatcher = Pattern.compile("/([\\w-]+/[\\w.-]+?)(\\.git)?/?$").matcher(effectiveUrl());
+    if (!repositoryMatcher.find() || !apiUrl.startsWith(serverUrl().equals(GITHUB_URL) ? GITHUB_API_URL : serverUrl())) {
       return Optional.empty();
     }
-    GitRunner plain = prepareAnonymous(api);
-    Map<String, String> variables = new HashMap<>(plain.environment());
-    contacts.tokens.addForApi(variables, server(), api);
-    GitRunner git = plain.with(List.of("http." + api + ".followRedirects=false"), variables);
+    GitRunner anonymousGit = prepareAnonymous(apiUrl);
+    Map<String, String> environment = new HashMap<>(anonymousGit.environment());
+    remoteState.tokens.addBearerAuth(environment, serverUrl(), apiUrl);
+    GitRunner git = anonymousGit.withConfig(List.of("http." + apiUrl + ".followRedirects=false"), environment);
     try (ScratchFolder folder = cache.store().scratchFolder("api")) {
       Path file = folder.resolve("first");
-      GitServerResponse reply = download(git, api + "repos/" + name.group(1), file);
-      Optional<String> renamed =
-          reply
+      GitServerResponse response = download(git, apiUrl + "repos/" + repositoryMatcher.group(1), file);
+      Optional<String> redirectUrl =
+          response
               .header("location")
-              .filter(to -> to.matches(Pattern.quote(api) + "repositories/\\d+"));
-      if (renamed.isPresent()) {
-        file = folder.resolve("second"); // git would resume the first
-        reply = download(git, renamed.get(), file);
+              .filter(url -> url.matches(Pattern.quote(apiUrl) + "repositories/\\d+"));
+      if (redirectUrl.isPresent()) {
+        // Use a new file, or git would try to resume the first download.
+        file = folder.resolve("second");
+        response = download(git, redirectUrl.get(), file);
       }
-      if (reply.kind() != Kind.DONE) {
-        return reply.tracesNotFound() ? Optional.of(true) : Optional.empty();
+      if (response.kind() != Kind.DONE) {
+        return response.hasNotFoundInTrace() ? Optional.of(true) : Optional.empty();
       }
       return Optional.of(JsonMapper.shared().readTree(file).path("private"))
           .filter(JsonNode::isBoolean)
@@ -278,77 +288,79 @@ final class GitRemoteClient implements AutoCloseable {
     }
   }
 
-  /// See `get` in gitremote-helpers(7). Git has it from 2.38.
-  private GitServerResponse download(GitRunner git, String from, Path file) {
+  /// Downloads `url` with the `get` command of gitremote-helpers(7), which requires git 2.38.
+  private GitServerResponse download(GitRunner git, String url, Path file) {
     return new GitServerResponse(
-        git.attempt(
+        git.runAllowingFailure(
             remote,
-            "get " + from + " " + file.toAbsolutePath() + "\n\n",
+            "get " + url + " " + file.toAbsolutePath() + "\n\n",
             "remote-https",
-            NAME,
-            from));
+            REMOTE_NAME,
+            url));
   }
 
-  /// Notes the repository as public if its page is there without a login, while that of a made-up
-  /// one is not. Only on GitHub: elsewhere, a public project can have private code.
-  private Kind lookAtPage() {
-    while (!isPublic() && onGitHub) {
-      String plain = address.replaceFirst("(\\.git)?/?$", "");
-      GitServerResponse page = page(plain);
-      if (page.kind() == Kind.MOVED && isRenamed(page)) {
-        follow(page, PAGE);
-      } else if (page.kind() == Kind.DONE || page.kind() == Kind.PAGE) {
-        Kind madeUp = page(plain + "-" + UUID.randomUUID()).kind();
-        if (madeUp != Kind.NOT_FOUND) {
-          return madeUp;
+  /// Marks the repository as public if its web page loads without credentials, while the page of a
+  /// nonexistent repository returns 404. This is only valid on GitHub: on other hosts, a public
+  /// project can have private code.
+  private Kind probeWebPage() {
+    while (!isKnownPublic() && onGitHub) {
+      String repositoryUrl = remoteUrl.replaceFirst("(\\.git)?/?$", "");
+      GitServerResponse response = fetchProbePage(repositoryUrl);
+      if (response.kind() == Kind.MOVED && isRenameRedirect(response)) {
+        followRedirect(response, PROBE_PAGE_PATH);
+      } else if (response.kind() == Kind.DONE || response.kind() == Kind.PAGE) {
+        Kind nonexistentPageKind = fetchProbePage(repositoryUrl + "-" + UUID.randomUUID()).kind();
+        if (nonexistentPageKind != Kind.NOT_FOUND) {
+          return nonexistentPageKind;
         }
-        contacts.shownPublic.add(url());
+        remoteState.publicRepositories.add(effectiveUrl());
       } else {
-        return page.kind();
+        return response.kind();
       }
     }
     return Kind.PAGE;
   }
 
-  private static boolean isRenamed(GitServerResponse page) {
-    return page.header("location")
-        .filter(to -> to.matches("[^?]*" + PAGE + "(\\?.*)?"))
+  private static boolean isRenameRedirect(GitServerResponse response) {
+    return response.header("location")
+        .filter(url -> url.matches("[^?]*" + PROBE_PAGE_PATH + "(\\?.*)?"))
         .isPresent();
   }
 
-  /// Git fetches the page, so that its proxy and certificates apply. What it appends to the address
-  /// lands in the query.
-  private GitServerResponse page(String repository) {
+  /// Requests the repository's web page through git, so that git's proxy and certificate settings
+  /// apply. The trailing `?` turns the `/info/refs` that git appends into a query string.
+  private GitServerResponse fetchProbePage(String repositoryUrl) {
     return new GitServerResponse(
-        prepareAnonymous(repository + PAGE + "?").attempt(remote, "", "ls-remote", NAME));
+        prepareAnonymous(repositoryUrl + PROBE_PAGE_PATH + "?").runAllowingFailure(remote, "", "ls-remote", REMOTE_NAME));
   }
 
-  /// Git itself would follow to any host. The same server is fine, since it may be the user's
-  /// mirror.
-  private void follow(GitServerResponse reply, String suffix) {
-    if (++redirects > MOST_REDIRECTS) {
-      throw failure(reply);
+  /// Follows a redirect to an allowed host or within the same server, which may be the user's
+  /// mirror. Git's own redirect handling is disabled, because it would follow to any host.
+  private void followRedirect(GitServerResponse response, String suffix) {
+    if (++redirectCount > MAX_REDIRECTS) {
+      throw toException(response);
     }
     String location =
-        reply
+        response
             .header("location")
-            .map(to -> to.replaceFirst("\\?.*", ""))
-            .filter(to -> to.endsWith(suffix))
-            .map(to -> to.substring(0, to.length() - suffix.length()))
+            .map(url -> url.replaceFirst("\\?.*", ""))
+            .filter(url -> url.endsWith(suffix))
+            .map(url -> url.substring(0, url.length() - suffix.length()))
             .orElseThrow(() ->
                 AsamanException.badFile(remote, "redirects to a page that is no repository", ""));
-    String server = server();
+    String server = serverUrl();
     String target = location.matches("/[^/].*") ? server + location.substring(1) : location;
     if (target.startsWith(server)) {
-      // Keep the login, and keep git from rewriting the address twice.
-      address = url().replaceFirst("(://[^/]*/).*", "$1") + target.substring(server.length());
+      // Keep the URL's credentials. The identity `insteadOf` rule below stops git from rewriting
+      // the URL a second time.
+      remoteUrl = effectiveUrl().replaceFirst("(://[^/]*/).*", "$1") + target.substring(server.length());
     } else if (cache
-        .hosts()
-        .repository(target)
-        .filter(known -> target.equals(known) || target.equals(known + ".git"))
+        .allowedHosts()
+        .toRepositoryUrl(target)
+        .filter(allowedUrl -> target.equals(allowedUrl) || target.equals(allowedUrl + ".git"))
         .isPresent()) {
-      address = target;
-      onGitHub = target.startsWith(GITHUB);
+      remoteUrl = target;
+      onGitHub = target.startsWith(GITHUB_URL);
     } else {
       throw AsamanException.badFile(
           remote,
@@ -357,52 +369,55 @@ final class GitRemoteClient implements AutoCloseable {
               + ", which is not on a known code host",
           "");
     }
-    rewriting = List.of("url.%1$s.insteadOf=%1$s".formatted(server));
-    url = null;
+    rewriteConfig = List.of("url.%1$s.insteadOf=%1$s".formatted(server));
+    effectiveUrl = null;
   }
 
-  private GitRunner prepareAnonymous(String to) {
-    return prepare(lister, to, /* withToken= */ false, /* withHelpers= */ false);
+  private GitRunner prepareAnonymous(String url) {
+    return prepare(metadataGit, url, /* withToken= */ false, /* withCredentialHelpers= */ false);
   }
 
-  /// Waits until the server may be asked.
-  private GitRunner prepare(GitRunner git, String to, boolean withToken, boolean withHelpers) {
-    contacts.throttle(server()).await();
-    List<String> settings = settings(to);
-    if (!withHelpers || withToken) {
-      settings.add("credential.helper=");
+  /// Waits for the server's rate limiter, and then returns a runner that is configured for a
+  /// request to `url`.
+  private GitRunner prepare(GitRunner git, String url, boolean withToken, boolean withCredentialHelpers) {
+    remoteState.rateLimiter(serverUrl()).await();
+    List<String> config = remoteConfig(url);
+    if (!withCredentialHelpers || withToken) {
+      config.add("credential.helper=");
     }
-    Map<String, String> variables = new HashMap<>(git.environment());
-    // Git shows headers nowhere else. The trace goes to standard error, so it stays in memory.
-    variables.putAll(
+    Map<String, String> environment = new HashMap<>(git.environment());
+    // The curl trace is the only way to get HTTP headers from git. It goes to stderr, so it is
+    // never written to disk.
+    environment.putAll(
         Map.of("GIT_TRACE_CURL", "2", "GIT_TRACE_CURL_NO_DATA", "1", "GIT_TRACE_REDACT", "1"));
-    // A small pack can hold a huge object.
-    variables.put("GIT_ALLOC_LIMIT", "1g");
+    // Limit git's memory allocations, because a small pack can decompress to a huge object.
+    environment.put("GIT_ALLOC_LIMIT", "1g");
     if (withToken) {
-      contacts.tokens.addTo(variables, server());
+      remoteState.tokens.addBasicAuth(environment, serverUrl());
     }
     if (isHttp()) {
-      // The user's setting for a URL would outrank a general one.
-      settings.add("http." + GitRemote.withoutCredentials(url()) + ".followRedirects=false");
+      // Disable redirects for this exact URL too, because a per-URL setting in the user's config
+      // would override the general one.
+      config.add("http." + GitRemote.withoutCredentials(effectiveUrl()) + ".followRedirects=false");
     }
-    return git.with(settings, variables);
+    return git.withConfig(config, environment);
   }
 
-  private List<String> settings(String to) {
-    List<String> settings = new ArrayList<>(rewriting);
-    settings.addAll(
+  private List<String> remoteConfig(String url) {
+    List<String> config = new ArrayList<>(rewriteConfig);
+    config.addAll(
         List.of(
-            "remote." + NAME + ".url=" + to,
-            "remote." + NAME + ".promisor=true",
-            "remote." + NAME + ".partialCloneFilter=blob:none",
+            "remote." + REMOTE_NAME + ".url=" + url,
+            "remote." + REMOTE_NAME + ".promisor=true",
+            "remote." + REMOTE_NAME + ".partialCloneFilter=blob:none",
             "protocol.version=2",
             "http.followRedirects=false",
             "http.lowSpeedLimit=1",
             "http.lowSpeedTime=60"));
-    return settings;
+    return config;
   }
 
-  private AsamanException failure(GitServerResponse reply) {
-    return GitRunner.failure(remote, reply.ended());
+  private AsamanException toException(GitServerResponse response) {
+    return GitRunner.toException(remote, response.result());
   }
 }

@@ -6,34 +6,36 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
-/// What the threads of one run know about servers and repositories. None of it outlives the run.
+/// In-memory state about git servers and repositories, shared by all threads of one run: tokens,
+/// rate limits and cached refs.
 final class GitRemoteState {
   final GitHostTokens tokens;
 
-  /// The URLs of repositories that anyone can read.
-  final Set<String> shownPublic = ConcurrentHashMap.newKeySet();
+  /// The URLs of repositories that are confirmed to be readable without credentials.
+  final Set<String> publicRepositories = ConcurrentHashMap.newKeySet();
 
-  /// The servers that have turned down a request without a token.
-  final Set<String> limiting = ConcurrentHashMap.newKeySet();
+  /// The servers that have rate-limited an anonymous request.
+  final Set<String> rateLimitingServers = ConcurrentHashMap.newKeySet();
 
-  private final Map<String, GitRateLimiter> throttles = new ConcurrentHashMap<>();
-  private final Map<String, AtomicReference<GitRefs>> listings = new ConcurrentHashMap<>();
+  private final Map<String, GitRateLimiter> rateLimiters = new ConcurrentHashMap<>();
+  private final Map<String, AtomicReference<GitRefs>> refsCache = new ConcurrentHashMap<>();
 
   GitRemoteState(GitHostTokens tokens) {
     this.tokens = tokens;
   }
 
-  GitRateLimiter throttle(String server) {
-    return throttles.computeIfAbsent(server, _ -> new GitRateLimiter());
+  GitRateLimiter rateLimiter(String server) {
+    return rateLimiters.computeIfAbsent(server, _ -> new GitRateLimiter());
   }
 
-  /// Lists a repository once, while other threads wait for that. A failure is not kept.
-  GitRefs refs(GitRemote remote, Supplier<GitRefs> list) {
-    AtomicReference<GitRefs> known =
-        listings.computeIfAbsent(
-            remote.fromUser() + " " + remote.identity(), _ -> new AtomicReference<>());
-    synchronized (known) {
-      return known.updateAndGet(refs -> refs == null ? list.get() : refs);
+  /// Returns the cached refs of `remote`, or loads them while concurrent callers wait. Failures are
+  /// not cached.
+  GitRefs cachedRefs(GitRemote remote, Supplier<GitRefs> loader) {
+    AtomicReference<GitRefs> cacheEntry =
+        refsCache.computeIfAbsent(
+            remote.fromUser() + " " + remote.canonicalUrl(), _ -> new AtomicReference<>());
+    synchronized (cacheEntry) {
+      return cacheEntry.updateAndGet(refs -> refs == null ? loader.get() : refs);
     }
   }
 }

@@ -29,29 +29,31 @@ import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// Runs the user's git without hooks, filters or prompts, within limits of time, size and
-/// processes. It ends, with all that it started, when asaman stops.
+/// Runs the user's git without hooks, filters or prompts, and limits its run time, output size and
+/// process count. Git and its subprocesses are killed when asaman exits.
 ///
-/// @param folder where git starts; it alone decides which repository is meant
-/// @param mostBytes the limit of one command's standard output
-/// @param settings further configuration, each as `name=value`
-/// @param tooLarge asked while git runs; git is ended if it says yes
+/// @param folder the working directory, which alone selects the repository; variables such as
+///   `GIT_DIR` are ignored
+/// @param maxOutputBytes the size limit for each command's stdout
+/// @param config additional git config entries, each as `key=value`
+/// @param sizeLimitExceeded polled while git runs; git is killed if it returns true
 public record GitRunner(
     Path folder,
     Map<String, String> environment,
-    Duration limit,
-    long mostBytes,
-    List<String> settings,
-    BooleanSupplier tooLarge) {
-  public GitRunner(Path folder, Map<String, String> environment, Duration limit, long mostBytes) {
-    this(folder, environment, limit, mostBytes, List.of(), () -> false);
+    Duration timeout,
+    long maxOutputBytes,
+    List<String> config,
+    BooleanSupplier sizeLimitExceeded) {
+  public GitRunner(Path folder, Map<String, String> environment, Duration timeout, long maxOutputBytes) {
+    this(folder, environment, timeout, maxOutputBytes, List.of(), () -> false);
   }
 
-  /// An ordinary fetch has about five at a time.
-  private static final int MOST_PROCESSES = 24;
+  /// Limits git's concurrent subprocesses. A normal fetch uses about five.
+  private static final int MAX_PROCESSES = 24;
 
-  /// These apply no filter unless an option asks for it.
-  private static final Set<String> COMMANDS =
+  /// The git subcommands that may be run. None of them runs clean or smudge filters unless an
+  /// option requests it.
+  private static final Set<String> ALLOWED_COMMANDS =
       Set.of(
           "cat-file",
           "check-attr",
@@ -73,7 +75,7 @@ public record GitRunner(
           "update-index",
           "update-ref");
 
-  private static final List<String> SETTINGS =
+  private static final List<String> BASE_CONFIG =
       List.of(
           "core.fsmonitor=false",
           "core.longpaths=true",
@@ -83,8 +85,9 @@ public record GitRunner(
           "fetch.recurseSubmodules=false",
           "safe.bareRepository=explicit");
 
-  /// A hook that starts asaman passes these on, for its own repository and folder.
-  private static final Set<String> LOCATIONS =
+  /// Variables that are removed from git's environment. If a git hook starts asaman, they are
+  /// inherited and point to the hook's repository.
+  private static final Set<String> REPOSITORY_VARIABLES =
       Set.of(
           "GIT_DIR",
           "GIT_WORK_TREE",
@@ -96,7 +99,7 @@ public record GitRunner(
           "GIT_NAMESPACE",
           "GIT_SHALLOW_FILE");
 
-  private static final Map<String, String> UNATTENDED =
+  private static final Map<String, String> NON_INTERACTIVE_ENVIRONMENT =
       Map.of(
           "GIT_TERMINAL_PROMPT",
           "0",
@@ -111,140 +114,143 @@ public record GitRunner(
           "LC_ALL",
           "C");
 
-  /// The same git with more settings, and other variables.
-  GitRunner with(List<String> more, Map<String, String> variables) {
+  /// Returns a copy of this runner with `extraConfig` appended and the environment replaced.
+  GitRunner withConfig(List<String> extraConfig, Map<String, String> newEnvironment) {
     return new GitRunner(
         folder,
-        variables,
-        limit,
-        mostBytes,
-        Stream.concat(settings.stream(), more.stream()).toList(),
-        tooLarge);
+        newEnvironment,
+        timeout,
+        maxOutputBytes,
+        Stream.concat(config.stream(), extraConfig.stream()).toList(),
+        sizeLimitExceeded);
   }
 
-  /// The output of a command that must succeed, without its last line break.
-  public String text(String... arguments) {
-    return succeeded(attempt(folder, "", arguments)).output();
+  /// Runs a git command and returns its stdout without the final newline. Throws if the command
+  /// fails.
+  public String run(String... arguments) {
+    return requireSuccess(runAllowingFailure(folder, "", arguments)).output();
   }
 
-  /// Like [#text], but empty if git exits with 1, its way to say "not found".
-  public Optional<String> find(String... arguments) {
-    ChildProcess.Ended ended = attempt(folder, "", arguments);
-    return ended.exitCode() == 1 ? Optional.empty() : Optional.of(succeeded(ended).output());
+  /// Like [#run], but returns empty for exit code 1, which git uses for "not found".
+  public Optional<String> runOptional(String... arguments) {
+    ChildProcess.Ended result = runAllowingFailure(folder, "", arguments);
+    return result.exitCode() == 1 ? Optional.empty() : Optional.of(requireSuccess(result).output());
   }
 
-  /// Runs a command that may fail.
+  /// Runs a git command and returns its result without checking the exit code.
   ///
-  /// @param subject what an error is about
-  ChildProcess.Ended attempt(Object subject, String input, String... arguments) {
-    return run(subject, input, GitRunner::asText, arguments);
+  /// @param subject the folder or remote to name in error messages
+  ChildProcess.Ended runAllowingFailure(Object subject, String input, String... arguments) {
+    return execute(subject, input, GitRunner::readText, arguments);
   }
 
-  /// Runs a command that must succeed, without keeping its output in memory.
-  public void stream(String input, IOConsumer<InputStream> output, String... arguments) {
+  /// Runs a git command and streams its stdout to `outputConsumer`. Throws if the command fails.
+  public void runStreaming(String input, IOConsumer<InputStream> outputConsumer, String... arguments) {
     var _ =
-        succeeded(
-            run(
+        requireSuccess(
+            execute(
                 folder,
                 input,
                 stream -> {
-                  output.accept(stream);
+                  outputConsumer.accept(stream);
                   stream.transferTo(OutputStream.nullOutputStream());
                   return "";
                 },
                 arguments));
   }
 
-  private static String asText(InputStream output) throws IOException {
+  private static String readText(InputStream output) throws IOException {
     return new String(output.readAllBytes(), UTF_8).replaceFirst("\n\\z", "");
   }
 
-  /// Passes on each line of a command that must succeed.
-  void lines(String input, Consumer<String> reader, String... arguments) {
-    stream(
+  /// Runs a git command and passes each line of its stdout to `lineConsumer`. Throws if the command
+  /// fails.
+  void forEachOutputLine(String input, Consumer<String> lineConsumer, String... arguments) {
+    runStreaming(
         input,
         output -> {
-          BufferedReader lines = new BufferedReader(new InputStreamReader(output, UTF_8));
-          for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-            reader.accept(line);
+          BufferedReader reader = new BufferedReader(new InputStreamReader(output, UTF_8));
+          for (String line = reader.readLine(); line != null; line = reader.readLine()) {
+            lineConsumer.accept(line);
           }
         },
         arguments);
   }
 
-  /// For a command that answers questions until the caller ends it.
-  ProcessBuilder builder(String... arguments) {
-    return child("", arguments).builder();
+  /// Returns a builder for a long-running command such as `cat-file --batch`. The caller must
+  /// enforce limits and stop the process.
+  ProcessBuilder processBuilder(String... arguments) {
+    return createProcess("", arguments).builder();
   }
 
-  private ChildProcess child(String input, String... arguments) {
-    if (!COMMANDS.contains(arguments[0])) {
+  private ChildProcess createProcess(String input, String... arguments) {
+    if (!ALLOWED_COMMANDS.contains(arguments[0])) {
       throw new IllegalArgumentException("git " + arguments[0] + " may run filters");
     }
-    Path program =
+    Path executable =
         ExecutableSearchPath.of(environment)
             .find("git")
             .orElseThrow(
                 () -> AsamanException.badFile("git", "not found", "install it, or add it to PATH"));
-    // No hook can lie below a regular file.
+    // Disable hooks by pointing core.hooksPath at a regular file, which cannot contain any.
     List<String> command =
         new ArrayList<>(
-            List.of(program.toString(), "--no-replace-objects", "-c", "core.hooksPath=" + program));
-    SETTINGS.forEach(setting -> command.addAll(List.of("-c", setting)));
-    settings.forEach(setting -> command.addAll(List.of("-c", setting)));
+            List.of(executable.toString(), "--no-replace-objects", "-c", "core.hooksPath=" + executable));
+    BASE_CONFIG.forEach(setting -> command.addAll(List.of("-c", setting)));
+    config.forEach(setting -> command.addAll(List.of("-c", setting)));
     command.addAll(List.of(arguments));
-    Map<String, String> variables = new HashMap<>(environment);
-    variables.keySet().removeAll(LOCATIONS);
-    variables.remove(GitHostTokens.VARIABLE);
-    variables.putAll(UNATTENDED);
-    return new ChildProcess(command, variables, folder, input, limit);
+    Map<String, String> childEnvironment = new HashMap<>(environment);
+    childEnvironment.keySet().removeAll(REPOSITORY_VARIABLES);
+    childEnvironment.remove(GitHostTokens.ENVIRONMENT_VARIABLE);
+    childEnvironment.putAll(NON_INTERACTIVE_ENVIRONMENT);
+    return new ChildProcess(command, childEnvironment, folder, input, timeout);
   }
 
-  private ChildProcess.Ended run(
+  private ChildProcess.Ended execute(
       Object subject, String input, ChildProcess.Reader reader, String... arguments) {
     Thread caller = Thread.currentThread();
-    CompletableFuture<Boolean> over = new CompletableFuture<>();
-    Runnable stop =
+    CompletableFuture<Boolean> completion = new CompletableFuture<>();
+    Runnable interruptAndWait =
         () -> {
           caller.interrupt();
-          boolean _ = over.completeOnTimeout(false, 10, TimeUnit.SECONDS).join();
+          boolean _ = completion.completeOnTimeout(false, 10, TimeUnit.SECONDS).join();
         };
-    try (ShutdownHook _ = new ShutdownHook(stop)) {
-      return child(input, arguments)
-          .run(output -> reader.read(new Limited(output, mostBytes)), this::usesTooMuch);
+    try (ShutdownHook _ = new ShutdownHook(interruptAndWait)) {
+      return createProcess(input, arguments)
+          .run(output -> reader.read(new SizeLimitedInputStream(output, maxOutputBytes)), this::exceedsLimits);
     } catch (IOException | TimeoutException e) {
-      throw new AsamanException(failure(subject, String.valueOf(e.getMessage())), e);
+      throw new AsamanException(toProblem(subject, String.valueOf(e.getMessage())), e);
     } finally {
-      boolean _ = over.complete(true);
+      boolean _ = completion.complete(true);
     }
   }
 
-  private boolean usesTooMuch(Process git) {
-    return git.descendants().count() > MOST_PROCESSES || tooLarge.getAsBoolean();
+  private boolean exceedsLimits(Process git) {
+    return git.descendants().count() > MAX_PROCESSES || sizeLimitExceeded.getAsBoolean();
   }
 
-  private ChildProcess.Ended succeeded(ChildProcess.Ended ended) {
-    if (ended.exitCode() != 0) {
-      throw failure(folder, ended);
+  private ChildProcess.Ended requireSuccess(ChildProcess.Ended result) {
+    if (result.exitCode() != 0) {
+      throw toException(folder, result);
     }
-    return ended;
+    return result;
   }
 
-  static AsamanException failure(Object subject, ChildProcess.Ended ended) {
+  static AsamanException toException(Object subject, ChildProcess.Ended result) {
     return new AsamanException(
-        failure(
+        toProblem(
             subject,
-            ended
+            result
                 .errors()
                 .lines()
                 .filter(line -> line.matches("(fatal|error): .*"))
                 .findFirst()
                 .map(line -> line.replaceFirst("\\w+: ", "").replaceAll("//\\S*@", "//"))
-                .orElse("exit code " + ended.exitCode())));
+                .orElse("exit code " + result.exitCode())));
   }
 
-  private static Problem failure(Object subject, String why) {
-    return new Problem.BadFile(subject.toString(), "git failed: " + why, "");
+  private static Problem toProblem(Object subject, String reason) {
+    return new Problem.BadFile(subject.toString(), "git failed: " + reason, "");
   }
 
   @Override
@@ -252,14 +258,15 @@ public record GitRunner(
     return "git in " + folder;
   }
 
-  /// Fails at the limit, so that nobody takes a part for the whole.
-  private static final class Limited extends ProxyInputStream {
-    private final long most;
-    private long count;
+  /// Throws once the size limit is exceeded, so that truncated output is never mistaken for
+  /// complete output.
+  private static final class SizeLimitedInputStream extends ProxyInputStream {
+    private final long maxBytes;
+    private long bytesRead;
 
-    Limited(InputStream output, long most) {
-      super(output);
-      this.most = most;
+    SizeLimitedInputStream(InputStream in, long maxBytes) {
+      super(in);
+      this.maxBytes = maxBytes;
     }
 
     @Override
@@ -269,9 +276,9 @@ public record GitRunner(
 
     @Override
     protected void afterRead(int bytes) throws IOException {
-      count += Math.max(0, bytes);
-      if (count > most) {
-        throw new IOException("its output exceeds " + most + " bytes");
+      bytesRead += Math.max(0, bytes);
+      if (bytesRead > maxBytes) {
+        throw new IOException("its output exceeds " + maxBytes + " bytes");
       }
     }
   }

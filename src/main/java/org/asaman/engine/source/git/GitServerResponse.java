@@ -8,33 +8,34 @@ import java.util.regex.Pattern;
 import org.asaman.engine.host.concurrent.Backoff;
 import org.asaman.engine.host.process.ChildProcess;
 
-/// What a server answered, as far as git's errors and its trace of the HTTP headers tell.
-record GitServerResponse(ChildProcess.Ended ended) {
+/// A git server's response, reconstructed from git's error messages and its trace of the HTTP
+/// headers.
+record GitServerResponse(ChildProcess.Ended result) {
   enum Kind {
     DONE,
-    /// Status 200, with something that is no list of references.
+    /// HTTP 200 with a body that is not a list of git refs, such as a web page.
     PAGE,
     MOVED,
     NOT_FOUND,
     UNAUTHORIZED,
     FORBIDDEN,
     THROTTLED,
-    /// A fault of the server or the connection that may pass.
+    /// A transient server or connection error, so a retry may succeed.
     BUSY,
     FAILED
   }
 
   Kind kind() {
-    if (ended.exitCode() == 0) {
+    if (result.exitCode() == 0) {
       return Kind.DONE;
     }
-    int status = status();
+    int status = httpStatus();
     if (status == 429
         || (status == 403 && retryAfter().isPresent())
-        || says("rate limited by|remote error: .*temporarily limiting")) {
+        || hasErrorMatching("rate limited by|remote error: .*temporarily limiting")) {
       return Kind.THROTTLED;
     }
-    if (status == 401 || says("terminal prompts disabled|Authentication failed for")) {
+    if (status == 401 || hasErrorMatching("terminal prompts disabled|Authentication failed for")) {
       return Kind.UNAUTHORIZED;
     }
     if (status == 403) {
@@ -43,39 +44,40 @@ record GitServerResponse(ChildProcess.Ended ended) {
     if (Set.of(301, 302, 303, 307, 308).contains(status)) {
       return Kind.MOVED;
     }
-    if (says("repository '.*' not found$")) {
+    if (hasErrorMatching("repository '.*' not found$")) {
       return Kind.NOT_FOUND;
     }
     if (Backoff.mayHelp(status)
-        || says(
+        || hasErrorMatching(
             "Empty reply from server|Connection reset|non-properly terminated|unexpected eof|RPC failed; curl (18|52|55|56|92) ")) {
       return Kind.BUSY;
     }
-    return says("is this a git repository\\?$") ? Kind.PAGE : Kind.FAILED;
+    return hasErrorMatching("is this a git repository\\?$") ? Kind.PAGE : Kind.FAILED;
   }
 
-  /// The HTTP status in git's error, or 0.
-  private int status() {
-    Matcher found =
+  /// Returns the HTTP status in git's error message, or 0 if there is none.
+  private int httpStatus() {
+    Matcher matcher =
         Pattern.compile("(?m)^(?:fatal|error): .*(?:returned error:|HTTP) ([3-5]\\d\\d)\\b")
-            .matcher(ended.errors());
-    return found.find() ? Integer.parseInt(found.group(1)) : 0;
+            .matcher(result.errors());
+    return matcher.find() ? Integer.parseInt(matcher.group(1)) : 0;
   }
 
-  private boolean says(String pattern) {
-    return Pattern.compile("(?m)^(fatal|error): .*(" + pattern + ")")
-        .matcher(ended.errors())
+  private boolean hasErrorMatching(String regex) {
+    return Pattern.compile("(?m)^(fatal|error): .*(" + regex + ")")
+        .matcher(result.errors())
         .find();
   }
 
-  /// The error of a plain download names no status.
-  boolean tracesNotFound() {
-    return Pattern.compile("<= Recv header: HTTP/\\S+ 404\\b").matcher(ended.errors()).find();
+  /// Returns true if the header trace shows HTTP 404. For a plain file download, git's error
+  /// message omits the status.
+  boolean hasNotFoundInTrace() {
+    return Pattern.compile("<= Recv header: HTTP/\\S+ 404\\b").matcher(result.errors()).find();
   }
 
   Optional<String> header(String name) {
     return Pattern.compile("(?im)<= Recv header: " + name + ": *(.*\\S)")
-        .matcher(ended.errors())
+        .matcher(result.errors())
         .results()
         .map(match -> match.group(1))
         .reduce((_, last) -> last);
@@ -85,7 +87,7 @@ record GitServerResponse(ChildProcess.Ended ended) {
     return header("retry-after").flatMap(Backoff::asked);
   }
 
-  /// The trace stays out of every message.
+  /// Returns only the response kind, so that the HTTP header trace never leaks into a message.
   @Override
   public String toString() {
     return kind().toString();

@@ -11,33 +11,34 @@ import java.util.Optional;
 import org.asaman.engine.source.git.CommitTree.Entry;
 import org.asaman.engine.source.git.CommitTree.Mode;
 
-/// Parses git's listing of one folder.
+/// Parses a binary git tree object, which lists the entries of one folder.
 final class GitTreeParser {
 
   private GitTreeParser() {}
 
-  /// The entries by name. Empty if git would refuse to check the folder out.
+  /// Returns the tree's entries by name. Returns empty if the tree is malformed, or has a duplicate
+  /// or unsafe name such as `..` or `.git`.
   static Optional<Map<String, Entry>> parse(byte[] tree, int idBytes) {
     Map<String, Entry> entries = new LinkedHashMap<>();
     String text = new String(tree, ISO_8859_1);
-    int start = 0;
-    while (start < tree.length) {
-      int space = text.indexOf(' ', start);
-      int end = text.indexOf(0, start);
-      if (space < 0 || end <= space + 1 || end + idBytes >= tree.length) {
+    int offset = 0;
+    while (offset < tree.length) {
+      int modeEnd = text.indexOf(' ', offset);
+      int nameEnd = text.indexOf(0, offset);
+      if (modeEnd < 0 || nameEnd <= modeEnd + 1 || nameEnd + idBytes >= tree.length) {
         return Optional.empty();
       }
-      String name = new String(tree, space + 1, end - space - 1, UTF_8);
+      String name = new String(tree, modeEnd + 1, nameEnd - modeEnd - 1, UTF_8);
       Mode mode =
-          switch (text.substring(start, space)) {
+          switch (text.substring(offset, modeEnd)) {
             case "40000", "040000" -> Mode.FOLDER;
             case "160000" -> Mode.SUBMODULE;
             case "120000" -> Mode.LINK;
             case "100755" -> Mode.EXECUTABLE;
             default -> Mode.FILE;
           };
-      start = end + 1 + idBytes;
-      Entry entry = new Entry(name, mode, HexFormat.of().formatHex(tree, end + 1, start));
+      offset = nameEnd + 1 + idBytes;
+      Entry entry = new Entry(name, mode, HexFormat.of().formatHex(tree, nameEnd + 1, offset));
       if (name.contains("/")
           || name.equals(".")
           || name.equals("..")

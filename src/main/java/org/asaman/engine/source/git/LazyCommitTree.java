@@ -17,25 +17,26 @@ import java.util.stream.Collectors;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 
-/// Reads a commit folder by folder, so that memory does not grow with the repository.
+/// A [CommitTree] that loads folders on demand, so that memory use does not grow with the size of
+/// the repository.
 final class LazyCommitTree implements CommitTree {
-  private static final int MOST_ENTRIES = 2_000_000;
-  private static final int MOST_PATH = 1024;
-  private static final int MOST_SUBMODULES = 100;
+  private static final int MAX_ENTRIES = 2_000_000;
+  private static final int MAX_PATH_LENGTH = 1024;
+  private static final int MAX_SUBMODULES = 100;
 
-  /// The repository itself or a submodule, with the path at which its tree lies.
-  private record Mount(CachedClone copy, String path, String tree) {}
+  /// The root tree of the top-level repository or of a submodule, and its path in the checkout.
+  private record RepositoryRoot(CachedClone repository, String path, String treeId) {}
 
-  private record Located(Mount mount, Entry entry) {}
+  private record Node(RepositoryRoot repositoryRoot, Entry entry) {}
 
-  private final Mount root;
+  private final RepositoryRoot root;
   private final GitCommit commit;
   private final Optional<String> tag;
-  private final Map<String, Mount> modules = new HashMap<>();
+  private final Map<String, RepositoryRoot> submoduleRoots = new HashMap<>();
   private final Map<String, Submodule> submodules = new HashMap<>();
 
-  LazyCommitTree(CachedClone copy, GitCommit commit, Optional<String> tag) {
-    this.root = new Mount(copy, "", commit.tree());
+  LazyCommitTree(CachedClone repository, GitCommit commit, Optional<String> tag) {
+    this.root = new RepositoryRoot(repository, "", commit.treeId());
     this.commit = commit;
     this.tag = tag;
   }
@@ -57,121 +58,122 @@ final class LazyCommitTree implements CommitTree {
 
   @Override
   public List<String> tags() {
-    return root.copy().refs().tags().stream()
-        .filter(one -> one.commit().equals(commit.id()))
+    return root.repository().refs().tags().stream()
+        .filter(ref -> ref.commit().equals(commit.id()))
         .map(GitRefs.Ref::name)
         .toList();
   }
 
   @Override
-  public Optional<String> formatted(String placeholder) {
+  public Optional<String> expandPlaceholder(String placeholder) {
     return Optional.of(placeholder)
-        .filter(text -> text.matches("%([ac][nNeElLdDtiIs]|[HTPsfbBn%]|x\\p{XDigit}{2})"))
-        .map(text -> root.copy().formatted(commit.id(), text));
+        .filter(format -> format.matches("%([ac][nNeElLdDtiIs]|[HTPsfbBn%]|x\\p{XDigit}{2})"))
+        .map(format -> root.repository().formatCommit(commit.id(), format));
   }
 
   @Override
-  public Optional<Entry> entry(String path) {
-    return locate(path).map(Located::entry);
+  public Optional<Entry> findEntry(String path) {
+    return locate(path).map(Node::entry);
   }
 
-  private Optional<Located> locate(String path) {
-    Located here = new Located(root, new Entry("", Mode.FOLDER, root.tree()));
+  private Optional<Node> locate(String path) {
+    Node node = new Node(root, new Entry("", Mode.FOLDER, root.treeId()));
     for (String name : path.isEmpty() ? new String[0] : path.split("/", -1)) {
-      Located folder = enter(here);
-      Entry entry = entries(folder).get(name);
+      Node folder = enterSubmodule(node);
+      Entry entry = readEntries(folder).get(name);
       if (entry == null) {
         return Optional.empty();
       }
-      here = child(folder, entry);
+      node = child(folder, entry);
     }
-    return Optional.of(here);
+    return Optional.of(node);
   }
 
-  private static Map<String, Entry> entries(Located folder) {
+  private static Map<String, Entry> readEntries(Node folder) {
     return folder.entry().mode() == Mode.FOLDER
-        ? folder.mount().copy().folder(folder.entry().id())
+        ? folder.repositoryRoot().repository().readTree(folder.entry().id())
         : Map.of();
   }
 
-  private static Located child(Located folder, Entry entry) {
+  private static Node child(Node folder, Entry entry) {
     String path = folder.entry().path();
-    return new Located(
-        folder.mount(),
+    return new Node(
+        folder.repositoryRoot(),
         path.isEmpty() ? entry : new Entry(path + "/" + entry.path(), entry.mode(), entry.id()));
   }
 
-  private List<Located> children(Located parent) {
-    Located folder = enter(parent);
-    return entries(folder).values().stream().map(entry -> child(folder, entry)).toList();
+  private List<Node> listChildren(Node parent) {
+    Node folder = enterSubmodule(parent);
+    return readEntries(folder).values().stream().map(entry -> child(folder, entry)).toList();
   }
 
-  /// Turns an available submodule into its root folder.
-  private Located enter(Located place) {
-    Entry entry = place.entry();
+  /// Fetches the submodule at `node` and returns its root folder. Returns `node` unchanged if it is
+  /// not a submodule or cannot be fetched.
+  private Node enterSubmodule(Node node) {
+    Entry entry = node.entry();
     if (entry.mode() != Mode.SUBMODULE) {
-      return place;
+      return node;
     }
     if (!submodules.containsKey(entry.path())) {
-      Optional<String> unavailable = Optional.empty();
+      Optional<String> unavailableReason = Optional.empty();
       try {
-        modules.put(entry.path(), fetch(place.mount(), entry));
+        submoduleRoots.put(entry.path(), fetchSubmodule(node.repositoryRoot(), entry));
       } catch (AsamanException e) {
-        unavailable = Optional.of(ProblemFormatter.oneLine(e.problem()));
+        unavailableReason = Optional.of(ProblemFormatter.oneLine(e.problem()));
       }
-      submodules.put(entry.path(), new Submodule(entry.path(), entry.id(), unavailable));
+      submodules.put(entry.path(), new Submodule(entry.path(), entry.id(), unavailableReason));
     }
-    Mount mount = modules.get(entry.path());
-    return mount == null
-        ? place
-        : new Located(mount, new Entry(entry.path(), Mode.FOLDER, mount.tree()));
+    RepositoryRoot repositoryRoot = submoduleRoots.get(entry.path());
+    return repositoryRoot == null
+        ? node
+        : new Node(repositoryRoot, new Entry(entry.path(), Mode.FOLDER, repositoryRoot.treeId()));
   }
 
-  private Mount fetch(Mount parent, Entry pin) {
-    CachedClone copy = parent.copy();
-    if (submodules.size() >= MOST_SUBMODULES) {
-      throw copy.refusal("has more than " + MOST_SUBMODULES + " submodules");
+  private RepositoryRoot fetchSubmodule(RepositoryRoot parent, Entry gitlink) {
+    CachedClone repository = parent.repository();
+    if (submodules.size() >= MAX_SUBMODULES) {
+      throw repository.error("has more than " + MAX_SUBMODULES + " submodules");
     }
-    Entry list = copy.folder(parent.tree()).get(".gitmodules");
+    Entry gitmodules = repository.readTree(parent.treeId()).get(".gitmodules");
     String path =
-        parent.path().isEmpty() ? pin.path() : pin.path().substring(parent.path().length() + 1);
-    String url = list == null ? "" : copy.submoduleUrls(list.id()).getOrDefault(path, "");
+        parent.path().isEmpty() ? gitlink.path() : gitlink.path().substring(parent.path().length() + 1);
+    String url = gitmodules == null ? "" : repository.readSubmoduleUrls(gitmodules.id()).getOrDefault(path, "");
     if (url.isEmpty()) {
-      throw copy.refusal("names no address for the submodule " + path);
+      throw repository.error("names no address for the submodule " + path);
     }
-    CachedClone other =
-        copy.submodule(
-            copy.cache()
-                .hosts()
-                .submodule(copy.remote(), url)
+    CachedClone submoduleClone =
+        repository.openSubmodule(
+            repository.cache()
+                .allowedHosts()
+                .resolveSubmodule(repository.remote(), url)
                 .orElseThrow(() ->
                     AsamanException.badFile(
                         GitRemote.fromPackage(url), "is not on a known code host", "")));
-    return new Mount(other, pin.path(), other.pinned(pin.id()).tree());
+    return new RepositoryRoot(submoduleClone, gitlink.path(), submoduleClone.fetchPinnedCommit(gitlink.id()).treeId());
   }
 
   @Override
   public List<Entry> list(String folder) {
-    return locate(folder).map(this::children).orElse(List.of()).stream()
-        .map(Located::entry)
+    return locate(folder).map(this::listChildren).orElse(List.of()).stream()
+        .map(Node::entry)
         .toList();
   }
 
   @Override
   public void walk(String folder, Consumer<Entry> visitor) {
-    Deque<Located> rest = new ArrayDeque<>(locate(folder).stream().toList());
-    int count = 0;
-    while (!rest.isEmpty()) {
-      for (Located child : children(rest.pop())) {
-        if (++count > MOST_ENTRIES || child.entry().path().length() > MOST_PATH) {
-          throw root.copy()
+    Deque<Node> pendingFolders = new ArrayDeque<>(locate(folder).stream().toList());
+    int entryCount = 0;
+    while (!pendingFolders.isEmpty()) {
+      for (Node child : listChildren(pendingFolders.pop())) {
+        if (++entryCount > MAX_ENTRIES || child.entry().path().length() > MAX_PATH_LENGTH) {
+          throw root.repository()
               .remote()
-              .overLimit(
+              .limitError(
                   "has more than %d files, or a path of more than %d characters"
-                      .formatted(MOST_ENTRIES, MOST_PATH));
+                      .formatted(MAX_ENTRIES, MAX_PATH_LENGTH));
         }
         if (child.entry().mode() == Mode.FOLDER) {
-          rest.push(child);
+          pendingFolders.push(child);
         } else {
           visitor.accept(child.entry());
         }
@@ -180,29 +182,30 @@ final class LazyCommitTree implements CommitTree {
   }
 
   @Override
-  public Optional<Submodule> submodule(String path) {
-    var _ = locate(path).map(this::enter);
-    return innermost(submodules, path);
+  public Optional<Submodule> findSubmodule(String path) {
+    var _ = locate(path).map(this::enterSubmodule);
+    return findInnermost(submodules, path);
   }
 
-  private static <T> Optional<T> innermost(Map<String, T> byFolder, String path) {
+  private static <T> Optional<T> findInnermost(Map<String, T> byFolder, String path) {
     return byFolder.keySet().stream()
         .filter(folder -> (path + "/").startsWith(folder + "/"))
         .max(Comparator.comparingInt(String::length))
         .map(folder -> Objects.requireNonNull(byFolder.get(folder)));
   }
 
-  /// Those that were entered so far.
-  List<Submodule> submodules() {
+  /// Returns the submodules that have been accessed so far, including any that could not be
+  /// fetched.
+  List<Submodule> visitedSubmodules() {
     return List.copyOf(submodules.values());
   }
 
-  private CachedClone owner(Entry blob) {
-    return owner(blob.path());
+  private CachedClone cloneContaining(Entry blob) {
+    return cloneContaining(blob.path());
   }
 
-  CachedClone owner(String path) {
-    return innermost(modules, path).orElse(root).copy();
+  CachedClone cloneContaining(String path) {
+    return findInnermost(submoduleRoots, path).orElse(root).repository();
   }
 
   @Override
@@ -210,23 +213,23 @@ final class LazyCommitTree implements CommitTree {
     blobs.stream()
         .filter(Entry::isBlob)
         .collect(
-            Collectors.groupingBy(this::owner, Collectors.mapping(Entry::id, Collectors.toSet())))
+            Collectors.groupingBy(this::cloneContaining, Collectors.mapping(Entry::id, Collectors.toSet())))
         .forEach(CachedClone::fetchObjects);
   }
 
   @Override
-  public Optional<byte[]> content(Entry blob, int mostBytes) {
-    return owner(blob).read(blob.id(), "blob", mostBytes);
+  public Optional<byte[]> readBlob(Entry blob, int maxBytes) {
+    return cloneContaining(blob).readObject(blob.id(), "blob", maxBytes);
   }
 
   @Override
   public void export(Path target) {
-    new CommitExporter(this, this::owner, target, root.copy().cache().mostBytes()).run();
+    new CommitExporter(this, this::cloneContaining, target, root.repository().cache().maxBytes()).export();
   }
 
   @Override
   public boolean checkOut(Path target, List<String> tags) throws IOException {
-    new CommitCheckout(root.copy(), commit, target).write(this, tags);
-    return submodules().stream().allMatch(one -> one.unavailable().isEmpty());
+    new CommitCheckout(root.repository(), commit, target).writeAvailable(this, tags);
+    return visitedSubmodules().stream().allMatch(submodule -> submodule.unavailableReason().isEmpty());
   }
 }

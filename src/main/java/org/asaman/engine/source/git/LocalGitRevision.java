@@ -20,69 +20,72 @@ import org.asaman.formats.project.ProjectRoot;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PortablePath;
 
-/// One commit of the repository that the user works in.
+/// A commit in the user's local git repository.
 public record LocalGitRevision(GitRunner git, String commit) {
-  private static final Duration TIME = Duration.ofMinutes(1);
-  private static final long MOST_BYTES = 256L << 20;
-  private static final Pattern WITH_CONTENT = Pattern.compile("(?:\\p{XDigit}+ )?([a-z]+) (\\d+)");
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final long MAX_OUTPUT_BYTES = 256L << 20;
+  private static final Pattern OBJECT_HEADER_PATTERN = Pattern.compile("(?:\\p{XDigit}+ )?([a-z]+) (\\d+)");
 
-  /// The commit at which the work in a folder's repository left a revision: their merge base. If a
-  /// shallow clone lacks that, it is the revision itself. `A...B` names both sides.
-  public static LocalGitRevision find(Path folder, String name, Map<String, String> environment) {
-    LocalGitRevision base = tip(folder, name, environment);
+  /// Returns the merge base of `revision` and `HEAD`, or of both sides of `A...B`. Falls back to
+  /// the revision itself if no merge base is found, as in a shallow clone.
+  public static LocalGitRevision findMergeBase(Path folder, String revision, Map<String, String> environment) {
+    LocalGitRevision base = resolve(folder, revision, environment);
     GitRunner git = base.git();
-    String[] sides = name.split("\\.\\.\\.", 2);
-    Optional<String> own =
+    String[] sides = revision.split("\\.\\.\\.", 2);
+    Optional<String> headCommit =
         sides.length == 1 || sides[1].isEmpty()
-            ? commit(git, "HEAD")
-            : Optional.of(commit(git, sides[1]).orElseThrow(() -> unknown(git, sides[1])));
+            ? resolveCommit(git, "HEAD")
+            : Optional.of(resolveCommit(git, sides[1]).orElseThrow(() -> unknownRevisionError(git, sides[1])));
     return new LocalGitRevision(
         git,
-        own.flatMap(head -> git.find("merge-base", base.commit(), head)).orElse(base.commit()));
+        headCommit.flatMap(head -> git.runOptional("merge-base", base.commit(), head)).orElse(base.commit()));
   }
 
-  /// The commit that a revision names. Of `A...B` that is `A`.
-  public static LocalGitRevision tip(Path folder, String name, Map<String, String> environment) {
-    // Git would name another drive than Java does, where one stands for a folder or a share.
-    Path top =
+  /// Resolves `revision` to a commit. For `A...B`, resolves `A`.
+  public static LocalGitRevision resolve(Path folder, String revision, Map<String, String> environment) {
+    // Get the root as a relative path. On a Windows drive that maps to a folder or network share,
+    // git's absolute path would differ from Java's.
+    Path root =
         RealPath.of(folder)
             .resolve(
-                new GitRunner(folder, environment, TIME, MOST_BYTES).text("rev-parse", "--show-cdup"))
+                new GitRunner(folder, environment, TIMEOUT, MAX_OUTPUT_BYTES).run("rev-parse", "--show-cdup"))
             .normalize();
-    GitRunner git = new GitRunner(top, environment, TIME, MOST_BYTES);
-    String base = name.split("\\.\\.\\.", 2)[0];
-    return new LocalGitRevision(git, commit(git, base).orElseThrow(() -> unknown(git, base)));
+    GitRunner git = new GitRunner(root, environment, TIMEOUT, MAX_OUTPUT_BYTES);
+    String baseRevision = revision.split("\\.\\.\\.", 2)[0];
+    return new LocalGitRevision(git, resolveCommit(git, baseRevision).orElseThrow(() -> unknownRevisionError(git, baseRevision)));
   }
 
-  /// Whether a commit may have supplied a relative path, also through a link or a submodule.
+  /// Returns true if the file at a relative path may come from the repository. Only the first path
+  /// component is checked, which also covers files behind a tracked symlink or in a submodule.
   public static boolean mayBeCommitted(Path path, Map<String, String> environment) {
     Path folder = Path.of("").toAbsolutePath();
     try {
-      return !new GitRunner(folder, environment, TIME, MOST_BYTES)
-          .text("ls-files", "--", ":(literal,icase)" + path.getName(0))
+      return !new GitRunner(folder, environment, TIMEOUT, MAX_OUTPUT_BYTES)
+          .run("ls-files", "--", ":(literal,icase)" + path.getName(0))
           .isEmpty();
     } catch (AsamanException _) {
       return Files.exists(ProjectRoot.ancestorsInRepository(folder).getLast().resolve(".git"));
     }
   }
 
-  static Optional<String> commit(GitRunner git, String name) {
-    return git.find("rev-parse", "--verify", "--quiet", "--end-of-options", name + "^{commit}")
+  static Optional<String> resolveCommit(GitRunner git, String revision) {
+    return git.runOptional("rev-parse", "--verify", "--quiet", "--end-of-options", revision + "^{commit}")
         .filter(commit -> commit.matches("\\p{XDigit}+"));
   }
 
-  /// Where the commit has a file that git knows to have moved since, keeping its kind of name.
+  /// Returns the path that a file had in this commit, using git's rename detection. A rename counts
+  /// only if the file name is unchanged or both names end in `.txt`.
   ///
-  /// @param today relative to the top of the repository
-  public String pathOf(Path today) {
-    String path = today.toString().replace(today.getFileSystem().getSeparator(), "/");
-    if (git.find("rev-parse", "--verify", "--quiet", "--end-of-options", commit + ":" + path)
+  /// @param currentPath the file's path relative to the repository root
+  public String findPathBeforeRename(Path currentPath) {
+    String path = currentPath.toString().replace(currentPath.getFileSystem().getSeparator(), "/");
+    if (git.runOptional("rev-parse", "--verify", "--quiet", "--end-of-options", commit + ":" + path)
         .isPresent()) {
       return path;
     }
 
-    String[] moves =
-        git.text(
+    String[] renameFields =
+        git.run(
                 "diff-index",
                 "--cached",
                 "--find-renames",
@@ -92,54 +95,55 @@ public record LocalGitRevision(GitRunner git, String commit) {
                 commit,
                 "--")
             .split("\0");
-    for (int i = 0; i + 2 < moves.length; i += 3) {
-      String old = moves[i + 1];
-      if (moves[i + 2].equals(path)
-          && !("/" + old + "/").matches("(?s).*/\\.{0,2}/.*")
+    for (int i = 0; i + 2 < renameFields.length; i += 3) {
+      String oldPath = renameFields[i + 1];
+      if (renameFields[i + 2].equals(path)
+          && !("/" + oldPath + "/").matches("(?s).*/\\.{0,2}/.*")
           && (path.endsWith(".txt")
-              ? old.endsWith(".txt")
-              : ("/" + old).endsWith("/" + today.getFileName()))) {
-        return old;
+              ? oldPath.endsWith(".txt")
+              : ("/" + oldPath).endsWith("/" + currentPath.getFileName()))) {
+        return oldPath;
       }
     }
     return path;
   }
 
-  private static AsamanException unknown(GitRunner git, String name) {
+  private static AsamanException unknownRevisionError(GitRunner git, String revision) {
     return new AsamanException(
-        git.text("rev-parse", "--is-shallow-repository").equals("true")
+        git.run("rev-parse", "--is-shallow-repository").equals("true")
             ? new Problem.Usage(
-                "this shallow clone lacks '" + name + "'",
+                "this shallow clone lacks '" + revision + "'",
                 "run git fetch --depth=1 origin BRANCH-OR-COMMIT, and name FETCH_HEAD")
             : new Problem.Usage(
-                "git does not know '" + name + "'", "check the name, or run git fetch"));
+                "git does not know '" + revision + "'", "check the name, or run git fetch"));
   }
 
-  /// Fills in those of the files that the commit has. Follows links only within the commit.
+  /// Writes this commit's version of each of `files`, skipping files that the commit lacks.
+  /// Symlinks are followed only within the commit.
   ///
-  /// @param root an own folder that stands for the top of the repository; files outside it are
-  ///   skipped
-  public void copy(Collection<Path> files, Path root) {
-    List<Path> wanted =
+  /// @param targetRoot a scratch folder that corresponds to the repository root; files outside it
+  ///   are skipped
+  public void extractFiles(Collection<Path> files, Path targetRoot) {
+    List<Path> filesToCopy =
         files.stream()
             .map(Path::normalize)
             .distinct()
             .filter(file ->
-                file.startsWith(root)
-                    && root.relativize(file).toString().chars().noneMatch(Character::isISOControl))
+                file.startsWith(targetRoot)
+                    && targetRoot.relativize(file).toString().chars().noneMatch(Character::isISOControl))
             .toList();
-    if (wanted.isEmpty()) {
+    if (filesToCopy.isEmpty()) {
       return;
     }
     String input =
-        wanted.stream()
-            .map(file -> commit + ":" + PortablePath.between(root, file) + "\n")
+        filesToCopy.stream()
+            .map(file -> commit + ":" + PortablePath.between(targetRoot, file) + "\n")
             .collect(Collectors.joining());
-    git.stream(
+    git.runStreaming(
         input,
         output -> {
-          for (Path file : wanted) {
-            copyNext(output, file);
+          for (Path file : filesToCopy) {
+            extractNextObject(output, file);
           }
         },
         "cat-file",
@@ -147,22 +151,22 @@ public record LocalGitRevision(GitRunner git, String commit) {
         "--follow-symlinks");
   }
 
-  private static void copyNext(InputStream output, Path file) throws IOException {
+  private static void extractNextObject(InputStream output, Path file) throws IOException {
     StringBuilder line = new StringBuilder();
-    for (int next = output.read(); next >= 0 && next != '\n'; next = output.read()) {
-      line.append((char) next);
+    for (int nextByte = output.read(); nextByte >= 0 && nextByte != '\n'; nextByte = output.read()) {
+      line.append((char) nextByte);
     }
-    Matcher header = WITH_CONTENT.matcher(line);
+    Matcher header = OBJECT_HEADER_PATTERN.matcher(line);
     if (!header.matches()) {
       return;
     }
-    long left = Long.parseLong(header.group(2));
+    long remainingBytes = Long.parseLong(header.group(2));
     if (header.group(1).equals("blob")) {
       Files.createDirectories(file.resolveSibling(""));
-      try (OutputStream copy = Files.newOutputStream(file)) {
-        left -= IOUtils.copyLarge(output, copy, 0, left);
+      try (OutputStream out = Files.newOutputStream(file)) {
+        remainingBytes -= IOUtils.copyLarge(output, out, 0, remainingBytes);
       }
     }
-    output.skipNBytes(left + 1);
+    output.skipNBytes(remainingBytes + 1);
   }
 }

@@ -174,7 +174,7 @@ public record MesonWrapFetcher(SourceFetcher sourceFetcher, SourcePackage source
                     ? url.matches("https?://[^/].*")
                     : url.startsWith(WRAP_DB_URL)
                         || (url.startsWith("https://")
-                            && new GitHostAllowlist(List.of()).repository(url).isPresent()))
+                            && new GitHostAllowlist(List.of()).toRepositoryUrl(url).isPresent()))
             .toList();
     return readValue(wrapText, keyPrefix + "_filename")
         .filter(name -> name.matches(WrapFile.NAME_REGEX) && readValue(wrapText, keyPrefix + "_url").isPresent())

@@ -71,7 +71,7 @@ public record OwnProject(InstalledPackage installed, Path folder, Project settin
   }
 
   private static boolean isMadeByTools(Path folder) {
-    return folder.endsWith(".git") || GeneratedDirectories.includes(folder);
+    return folder.endsWith(".git") || GeneratedDirectories.isGenerated(folder);
   }
 
   private boolean computesName() {

@@ -40,18 +40,18 @@ record Claim(GitRemote remote, ClaimedBy by, Optional<String> commit) {
     Stream.of(
             attestation
                 .flatMap(Attestation::repository)
-                .flatMap(hosts::repository)
+                .flatMap(hosts::toRepositoryUrl)
                 .map(address ->
                     new Claim(
                         GitRemote.fromPackage(address),
                         ClaimedBy.ATTESTATION,
                         attestation.flatMap(Attestation::commit))),
             links.stream()
-                .flatMap(link -> hosts.repository(link).stream())
+                .flatMap(link -> hosts.toRepositoryUrl(link).stream())
                 .findFirst()
                 .map(address -> new Claim(GitRemote.fromPackage(address), ClaimedBy.METADATA)))
         .flatMap(Optional::stream)
-        .forEach(claim -> claims.putIfAbsent(claim.remote().identity(), claim));
+        .forEach(claim -> claims.putIfAbsent(claim.remote().canonicalUrl(), claim));
     return List.copyOf(claims.values());
   }
 
@@ -66,7 +66,7 @@ record Claim(GitRemote remote, ClaimedBy by, Optional<String> commit) {
     List<String> named =
         LINK.matcher(text)
             .results()
-            .flatMap(link -> hosts.repository(link.group()).stream())
+            .flatMap(link -> hosts.toRepositoryUrl(link.group()).stream())
             .filter(address ->
                 ProjectName.normalise(FilePaths.name(address))
                     .replaceAll("^python-|-(python|py)$", "")

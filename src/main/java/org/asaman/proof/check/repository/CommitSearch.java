@@ -48,7 +48,7 @@ record CommitSearch(
 
   CommitTree files(Candidate candidate) {
     // Another project's tag says nothing of this one's version.
-    return copy.files(
+    return copy.openTree(
         candidate.commit(),
         candidate
             .tag()
@@ -69,7 +69,7 @@ record CommitSearch(
     copy.fetchHistory(Stream.concat(named.stream(), refs.mainBranches().stream()).toList());
     List<Candidate> candidates = new ArrayList<>();
     for (Ref tag : named) {
-      copy.commit(tag.commit())
+      copy.findCommit(tag.commit())
           .map(commit -> scored(commit, Optional.of(tag.name()), overlap.place(commit)))
           .ifPresent(candidates::add);
     }
@@ -108,7 +108,7 @@ record CommitSearch(
     copy.fetchHistory(refs.mainBranches());
     return Stream.concat(
             tried.stream().map(Candidate::commit),
-            refs.mainBranches().stream().flatMap(branch -> copy.commit(branch.commit()).stream()))
+            refs.mainBranches().stream().flatMap(branch -> copy.findCommit(branch.commit()).stream()))
         .noneMatch(overlap::hasProject);
   }
 
@@ -132,7 +132,7 @@ record CommitSearch(
 
   private Optional<Ref> branch(GitCommit wanted) {
     return mainBranch(wanted)
-        .or(() -> search(commit -> commit.tree().equals(wanted.tree())).map(Map.Entry::getValue));
+        .or(() -> search(commit -> commit.treeId().equals(wanted.treeId())).map(Map.Entry::getValue));
   }
 
   /// The newest such commit of the main branches, or else of any, with its branch.
@@ -140,7 +140,7 @@ record CommitSearch(
     LinkedHashMap<GitCommit, Ref> found = new LinkedHashMap<>();
     for (List<Ref> branches : List.of(refs.mainBranches(), refs.branches())) {
       if (found.isEmpty()) {
-        copy.history(
+        copy.walkHistory(
             branches,
             Optional.empty(),
             Integer.MAX_VALUE,
@@ -178,15 +178,15 @@ record CommitSearch(
 
   private Optional<Candidate> closest(List<Ref> branches, int most) {
     LinkedHashMap<GitCommit, Ref> commits = new LinkedHashMap<>();
-    copy.history(branches, uploaded.map(time -> time.plus(LATE)), most, commits::put);
+    copy.walkHistory(branches, uploaded.map(time -> time.plus(LATE)), most, commits::put);
     if (commits.isEmpty()) {
-      copy.history(branches, Optional.empty(), most, commits::put);
+      copy.walkHistory(branches, Optional.empty(), most, commits::put);
     }
     if (commits.isEmpty()) {
       return Optional.empty();
     }
     List<GitCommit> all = List.copyOf(commits.keySet());
-    copy.fetchObjects(all.stream().map(GitCommit::tree).toList());
+    copy.fetchObjects(all.stream().map(GitCommit::treeId).toList());
     List<String> places =
         Stream.of(all.getFirst(), all.get(all.size() / 2), all.getLast())
             .distinct()
@@ -211,7 +211,7 @@ record CommitSearch(
     Optional<Ref> previous = tags.previous(refs.tags(), folder(found).isEmpty());
     copy.fetchHistory(previous.stream().toList());
     return previous
-        .flatMap(tag -> copy.commit(tag.commit()))
+        .flatMap(tag -> copy.findCommit(tag.commit()))
         .filter(commit -> copy.mayBeAncestor(found.commit().id(), commit.id()))
         .map(commit ->
             new Candidate(

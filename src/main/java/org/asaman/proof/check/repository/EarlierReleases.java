@@ -54,7 +54,7 @@ record EarlierReleases(IndexClient index, GitCache git) {
       GitRemote claimed,
       Optional<Ref> branch,
       Consumer<String> notes) {
-    Set<String> same = new HashSet<>(Set.of(claimed.identity()));
+    Set<String> same = new HashSet<>(Set.of(claimed.canonicalUrl()));
     List<DistributionFile> witnesses = witnesses(release, uploaded);
     Optional<Obstacle> unconfirmed = Optional.empty();
     for (DistributionFile file : witnesses) {
@@ -65,7 +65,7 @@ record EarlierReleases(IndexClient index, GitCache git) {
                   index.attestation(
                       file, why -> notes.accept("an earlier attestation was not used: " + why)),
                   Claim.links(links),
-                  git.hosts())
+                  git.allowedHosts())
               .stream()
               .map(Claim::remote)
               .toList();
@@ -85,7 +85,7 @@ record EarlierReleases(IndexClient index, GitCache git) {
                         + " names none; if it is the right one, add it to [tool.asaman.verify.repositories]"));
         continue;
       }
-      if (earlier.stream().map(GitRemote::identity).anyMatch(same::contains)) {
+      if (earlier.stream().map(GitRemote::canonicalUrl).anyMatch(same::contains)) {
         continue;
       }
       GitRemote old = earlier.getLast();
@@ -104,7 +104,7 @@ record EarlierReleases(IndexClient index, GitCache git) {
                     + " names another one, "
                     + ProblemFormatter.oneLine(e.problem())));
       }
-      same.add(old.identity());
+      same.add(old.canonicalUrl());
       notes.accept("the repository was renamed or mirrored: " + fact);
     }
     if (witnesses.isEmpty()) {
@@ -121,9 +121,9 @@ record EarlierReleases(IndexClient index, GitCache git) {
         return true;
       }
       List<Ref> now =
-          copy.currentRefs().branches().stream()
+          copy.fetchRefs().branches().stream()
               .filter(one -> one.name().equals(branch.name()))
-              .filter(before.currentRefs().branches()::contains)
+              .filter(before.fetchRefs().branches()::contains)
               .toList();
       copy.fetchHistory(now);
       return now.stream().anyMatch(tip -> copy.isAncestor(branch.commit(), tip.commit()));
@@ -140,7 +140,7 @@ record EarlierReleases(IndexClient index, GitCache git) {
             .limit(MOST_SEARCHED)
             .toList()) {
       MetadataHeaders links = links(release.name(), file);
-      List<Claim> claims = Claim.of(Optional.empty(), Claim.links(links), git.hosts());
+      List<Claim> claims = Claim.of(Optional.empty(), Claim.links(links), git.allowedHosts());
       if (!claims.isEmpty() || Claim.sourceLink(links).isPresent()) {
         return claims.stream()
             .findFirst()
@@ -203,9 +203,9 @@ record EarlierReleases(IndexClient index, GitCache git) {
               byte[] content = metadata(project, file);
               MetadataHeaders all = MetadataHeaders.parse(content);
               String described =
-                  Claim.inDescription(new String(content, UTF_8), project, git.hosts())
+                  Claim.inDescription(new String(content, UTF_8), project, git.allowedHosts())
                       .filter(_ ->
-                          Claim.of(Optional.empty(), Claim.links(all), git.hosts()).isEmpty()
+                          Claim.of(Optional.empty(), Claim.links(all), git.allowedHosts()).isEmpty()
                               && Claim.sourceLink(all).isEmpty())
                       .map(address -> "Home-page: " + address + "\n")
                       .orElse("");

@@ -77,14 +77,14 @@ final class Overlap {
 
   /// The folder of the commit that best corresponds to the top of the release.
   String place(GitCommit commit) {
-    List<String> named = projects.in(copy.files(commit, Optional.empty()));
+    List<String> named = projects.in(copy.openTree(commit, Optional.empty()));
     for (String usual : List.of("", "src")) {
       if (mayHold(named, usual) && score(commit, usual).points() >= 0.9 * EQUAL * count) {
         return usual;
       }
     }
     SortedMap<String, Integer> votes = new TreeMap<>(Map.of("", 0));
-    copy.files(commit, Optional.empty())
+    copy.openTree(commit, Optional.empty())
         .walk(
             "",
             entry -> {
@@ -109,14 +109,14 @@ final class Overlap {
   /// Whether a commit declares the project, or has the path of one of its Python files. A read-me
   /// or a licence is in any repository. A `setup.py` may compute any name.
   boolean hasProject(GitCommit commit) {
-    CommitTree tree = copy.files(commit, Optional.empty());
+    CommitTree tree = copy.openTree(commit, Optional.empty());
     String folder = FilePaths.asFolder(place(commit));
     List<String> paths = new ArrayList<>();
     tree.walk("", entry -> paths.add(entry.path()));
     return !projects.in(tree).isEmpty()
         || paths.stream().map(FilePaths::name).anyMatch("setup.py"::equals)
         || ids.keySet().stream()
-            .anyMatch(path -> path.endsWith(".py") && tree.entry(folder + path).isPresent());
+            .anyMatch(path -> path.endsWith(".py") && tree.findEntry(folder + path).isPresent());
   }
 
   /// A release starts in its project's folder, or above it if it has that folder too.
@@ -135,7 +135,7 @@ final class Overlap {
   /// describes a project, or else the place.
   String project(GitCommit commit, String place) {
     Optional<String> named =
-        projects.in(copy.files(commit, Optional.empty())).stream()
+        projects.in(copy.openTree(commit, Optional.empty())).stream()
             .max(
                 Comparator.comparing((String folder) -> mayHold(List.of(folder), place))
                     .thenComparingInt(folder -> score(commit, folder).points()));
@@ -146,7 +146,7 @@ final class Overlap {
         ;
         folder = folder.substring(0, Math.max(0, folder.lastIndexOf('/')))) {
       if (tree(commit, folder)
-          .map(copy::folder)
+          .map(copy::readTree)
           .filter(entries -> Project.SETTINGS.stream().anyMatch(entries::containsKey))
           .isPresent()) {
         return folder;
@@ -165,7 +165,7 @@ final class Overlap {
     Score score = folder.scores.get(tree);
     if (score == null) {
       score = Score.NONE;
-      for (Entry entry : copy.folder(tree).values()) {
+      for (Entry entry : copy.readTree(tree).values()) {
         Folder below = folder.folders.get(entry.path());
         List<String> id = folder.files.get(entry.path());
         score =
@@ -182,10 +182,10 @@ final class Overlap {
   }
 
   private Optional<String> tree(GitCommit commit, String path) {
-    Optional<String> tree = Optional.of(commit.tree());
+    Optional<String> tree = Optional.of(commit.treeId());
     for (String name : path.isEmpty() ? new String[0] : path.split("/", -1)) {
       tree =
-          tree.map(id -> copy.folder(id).get(name))
+          tree.map(id -> copy.readTree(id).get(name))
               .filter(entry -> entry.mode() == Mode.FOLDER)
               .map(Entry::id);
     }

@@ -143,10 +143,10 @@ public final class RepositoryCheck {
     ReleaseFiles files = subject.files();
     attestation
         .flatMap(Attestation::repository)
-        .filter(url -> git.hosts().repository(url).isEmpty())
+        .filter(url -> git.allowedHosts().toRepositoryUrl(url).isEmpty())
         .ifPresent(
             url -> unused.accept(GitRemote.withoutCredentials(url) + " is not on a known code host"));
-    List<Claim> claims = Claim.of(attestation, Claim.links(files.metadata()), git.hosts());
+    List<Claim> claims = Claim.of(attestation, Claim.links(files.metadata()), git.allowedHosts());
     if (claims.isEmpty()) {
       Optional<String> link = Claim.sourceLink(files.metadata()).map(GitRemote::withoutCredentials);
       return link.isPresent()
@@ -351,7 +351,7 @@ public final class RepositoryCheck {
   }
 
   private static Reason reason(GitRemote remote, Problem problem) {
-    if (remote.isOverLimit(problem)) {
+    if (remote.isLimitError(problem)) {
       return Reason.TOO_LARGE;
     }
     return problem.mayPass() ? Reason.UNREACHABLE : Reason.UNREADABLE;

@@ -17,7 +17,7 @@ import org.asaman.proof.model.RepositoryOutcome.Reason;
 record SeenTag(CacheStore store, GitRemote remote, Release release) {
   /// @param tagged the release's tag today
   Optional<Obstacle> check(GitRefs refs, Optional<CommitSearch.Candidate> tagged) {
-    Digest key = Digest.ofUtf8("tag of a release 1 " + remote.identity() + " " + release);
+    Digest key = Digest.ofUtf8("tag of a release 1 " + remote.canonicalUrl() + " " + release);
     Optional<byte[]> stored = store.cached(key);
     if (stored.isEmpty()) {
       tagged.ifPresent(one ->

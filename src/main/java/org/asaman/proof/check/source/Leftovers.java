@@ -47,7 +47,7 @@ final class Leftovers {
     obstacles.add(
         new RepositoryOutcome.Obstacle(
             RepositoryOutcome.Reason.SUBMODULE,
-            Ledger.shown(submodule.path() + ": " + submodule.unavailable().orElse(""))));
+            Ledger.shown(submodule.path() + ": " + submodule.unavailableReason().orElse(""))));
   }
 
   void generated() {

@@ -1,8 +1,8 @@
 package org.asaman.engine.source.checkout;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.asaman.engine.source.git.Repositories.commit;
-import static org.asaman.engine.source.git.Repositories.git;
+import static org.asaman.engine.source.git.GitFixtures.commitAll;
+import static org.asaman.engine.source.git.GitFixtures.git;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,31 +27,33 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A build gets the history of each repository in a project, and never its logins.
+/// Tests that a build sees the git history of every repository in a project, but never its
+/// credentials.
 final class ProjectCheckoutTest {
   private static final String SECRET = "s3cret";
-  private static final String ORIGIN = "https://me:" + SECRET + "@code.example/demo";
-  private static final Map<String, String> WITH_GIT = Map.of("PATH", System.getenv("PATH"));
+  private static final String URL_WITH_CREDENTIALS = "https://me:" + SECRET + "@code.example/demo";
+  private static final Map<String, String> GIT_ENVIRONMENT = Map.of("PATH", System.getenv("PATH"));
 
   @TempDir Path folder;
 
-  private Path repository(String name) throws Exception {
-    Path top = Files.createDirectories(folder.resolve(name));
-    Files.writeString(top.resolve("module.py"), "");
-    commit(top);
-    git(top, "tag", "v1.3");
-    git(top, "remote", "add", "origin", ORIGIN);
-    git(top, "config", "http.extraheader", "AUTHORIZATION: " + SECRET);
+  private Path createRepository(String name) throws Exception {
+    Path root = Files.createDirectories(folder.resolve(name));
+    Files.writeString(root.resolve("module.py"), "");
+    commitAll(root);
+    git(root, "tag", "v1.3");
+    git(root, "remote", "add", "origin", URL_WITH_CREDENTIALS);
+    git(root, "config", "http.extraheader", "AUTHORIZATION: " + SECRET);
     for (String file : List.of("FETCH_HEAD", "config.worktree", "logs/HEAD", "credentials")) {
-      Files.writeString(top.resolve(".git").resolve(file), ORIGIN);
+      Files.writeString(root.resolve(".git").resolve(file), URL_WITH_CREDENTIALS);
     }
-    return top;
+    return root;
   }
 
-  /// Writes out what a build sees, and checks that no file has the login.
-  private Path seen(Path project, Map<String, String> environment) throws IOException {
+  /// Extracts the files that a build would see to a folder, and asserts that none contains the
+  /// secret.
+  private Path createSnapshot(Path project, Map<String, String> environment) throws IOException {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
-      return written(
+      return extractAndAssertNoSecret(
           ProjectCheckout.read(
                   project,
                   folder.resolve("out"),
@@ -65,10 +67,10 @@ final class ProjectCheckoutTest {
     }
   }
 
-  private Path written(SourceTree files, CacheStore store) throws IOException {
-    Path copy = folder.resolve("copy");
+  private Path extractAndAssertNoSecret(SourceTree files, CacheStore store) throws IOException {
+    Path snapshot = folder.resolve("copy");
     for (var entry : files.entries().entrySet()) {
-      Path path = copy.resolve(entry.getKey());
+      Path path = snapshot.resolve(entry.getKey());
       if (entry.getValue() instanceof SourceTree.Entry.File file) {
         byte[] content = store.read(file.content());
         assertThat(new String(content, UTF_8)).as(entry.getKey()).doesNotContain(SECRET);
@@ -78,13 +80,13 @@ final class ProjectCheckoutTest {
         Files.createDirectories(path);
       }
     }
-    return copy;
+    return snapshot;
   }
 
   @Test
-  void undoesWhatGitDoesToAWorkTreeOnWindows() throws Exception {
+  void normalizesWindowsCheckoutToMatchLinux() throws Exception {
     Path origin = Files.createDirectories(folder.resolve("origin"));
-    Map<String, String> texts =
+    Map<String, String> contentsByPath =
         Map.of(
             "module.py",
             "a = 1\n",
@@ -96,12 +98,12 @@ final class ProjectCheckoutTest {
             "three\r\n",
             ".gitattributes",
             "*.bat eol=crlf\n");
-    for (var text : texts.entrySet()) {
-      Files.writeString(origin.resolve(text.getKey()), text.getValue());
+    for (var file : contentsByPath.entrySet()) {
+      Files.writeString(origin.resolve(file.getKey()), file.getValue());
     }
     assertThat(origin.resolve("run").toFile().setExecutable(true)).isTrue();
     Files.createSymbolicLink(origin.resolve("link"), Path.of("module.py"));
-    commit(origin);
+    commitAll(origin);
     git(origin, "tag", "v1.3");
     git(folder, "clone", "-q", "origin", "linux");
     git(
@@ -114,52 +116,52 @@ final class ProjectCheckoutTest {
         "core.symlinks=false",
         "origin",
         "windows");
-    Path windows = folder.resolve("windows");
-    git(windows, "config", "core.filemode", "false");
-    assertThat(windows.resolve("run").toFile().setExecutable(false)).isTrue();
-    assertThat(windows.resolve("module.py")).content().isEqualTo("a = 1\r\n");
+    Path windowsClone = folder.resolve("windows");
+    git(windowsClone, "config", "core.filemode", "false");
+    assertThat(windowsClone.resolve("run").toFile().setExecutable(false)).isTrue();
+    assertThat(windowsClone.resolve("module.py")).content().isEqualTo("a = 1\r\n");
 
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
-      Path out = folder.resolve("out");
-      SourceTree expected =
+      Path outputFolder = folder.resolve("out");
+      SourceTree linuxFiles =
           ProjectCheckout.read(
                   folder.resolve("linux"),
-                  out,
+                  outputFolder,
                   /* detached= */ false,
                   store,
-                  WITH_GIT,
+                  GIT_ENVIRONMENT,
                   _ -> {},
                   OperatingSystem.current())
               .files();
-      ProjectCheckout read =
+      ProjectCheckout checkout =
           ProjectCheckout.read(
-              windows,
-              out,
+              windowsClone,
+              outputFolder,
               /* detached= */ false,
               store,
-              WITH_GIT,
+              GIT_ENVIRONMENT,
               _ -> {},
               OperatingSystem.WINDOWS);
-      assertThat(read.uncommitted()).isEmpty();
-      expected
+      assertThat(checkout.findUncommittedChanges()).isEmpty();
+      linuxFiles
           .entries()
           .forEach((path, entry) ->
-              assertThat(path.startsWith(".git/") || entry.equals(read.files().entries().get(path)))
+              assertThat(path.startsWith(".git/") || entry.equals(checkout.files().entries().get(path)))
                   .as(path)
                   .isTrue());
-      assertThat(version(written(read.files(), store))).startsWith("v1.3").doesNotContain("dirty");
+      assertThat(gitDescribe(extractAndAssertNoSecret(checkout.files(), store))).startsWith("v1.3").doesNotContain("dirty");
 
-      Files.writeString(windows.resolve("module.py"), "a = 2\r\n");
-      assertThat(read.uncommitted()).containsExactly("module.py");
+      Files.writeString(windowsClone.resolve("module.py"), "a = 2\r\n");
+      assertThat(checkout.findUncommittedChanges()).containsExactly("module.py");
     }
   }
 
-  /// As setuptools-scm asks for it.
-  private static String version(Path top) throws Exception {
+  /// Runs `git describe`, as setuptools-scm does to determine the version.
+  private static String gitDescribe(Path root) throws Exception {
     return new ChildProcess(
             List.of("git", "describe", "--dirty", "--tags"),
-            WITH_GIT,
-            top,
+            GIT_ENVIRONMENT,
+            root,
             "",
             Duration.ofMinutes(1))
         .run()
@@ -169,33 +171,33 @@ final class ProjectCheckoutTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"PATH", "GIT_TEST_ASSUME_DIFFERENT_OWNER"})
-  void keepsTheVersionIfGitIsMissingOrRefuses(String variable) throws Exception {
-    Path project = repository("project");
-    var _ = repository("project/vendor/lib");
+  void preservesTagsWhenGitIsMissingOrRejectsOwner(String variable) throws Exception {
+    Path project = createRepository("project");
+    var _ = createRepository("project/vendor/lib");
     git(project, "submodule", "add", "https://code.example/lib", "vendor/lib");
     git(project, "submodule", "absorbgitdirs");
-    commit(project);
+    commitAll(project);
     git(project, "tag", "v2.0");
     git(project, "pack-refs", "--all");
-    Map<String, String> environment = new HashMap<>(WITH_GIT);
+    Map<String, String> environment = new HashMap<>(GIT_ENVIRONMENT);
     environment.put(variable, "1");
-    Path copy = seen(project, environment);
-    assertThat(version(copy)).isEqualTo("v2.0");
-    assertThat(version(copy.resolve("vendor/lib"))).isEqualTo("v1.3");
-    assertThat(copy.resolve(".git/config")).content().contains("https://code.example/demo");
+    Path snapshot = createSnapshot(project, environment);
+    assertThat(gitDescribe(snapshot)).isEqualTo("v2.0");
+    assertThat(gitDescribe(snapshot.resolve("vendor/lib"))).isEqualTo("v1.3");
+    assertThat(snapshot.resolve(".git/config")).content().contains("https://code.example/demo");
   }
 
   @Test
-  void filtersUntrackedRepositories() throws Exception {
-    Path project = repository("project");
-    git(repository("project/nested"), "tag", "-am", "release", "v3.0");
-    Files.move(repository("other").resolve(".git"), project.resolve("mirror"));
+  void stripsCredentialsFromUntrackedRepositories() throws Exception {
+    Path project = createRepository("project");
+    git(createRepository("project/nested"), "tag", "-am", "release", "v3.0");
+    Files.move(createRepository("other").resolve(".git"), project.resolve("mirror"));
     git(project, "init", "--bare", "sample");
-    Path copy = seen(project, WITH_GIT);
-    assertThat(version(copy)).isEqualTo("v1.3");
-    assertThat(version(copy.resolve("nested"))).isEqualTo("v3.0");
-    assertThat(copy.resolve("mirror/refs/tags/v1.3")).exists();
-    assertThat(copy.resolve("sample/config"))
+    Path snapshot = createSnapshot(project, GIT_ENVIRONMENT);
+    assertThat(gitDescribe(snapshot)).isEqualTo("v1.3");
+    assertThat(gitDescribe(snapshot.resolve("nested"))).isEqualTo("v3.0");
+    assertThat(snapshot.resolve("mirror/refs/tags/v1.3")).exists();
+    assertThat(snapshot.resolve("sample/config"))
         .hasSameBinaryContentAs(project.resolve("sample/config"));
   }
 
@@ -207,18 +209,18 @@ final class ProjectCheckoutTest {
         "hooks/post-update",
         "objects/info/http-alternates"
       })
-  void filtersABareRepositoryWithALoginOutsideItsSettings(String file) throws Exception {
-    Path project = repository("project");
+  void stripsCredentialsFromBareRepositoryLogsAndHooks(String file) throws Exception {
+    Path project = createRepository("project");
     git(project, "clone", "--bare", ".", "mirror");
-    Path login = project.resolve("mirror").resolve(file);
-    Files.createDirectories(login.getParent());
-    Files.writeString(login, "fetch " + ORIGIN);
-    assertThat(seen(project, WITH_GIT).resolve("mirror/packed-refs")).content().contains("v1.3");
+    Path credentialsFile = project.resolve("mirror").resolve(file);
+    Files.createDirectories(credentialsFile.getParent());
+    Files.writeString(credentialsFile, "fetch " + URL_WITH_CREDENTIALS);
+    assertThat(createSnapshot(project, GIT_ENVIRONMENT).resolve("mirror/packed-refs")).content().contains("v1.3");
   }
 
   @Test
-  void keepsABareRepositoryWithLargeFilesAndLeavesOutAReftable() throws Exception {
-    Path project = repository("project");
+  void keepsLfsObjectsButOmitsReftableRepository() throws Exception {
+    Path project = createRepository("project");
     git(project, "init", "--bare", "large");
     Files.write(
         Files.createDirectories(project.resolve("large/lfs/objects")).resolve("data"),
@@ -226,22 +228,22 @@ final class ProjectCheckoutTest {
     git(project, "init", "--bare", "table");
     Files.writeString(
         Files.createDirectory(project.resolve("table/reftable")).resolve("tables.list"), "");
-    Path copy = seen(project, WITH_GIT);
-    assertThat(copy.resolve("large/lfs/objects/data")).hasSize(2 << 20);
-    assertThat(copy.resolve("table/HEAD")).doesNotExist();
+    Path snapshot = createSnapshot(project, GIT_ENVIRONMENT);
+    assertThat(snapshot.resolve("large/lfs/objects/data")).hasSize(2 << 20);
+    assertThat(snapshot.resolve("table/HEAD")).doesNotExist();
   }
 
   @Test
-  void namesUntrackedCopiesAndLinksButNotGeneratedFiles() throws Exception {
-    Path project = repository("project");
+  void reportsUntrackedSdistFilesExceptGeneratedOnes() throws Exception {
+    Path project = createRepository("project");
     Files.writeString(project.resolve("new.py"), "");
     Files.writeString(project.resolve("PKG-INFO"), "old");
     Files.createSymbolicLink(project.resolve("link.py"), Path.of("module.py"));
-    var empty =
+    var emptyMember =
         new SdistListing.Member(Digest.ofUtf8("").hash(), Optional.empty(), Optional.empty());
     var sdist =
         new SdistListing(
-            new TreeMap<>(Map.of("module.py", empty, "new.py", empty, "PKG-INFO", empty)),
+            new TreeMap<>(Map.of("module.py", emptyMember, "new.py", emptyMember, "PKG-INFO", emptyMember)),
             Set.of("link.py"));
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       assertThat(
@@ -250,24 +252,24 @@ final class ProjectCheckoutTest {
                       folder,
                       /* detached= */ true,
                       store,
-                      WITH_GIT,
+                      GIT_ENVIRONMENT,
                       _ -> {},
                       OperatingSystem.current())
-                  .untrackedIn(sdist))
+                  .findUntrackedFiles(sdist))
           .containsExactly("link.py", "new.py");
     }
   }
 
-  /// The link stands for a file system that ignores case.
+  /// Simulates a case-insensitive file system with a symlink from `data` to `Data`.
   @Test
-  void refusesAReleaseWithAFolderThatGitSpellsDifferently() throws Exception {
-    Path project = repository("project");
+  void rejectsReleaseWhenFolderCaseDiffersFromGit() throws Exception {
+    Path project = createRepository("project");
     Path data = Files.createDirectory(project.resolve("data"));
     Files.writeString(data.resolve("a"), "");
-    commit(project);
+    commitAll(project);
     Files.move(data, project.resolve("Data"));
     Files.createSymbolicLink(data, Path.of("Data"));
-    assertThat(seen(project, WITH_GIT).resolve("Data/a")).exists();
+    assertThat(createSnapshot(project, GIT_ENVIRONMENT).resolve("Data/a")).exists();
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       assertThatThrownBy(() ->
               ProjectCheckout.read(
@@ -275,7 +277,7 @@ final class ProjectCheckoutTest {
                   folder,
                   /* detached= */ true,
                   store,
-                  WITH_GIT,
+                  GIT_ENVIRONMENT,
                   _ -> {},
                   OperatingSystem.current()))
           .hasMessageContaining("is spelled data in git");

@@ -27,89 +27,89 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class CachedCloneTest {
   private static final GitRemote REMOTE = GitRemote.fromPackage("https://github.com/o/demo");
-  private static final GitHostAllowlist HOSTS = new GitHostAllowlist(List.of("code.example:8443"));
+  private static final GitHostAllowlist ALLOWED_HOSTS = new GitHostAllowlist(List.of("code.example:8443"));
   @TempDir Path folder;
-  private GitHost host;
+  private FakeGitServer server;
   private CacheStore store;
 
   @BeforeEach
-  void start() throws Exception {
-    host = new GitHost(folder);
+  void setUp() throws Exception {
+    server = new FakeGitServer(folder);
     store = CacheStore.open(folder.resolve("cache"));
   }
 
   @AfterEach
-  void stop() {
-    host.close();
+  void tearDown() {
+    server.close();
     store.close();
   }
 
-  private GitCache cache(String config) throws IOException {
-    return new GitCache(store, host.environment(config), HOSTS);
+  private GitCache createCache(String config) throws IOException {
+    return new GitCache(store, server.createEnvironment(config), ALLOWED_HOSTS);
   }
 
-  private static CommitTree tip(CachedClone copy) {
-    List<GitRefs.Ref> main = copy.refs().mainBranches();
-    copy.fetchHistory(main);
-    return copy.files(copy.commit(main.getFirst().commit()).orElseThrow(), Optional.empty());
+  private static CommitTree fetchMainTree(CachedClone clone) {
+    List<GitRefs.Ref> mainBranches = clone.refs().mainBranches();
+    clone.fetchHistory(mainBranches);
+    return clone.openTree(clone.findCommit(mainBranches.getFirst().commit()).orElseThrow(), Optional.empty());
   }
 
-  private static String text(CommitTree tree, String path) {
-    return new String(tree.content(tree.entry(path).orElseThrow(), 1 << 20).orElseThrow(), UTF_8);
+  private static String readText(CommitTree tree, String path) {
+    return new String(tree.readBlob(tree.findEntry(path).orElseThrow(), 1 << 20).orElseThrow(), UTF_8);
   }
 
   @Test
-  void fetchesOnlyWhatIsReadAndKeepsTheSizeLimit() throws Exception {
-    byte[] noise = new byte[200_000];
-    new Random(1).nextBytes(noise);
-    host.commit("o/demo", Map.of("a/b.py", "small", "large", HexFormat.of().formatHex(noise)));
-    GitCache small =
+  void fetchesBlobsLazilyAndEnforcesSizeLimit() throws Exception {
+    byte[] randomBytes = new byte[200_000];
+    new Random(1).nextBytes(randomBytes);
+    server.commit("o/demo", Map.of("a/b.py", "small", "large", HexFormat.of().formatHex(randomBytes)));
+    GitCache smallCache =
         new GitCache(
             store,
-            host.environment(""),
-            HOSTS,
+            server.createEnvironment(""),
+            ALLOWED_HOSTS,
             Duration.ofMinutes(1),
             50_000,
-            new GitRemoteState(new GitHostTokens(host.environment(""))));
+            new GitRemoteState(new GitHostTokens(server.createEnvironment(""))));
     for (GitRemote remote : List.of(REMOTE, GitRemote.fromUser(folder.resolve("o/demo").toString()))) {
-      try (CachedClone copy = small.open(remote)) {
-        CommitTree tree = tip(copy);
-        assertThat(tree.content(tree.entry("a/b.py").orElseThrow(), 4)).isEmpty();
-        assertThat(text(tree, "a/b.py")).isEqualTo("small");
-        assertThatThrownBy(() -> text(tree, "large")).hasMessageContaining("more than 50000 bytes");
+      try (CachedClone clone = smallCache.open(remote)) {
+        CommitTree tree = fetchMainTree(clone);
+        assertThat(tree.readBlob(tree.findEntry("a/b.py").orElseThrow(), 4)).isEmpty();
+        assertThat(readText(tree, "a/b.py")).isEqualTo("small");
+        assertThatThrownBy(() -> readText(tree, "large")).hasMessageContaining("more than 50000 bytes");
       }
     }
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void sharesACopyAndFollowsNewCommits(boolean filters) throws Exception {
-    host.filters = filters;
-    Map<String, String> environment = host.environment("");
-    Callable<String> read =
+  void sharesCloneAcrossThreadsAndFetchesNewCommits(boolean supportsFilters) throws Exception {
+    server.supportsFilters = supportsFilters;
+    Map<String, String> environment = server.createEnvironment("");
+    Callable<String> readTask =
         () -> {
-          try (CachedClone copy = new GitCache(store, environment, HOSTS).open(REMOTE)) {
-            return text(tip(copy), "a/b");
+          try (CachedClone clone = new GitCache(store, environment, ALLOWED_HOSTS).open(REMOTE)) {
+            return readText(fetchMainTree(clone), "a/b");
           }
         };
-    host.commit("o/demo", Map.of("a/b", "one"));
-    try (var threads = Executors.newFixedThreadPool(3)) {
-      for (var result : threads.invokeAll(List.of(read, read, read))) {
+    server.commit("o/demo", Map.of("a/b", "one"));
+    try (var executor = Executors.newFixedThreadPool(3)) {
+      for (var result : executor.invokeAll(List.of(readTask, readTask, readTask))) {
         assertThat(result.get()).isEqualTo("one");
       }
     }
-    host.commit("o/demo", Map.of("a/b", "two"));
-    assertThat(read.call()).isEqualTo("two");
-    host.requests.clear();
-    assertThat(read.call()).isEqualTo("two");
-    assertThat(host.requests).as("only the list of refs").hasSize(2);
+    server.commit("o/demo", Map.of("a/b", "two"));
+    assertThat(readTask.call()).isEqualTo("two");
+    server.requests.clear();
+    assertThat(readTask.call()).isEqualTo("two");
+    assertThat(server.requests).as("only the list of refs").hasSize(2);
   }
 
   @Test
   void exportsPinnedSubmodulesWithoutHooksOrFilters() throws Exception {
-    String pinned = host.commit("o/lib", Map.of("lib.c", "pinned"));
-    host.commit("o/lib", Map.of("lib.c", "later"));
-    host.commit(
+    String pinnedCommit = server.commit("o/lib", Map.of("lib.c", "pinned"));
+    server.commit("o/lib", Map.of("lib.c", "later"));
+    server.commit(
         "o/demo",
         Map.of(
             ".gitattributes",
@@ -125,22 +125,22 @@ url = %s
 """
                 .formatted(folder.resolve("o/lib"))));
     for (String path : List.of("vendor/lib", "local")) {
-      host.git("o/demo", "update-index", "--add", "--cacheinfo", "160000," + pinned + "," + path);
+      server.git("o/demo", "update-index", "--add", "--cacheinfo", "160000," + pinnedCommit + "," + path);
     }
     Files.createSymbolicLink(folder.resolve("o/demo/link"), Path.of("vendor/lib/lib.c"));
-    host.commit("o/demo", Map.of());
+    server.commit("o/demo", Map.of());
     Path hook =
         Files.writeString(
             folder.resolve("reference-transaction"), "#!/bin/sh\ntouch " + folder.resolve("ran"));
     assertThat(hook.toFile().setExecutable(true)).isTrue();
-    try (CachedClone copy =
-        cache("[core]\nhooksPath=" + folder + "\n[filter \"mark\"]\nsmudge=" + hook).open(REMOTE)) {
-      CommitTree tree = tip(copy);
-      assertThat(tree.entry("link")).isPresent();
-      assertThat(host.requests).noneMatch(path -> path.startsWith("/o/lib"));
+    try (CachedClone clone =
+        createCache("[core]\nhooksPath=" + folder + "\n[filter \"mark\"]\nsmudge=" + hook).open(REMOTE)) {
+      CommitTree tree = fetchMainTree(clone);
+      assertThat(tree.findEntry("link")).isPresent();
+      assertThat(server.requests).noneMatch(path -> path.startsWith("/o/lib"));
       tree.export(Files.createDirectory(folder.resolve("out")));
-      assertThat(tree.submodule("vendor/lib/other.c").orElseThrow().unavailable()).isEmpty();
-      assertThat(tree.submodule("local/lib.c").orElseThrow().unavailable().orElseThrow())
+      assertThat(tree.findSubmodule("vendor/lib/other.c").orElseThrow().unavailableReason()).isEmpty();
+      assertThat(tree.findSubmodule("local/lib.c").orElseThrow().unavailableReason().orElseThrow())
           .contains("not on a known code host");
     }
     assertThat(folder.resolve("out/link")).isSymbolicLink().hasContent("pinned");
@@ -149,38 +149,38 @@ url = %s
   }
 
   @Test
-  void asksForNoPasswordAndUsesLoginsOnlyForTheUsersAddresses() throws Exception {
-    host.status = 401;
+  void usesCredentialHelperOnlyForUserSuppliedUrls() throws Exception {
+    server.status = 401;
     GitCache cache =
-        cache("[credential]\nhelper = \"!touch " + folder.resolve("asked") + "; true\"");
+        createCache("[credential]\nhelper = \"!touch " + folder.resolve("asked") + "; true\"");
     for (boolean fromUser : List.of(false, true)) {
-      try (CachedClone copy = cache.open(new GitRemote(REMOTE.address(), fromUser))) {
-        assertThatThrownBy(copy::refs).hasMessageContaining("needs a login");
+      try (CachedClone clone = cache.open(new GitRemote(REMOTE.url(), fromUser))) {
+        assertThatThrownBy(clone::refs).hasMessageContaining("needs a login");
         assertThat(Files.exists(folder.resolve("asked"))).isEqualTo(fromUser);
       }
     }
   }
 
   @Test
-  void givesUpOnASilentHost() throws Exception {
-    host.status = 0;
-    cache("").open(REMOTE).close();
-    try (CachedClone copy =
+  void timesOutOnUnresponsiveServer() throws Exception {
+    server.status = 0;
+    createCache("").open(REMOTE).close();
+    try (CachedClone clone =
         new GitCache(
                 store,
-                host.environment(""),
-                HOSTS,
+                server.createEnvironment(""),
+                ALLOWED_HOSTS,
                 Duration.ofMillis(100),
                 1 << 20,
-                new GitRemoteState(new GitHostTokens(host.environment(""))))
+                new GitRemoteState(new GitHostTokens(server.createEnvironment(""))))
             .open(REMOTE)) {
-      assertThatThrownBy(copy::refs).hasMessageContaining("no end within");
+      assertThatThrownBy(clone::refs).hasMessageContaining("no end within");
     }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"..", ".", "", "a/b", ".Git", "fine"})
-  void refusesUnsafeAndRepeatedNames(String name) {
+  void rejectsUnsafeOrDuplicateTreeEntryNames(String name) {
     String entry = "100644 fine\0" + "x".repeat(20);
     assertThat(GitTreeParser.parse(entry.getBytes(UTF_8), 20)).isPresent();
     assertThat(GitTreeParser.parse((entry + entry.replace("fine", name)).getBytes(UTF_8), 20))
@@ -203,23 +203,23 @@ url = %s
     "ext::true,",
     "--upload-pack=true,"
   })
-  void followsOnlyHttpsToKnownHosts(String link, @Nullable String address) {
-    assertThat(HOSTS.repository(link)).isEqualTo(Optional.ofNullable(address));
+  void normalizesAllowedUrlsToHttpsAndRejectsOthers(String url, @Nullable String expectedUrl) {
+    assertThat(ALLOWED_HOSTS.toRepositoryUrl(url)).isEqualTo(Optional.ofNullable(expectedUrl));
   }
 
   @Test
-  void followsARedirectOnlyToAKnownHost() throws Exception {
-    host.commit("o/new", Map.of("a", "moved"));
-    try (GitHost other = new GitHost(folder);
-        CachedClone copy =
-            cache("[url \"%1$s\"]\ninsteadOf = %1$s\n".formatted(other.address())).open(REMOTE)) {
-      host.renamed.put("/o/demo", other.address() + "o/new");
-      assertThatThrownBy(copy::refs).hasMessageContaining("not on a known code host");
-      assertThat(other.requests).isEmpty();
-      host.renamed.put("/o/demo", "/o/demo");
-      assertThatThrownBy(copy::refs).hasMessageContaining("301");
-      host.renamed.put("/o/demo", host.address() + "o/new");
-      assertThat(text(tip(copy), "a")).isEqualTo("moved");
+  void followsRedirectsOnlyToAllowedHosts() throws Exception {
+    server.commit("o/new", Map.of("a", "moved"));
+    try (FakeGitServer otherServer = new FakeGitServer(folder);
+        CachedClone clone =
+            createCache("[url \"%1$s\"]\ninsteadOf = %1$s\n".formatted(otherServer.url())).open(REMOTE)) {
+      server.redirects.put("/o/demo", otherServer.url() + "o/new");
+      assertThatThrownBy(clone::refs).hasMessageContaining("not on a known code host");
+      assertThat(otherServer.requests).isEmpty();
+      server.redirects.put("/o/demo", "/o/demo");
+      assertThatThrownBy(clone::refs).hasMessageContaining("301");
+      server.redirects.put("/o/demo", server.url() + "o/new");
+      assertThat(readText(fetchMainTree(clone), "a")).isEqualTo("moved");
     }
   }
 }

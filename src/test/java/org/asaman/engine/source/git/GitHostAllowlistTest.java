@@ -14,9 +14,9 @@ class GitHostAllowlistTest {
     "https://own/a/b, https://own:x@other/a/c,",
     "https://own/a/b, file:///a,"
   })
-  void aSubmoduleOfADependencyStaysOnItsServer(String parent, String url, String followed) {
-    Optional<GitRemote> found =
-        GitHostAllowlist.includingParentServer().submodule(GitRemote.fromUser(parent), url);
-    assertThat(found.map(GitRemote::address)).isEqualTo(Optional.ofNullable(followed));
+  void allowsSubmoduleOnParentServerButNotUnknownHosts(String parentUrl, String submoduleUrl, String expectedUrl) {
+    Optional<GitRemote> remote =
+        GitHostAllowlist.includingParentServer().resolveSubmodule(GitRemote.fromUser(parentUrl), submoduleUrl);
+    assertThat(remote.map(GitRemote::url)).isEqualTo(Optional.ofNullable(expectedUrl));
   }
 }

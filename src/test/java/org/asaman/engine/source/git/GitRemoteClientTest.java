@@ -32,45 +32,46 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class GitRemoteClientTest {
   private static final String TOKEN = "made-up-token";
-  private static final String LOGIN =
+  private static final String BASIC_CREDENTIALS =
       Base64.getEncoder().encodeToString(("x-access-token:" + TOKEN).getBytes(UTF_8));
   private static Tls tls;
   @TempDir Path folder;
-  private GitHost host;
+  private FakeGitServer server;
   private CacheStore store;
 
   @BeforeAll
-  static void identify(@TempDir Path keys) throws Exception {
-    tls = Tls.create(keys);
+  static void createCertificate(@TempDir Path keyFolder) throws Exception {
+    tls = Tls.create(keyFolder);
   }
 
   @BeforeEach
-  void start() throws Exception {
-    host = GitHost.secure(folder, tls.context());
+  void setUp() throws Exception {
+    server = FakeGitServer.withTls(folder, tls.context());
     store = CacheStore.open(folder.resolve("cache"));
-    host.commit("o/demo", Map.of("a", "public"));
+    server.commit("o/demo", Map.of("a", "public"));
   }
 
   @AfterEach
-  void stop() {
-    host.close();
+  void tearDown() {
+    server.close();
     store.close();
   }
 
-  /// The certificate comes by the user's own `GIT_CONFIG_COUNT`, which a token must not replace.
-  private GitCache cache(GitHost server, String tokens) throws IOException {
-    Map<String, String> variables = new HashMap<>(server.environment(""));
-    variables.put("GIT_CONFIG_COUNT", "1");
-    variables.put("GIT_CONFIG_KEY_0", "http.sslCAInfo");
-    variables.put("GIT_CONFIG_VALUE_0", tls.certificate().toString());
-    variables.put("GIT_TRACE2", folder.resolve("trace").toString());
-    variables.put("GIT_TRACE2_CONFIG_PARAMS", "http.*");
-    variables.put(GitHostTokens.VARIABLE, tokens);
-    return new GitCache(store, variables, new GitHostAllowlist(List.of()));
+  /// Creates a cache whose CA certificate is configured through `GIT_CONFIG_COUNT`. This verifies
+  /// that adding a token preserves the user's own `GIT_CONFIG_*` entries.
+  private GitCache createCache(FakeGitServer gitServer, String tokens) throws IOException {
+    Map<String, String> environment = new HashMap<>(gitServer.createEnvironment(""));
+    environment.put("GIT_CONFIG_COUNT", "1");
+    environment.put("GIT_CONFIG_KEY_0", "http.sslCAInfo");
+    environment.put("GIT_CONFIG_VALUE_0", tls.certificate().toString());
+    environment.put("GIT_TRACE2", folder.resolve("trace").toString());
+    environment.put("GIT_TRACE2_CONFIG_PARAMS", "http.*");
+    environment.put(GitHostTokens.ENVIRONMENT_VARIABLE, tokens);
+    return new GitCache(store, environment, new GitHostAllowlist(List.of()));
   }
 
-  private GitCache withToken() throws IOException {
-    return cache(host, "other.example=x\n" + host.name() + "=" + TOKEN);
+  private GitCache createCacheWithToken() throws IOException {
+    return createCache(server, "other.example=x\n" + server.hostAndPort() + "=" + TOKEN);
   }
 
   private static GitRemote fromUser(String name) {
@@ -81,193 +82,193 @@ class GitRemoteClientTest {
     return GitRemote.fromPackage("https://github.com/o/" + name);
   }
 
-  private static CommitTree tip(CachedClone copy) {
-    List<GitRefs.Ref> main = copy.refs().mainBranches();
-    copy.fetchHistory(main);
-    return copy.files(copy.commit(main.getFirst().commit()).orElseThrow(), Optional.empty());
+  private static CommitTree fetchMainTree(CachedClone clone) {
+    List<GitRefs.Ref> mainBranches = clone.refs().mainBranches();
+    clone.fetchHistory(mainBranches);
+    return clone.openTree(clone.findCommit(mainBranches.getFirst().commit()).orElseThrow(), Optional.empty());
   }
 
-  private static String read(GitCache cache, GitRemote remote) {
-    try (CachedClone copy = cache.open(remote)) {
-      CommitTree tree = tip(copy);
-      return new String(tree.content(tree.entry("a").orElseThrow(), 100).orElseThrow(), UTF_8);
+  private static String fetchTestFile(GitCache cache, GitRemote remote) {
+    try (CachedClone clone = cache.open(remote)) {
+      CommitTree tree = fetchMainTree(clone);
+      return new String(tree.readBlob(tree.findEntry("a").orElseThrow(), 100).orElseThrow(), UTF_8);
     }
   }
 
-  private void throttle(int status, int requests) {
-    host.throttleStatus = status;
-    host.throttled.set(requests);
+  private void throttle(int status, int requestCount) {
+    server.throttleStatus = status;
+    server.requestsToThrottle.set(requestCount);
   }
 
   @ParameterizedTest
   @ValueSource(ints = {401, 403, 429, 200})
-  void triesAgainAndThenLeavesTheHostAlone(int status) throws Exception {
-    GitCache cache = cache(host, "");
+  void retriesWhenRateLimitedThenStopsContactingHost(int status) throws Exception {
+    GitCache cache = createCache(server, "");
     throttle(status, 3);
-    assertThat(read(cache, fromPackage("demo"))).isEqualTo("public");
-    host.commit("o/next", Map.of("a", "next"));
+    assertThat(fetchTestFile(cache, fromPackage("demo"))).isEqualTo("public");
+    server.commit("o/next", Map.of("a", "next"));
     throttle(status, 100);
-    assertThatThrownBy(() -> read(cache, fromPackage("next")))
+    assertThatThrownBy(() -> fetchTestFile(cache, fromPackage("next")))
         .isInstanceOf(SetupException.class)
-        .hasMessageContainingAll("is limiting", GitHostTokens.VARIABLE);
-    assertThat(host.throttled).hasValue(96);
-    host.requests.clear();
-    assertThatThrownBy(() -> read(cache, fromUser("third"))).isInstanceOf(SetupException.class);
-    assertThat(host.requests).isEmpty();
+        .hasMessageContainingAll("is limiting", GitHostTokens.ENVIRONMENT_VARIABLE);
+    assertThat(server.requestsToThrottle).hasValue(96);
+    server.requests.clear();
+    assertThatThrownBy(() -> fetchTestFile(cache, fromUser("third"))).isInstanceOf(SetupException.class);
+    assertThat(server.requests).isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(ints = {502, 0})
-  void triesAgainAfterAFaultOfTheServer(int status) throws Exception {
+  void retriesAfterTransientServerError(int status) throws Exception {
     throttle(status, 1);
-    try (CachedClone copy = cache(host, "").open(fromPackage("demo"))) {
-      CommitTree tree = tip(copy);
+    try (CachedClone clone = createCache(server, "").open(fromPackage("demo"))) {
+      CommitTree tree = fetchMainTree(clone);
       throttle(status, 1);
-      assertThat(tree.content(tree.entry("a").orElseThrow(), 100)).isPresent();
+      assertThat(tree.readBlob(tree.findEntry("a").orElseThrow(), 100)).isPresent();
     }
   }
 
   @Test
-  void knowsHowNewerGitWordsALimit() {
+  void recognizesRateLimitMessageOfNewerGit() {
     String error = "fatal: rate limited by 'https://code.example/o/r/', please try again later";
     assertThat(new GitServerResponse(new ChildProcess.Ended(128, "", error)).kind())
         .isEqualTo(GitServerResponse.Kind.THROTTLED);
   }
 
   @Test
-  void asksTheApiWhenPagesAreLimitedToo() throws Exception {
-    host.apiOnly = true;
-    host.commit("o/secret", Map.of("a", "secret"));
-    host.hidden.add("/o/secret");
-    host.renamed.putAll(Map.of("/o/old", "/o/demo", "/o/decoy", "/o/secret"));
+  void checksVisibilityViaApiWhenWebPagesAreRateLimited() throws Exception {
+    server.servesApiAndThrottlesPages = true;
+    server.commit("o/secret", Map.of("a", "secret"));
+    server.privateRepositories.add("/o/secret");
+    server.redirects.putAll(Map.of("/o/old", "/o/demo", "/o/decoy", "/o/secret"));
     throttle(429, 100);
-    GitCache cache = withToken();
+    GitCache cache = createCacheWithToken();
     for (String name : List.of("secret", "decoy", "missing")) {
-      assertThatThrownBy(() -> read(cache, fromPackage(name)))
+      assertThatThrownBy(() -> fetchTestFile(cache, fromPackage(name)))
           .hasMessageContaining("does not exist, or needs a login");
     }
-    assertThat(host.logins.values()).containsOnly("Bearer " + TOKEN);
-    assertThat(read(cache, fromPackage("old"))).isEqualTo("public");
+    assertThat(server.authorizationByPath.values()).containsOnly("Bearer " + TOKEN);
+    assertThat(fetchTestFile(cache, fromPackage("old"))).isEqualTo("public");
   }
 
   @Test
-  void waitsAsLongAsAskedUnlessThatIsTooLong() throws Exception {
-    host.retryAfter = "1";
+  void honorsRetryAfterUnlessTooLong() throws Exception {
+    server.retryAfter = "1";
     throttle(429, 1);
     Instant start = Instant.now();
-    assertThat(read(cache(host, ""), fromPackage("demo"))).isEqualTo("public");
+    assertThat(fetchTestFile(createCache(server, ""), fromPackage("demo"))).isEqualTo("public");
     assertThat(Duration.between(start, Instant.now())).isGreaterThan(Duration.ofSeconds(1));
-    for (String late : List.of("3600", "Fri, 31 Dec 2100 23:59:59 GMT")) {
-      host.retryAfter = late;
+    for (String retryAfter : List.of("3600", "Fri, 31 Dec 2100 23:59:59 GMT")) {
+      server.retryAfter = retryAfter;
       throttle(429, 1);
-      assertThatThrownBy(() -> read(cache(host, ""), fromPackage("demo")))
+      assertThatThrownBy(() -> fetchTestFile(createCache(server, ""), fromPackage("demo")))
           .isInstanceOf(SetupException.class);
     }
   }
 
   @ParameterizedTest
   @ValueSource(ints = {401, 429, 200})
-  void usesTheTokenOfAPackageOnlyForPublicRepositories(int status) throws Exception {
-    host.commit("o/secret", Map.of("a", "secret"));
-    host.hidden.add("/o/secret");
-    host.renamed.putAll(Map.of("/o/old", "/o/demo", "/o/decoy", "/o/secret"));
-    for (int requests : List.of(0, 100)) {
-      GitCache cache = withToken();
-      throttle(status, requests);
+  void sendsTokenToPackageSuppliedRepositoryOnlyIfPublic(int status) throws Exception {
+    server.commit("o/secret", Map.of("a", "secret"));
+    server.privateRepositories.add("/o/secret");
+    server.redirects.putAll(Map.of("/o/old", "/o/demo", "/o/decoy", "/o/secret"));
+    for (int requestCount : List.of(0, 100)) {
+      GitCache cache = createCacheWithToken();
+      throttle(status, requestCount);
       for (String name : List.of("secret", "decoy")) {
-        assertThatThrownBy(() -> read(cache, fromPackage(name)))
+        assertThatThrownBy(() -> fetchTestFile(cache, fromPackage(name)))
             .isInstanceOf(AsamanException.class)
             .hasMessageContaining("does not exist, or needs a login");
       }
-      assertThat(read(cache, fromPackage("old"))).isEqualTo("public");
+      assertThat(fetchTestFile(cache, fromPackage("old"))).isEqualTo("public");
     }
-    assertThat(host.logins.keySet()).isNotEmpty().allMatch(path -> path.startsWith("/o/demo/"));
-    assertThat(host.logins.values()).containsOnly("Basic " + LOGIN);
-    assertThat(read(withToken(), fromUser("secret"))).isEqualTo("secret");
+    assertThat(server.authorizationByPath.keySet()).isNotEmpty().allMatch(path -> path.startsWith("/o/demo/"));
+    assertThat(server.authorizationByPath.values()).containsOnly("Basic " + BASIC_CREDENTIALS);
+    assertThat(fetchTestFile(createCacheWithToken(), fromUser("secret"))).isEqualTo("secret");
     try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
-        assertThat(Files.readString(file, ISO_8859_1)).doesNotContain(TOKEN, LOGIN);
+        assertThat(Files.readString(file, ISO_8859_1)).doesNotContain(TOKEN, BASIC_CREDENTIALS);
       }
     }
   }
 
   @Test
-  void aSubmoduleGetsNoTokenAndDoesNotHideThrottling() throws Exception {
-    Map<String, String> pins = new HashMap<>();
-    StringBuilder list = new StringBuilder();
+  void withholdsTokenFromSubmoduleAndReportsRateLimit() throws Exception {
+    Map<String, String> pinnedCommits = new HashMap<>();
+    StringBuilder gitmodules = new StringBuilder();
     for (String name : List.of("secret", "open")) {
-      pins.put(name, host.commit("o/" + name, Map.of("a", name)));
-      list.append("[submodule \"%1$s\"]\npath = %1$s\nurl = ../%1$s\n".formatted(name));
-      host.git(
+      pinnedCommits.put(name, server.commit("o/" + name, Map.of("a", name)));
+      gitmodules.append("[submodule \"%1$s\"]\npath = %1$s\nurl = ../%1$s\n".formatted(name));
+      server.git(
           "o/demo",
           "update-index",
           "--add",
           "--cacheinfo",
-          "160000," + pins.get(name) + "," + name);
+          "160000," + pinnedCommits.get(name) + "," + name);
     }
-    host.hidden.add("/o/secret");
-    host.commit("o/demo", Map.of(".gitmodules", list.toString()));
-    try (CachedClone copy = withToken().open(fromUser("demo"))) {
-      assertThat(tip(copy).submodule("secret").orElseThrow().unavailable().orElseThrow())
+    server.privateRepositories.add("/o/secret");
+    server.commit("o/demo", Map.of(".gitmodules", gitmodules.toString()));
+    try (CachedClone clone = createCacheWithToken().open(fromUser("demo"))) {
+      assertThat(fetchMainTree(clone).findSubmodule("secret").orElseThrow().unavailableReason().orElseThrow())
           .contains("needs a login");
     }
-    assertThat(host.logins.keySet()).allMatch(path -> path.startsWith("/o/demo/"));
-    try (CachedClone copy = cache(host, "").open(fromUser("demo"))) {
-      CommitTree tree = tip(copy);
+    assertThat(server.authorizationByPath.keySet()).allMatch(path -> path.startsWith("/o/demo/"));
+    try (CachedClone clone = createCache(server, "").open(fromUser("demo"))) {
+      CommitTree tree = fetchMainTree(clone);
       throttle(401, 100);
-      assertThatThrownBy(() -> tree.submodule("open")).isInstanceOf(SetupException.class);
+      assertThatThrownBy(() -> tree.findSubmodule("open")).isInstanceOf(SetupException.class);
     }
   }
 
   @Test
   void sendsNoTokenToAnotherHostOrWithoutTls() throws Exception {
-    assertThat(read(cache(host, "github.com=" + TOKEN), fromUser("demo"))).isEqualTo("public");
-    assertThat(host.logins).isEmpty();
-    try (GitHost plain = new GitHost(folder)) {
-      assertThat(read(cache(plain, plain.name() + "=" + TOKEN), fromUser("demo")))
+    assertThat(fetchTestFile(createCache(server, "github.com=" + TOKEN), fromUser("demo"))).isEqualTo("public");
+    assertThat(server.authorizationByPath).isEmpty();
+    try (FakeGitServer httpServer = new FakeGitServer(folder)) {
+      assertThat(fetchTestFile(createCache(httpServer, httpServer.hostAndPort() + "=" + TOKEN), fromUser("demo")))
           .isEqualTo("public");
-      assertThat(plain.logins).isEmpty();
+      assertThat(httpServer.authorizationByPath).isEmpty();
     }
   }
 
   @Test
   void listsAndFetchesOverOneConnection() throws Exception {
-    assertThat(read(cache(host, ""), fromPackage("demo"))).isEqualTo("public");
-    assertThat(host.requests).filteredOn(path -> path.endsWith("/info/refs")).hasSize(1);
+    assertThat(fetchTestFile(createCache(server, ""), fromPackage("demo"))).isEqualTo("public");
+    assertThat(server.requests).filteredOn(path -> path.endsWith("/info/refs")).hasSize(1);
   }
 
   @Test
-  void readsFromAServerWithoutProtocol2OrFilters() throws Exception {
-    host.filters = false;
-    assertThat(read(cache(host, ""), fromPackage("demo"))).isEqualTo("public");
-    host.protocol2 = false;
-    host.commit("o/old", Map.of("a", "old"));
-    assertThat(read(cache(host, ""), fromPackage("old"))).isEqualTo("old");
+  void supportsServerWithoutProtocolV2OrFilters() throws Exception {
+    server.supportsFilters = false;
+    assertThat(fetchTestFile(createCache(server, ""), fromPackage("demo"))).isEqualTo("public");
+    server.supportsProtocolV2 = false;
+    server.commit("o/old", Map.of("a", "old"));
+    assertThat(fetchTestFile(createCache(server, ""), fromPackage("old"))).isEqualTo("old");
   }
 
   @Test
-  void triesAgainWhenThrottlingStartsInTheMiddleOfAConnection() throws Exception {
-    try (CachedClone copy = cache(host, "").open(fromPackage("demo"))) {
-      CommitTree tree = tip(copy);
+  void retriesWhenRateLimitedMidSession() throws Exception {
+    try (CachedClone clone = createCache(server, "").open(fromPackage("demo"))) {
+      CommitTree tree = fetchMainTree(clone);
       throttle(429, 2);
-      assertThat(tree.content(tree.entry("a").orElseThrow(), 100)).isPresent();
+      assertThat(tree.readBlob(tree.findEntry("a").orElseThrow(), 100)).isPresent();
     }
   }
 
   @Test
-  void readsAPublicRepositoryWhoseOwnerBarsTheToken() throws Exception {
-    host.barsLogins = true;
-    assertThat(read(withToken(), fromPackage("demo"))).isEqualTo("public");
-    assertThat(host.logins).isNotEmpty();
+  void retriesAnonymouslyWhenTokenIsForbidden() throws Exception {
+    server.forbidsCredentials = true;
+    assertThat(fetchTestFile(createCacheWithToken(), fromPackage("demo"))).isEqualTo("public");
+    assertThat(server.authorizationByPath).isNotEmpty();
   }
 
   @Test
-  void keepsARefApartFromOneThatOnlyLooksLikeIt() throws Exception {
-    host.git("o/demo", "tag", "1.0");
-    String other = host.commit("o/demo", Map.of("a", "marker"));
-    Files.writeString(folder.resolve("o/demo/.git/packed-refs"), other + " refs/tags/1.0\u2003\n");
-    try (CachedClone copy = cache(host, "").open(fromPackage("demo"))) {
-      assertThat(copy.refs().tags())
+  void distinguishesTagsThatDifferByUnicodeWhitespace() throws Exception {
+    server.git("o/demo", "tag", "1.0");
+    String otherCommit = server.commit("o/demo", Map.of("a", "marker"));
+    Files.writeString(folder.resolve("o/demo/.git/packed-refs"), otherCommit + " refs/tags/1.0\u2003\n");
+    try (CachedClone clone = createCache(server, "").open(fromPackage("demo"))) {
+      assertThat(clone.refs().tags())
           .extracting(GitRefs.Ref::commit)
           .hasSize(2)
           .doesNotHaveDuplicates();
@@ -275,14 +276,14 @@ class GitRemoteClientTest {
   }
 
   @Test
-  void namesABadTokenWithoutShowingIt() {
-    host.status = 401;
-    assertThatThrownBy(() -> read(withToken(), fromUser("demo")))
+  void reportsInvalidTokenWithoutLeakingIt() {
+    server.status = 401;
+    assertThatThrownBy(() -> fetchTestFile(createCacheWithToken(), fromUser("demo")))
         .isInstanceOf(SetupException.class)
         .hasMessageContaining("refuses the token");
-    assertThatThrownBy(() -> cache(host, TOKEN))
+    assertThatThrownBy(() -> createCache(server, TOKEN))
         .hasMessageContaining("HOST=TOKEN")
         .hasMessageNotContaining(TOKEN);
-    assertThatCode(() -> cache(host, " github.com= ")).doesNotThrowAnyException();
+    assertThatCode(() -> createCache(server, " github.com= ")).doesNotThrowAnyException();
   }
 }

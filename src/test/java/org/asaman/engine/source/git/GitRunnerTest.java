@@ -13,57 +13,57 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class GitRunnerTest {
-  private static final Map<String, String> IN_A_HOOK =
+  private static final Map<String, String> GIT_HOOK_ENVIRONMENT =
       Map.of("PATH", System.getenv("PATH"), "GIT_DIR", "elsewhere");
-  @TempDir Path folder;
-  @TempDir Path other;
+  @TempDir Path repository;
+  @TempDir Path targetFolder;
 
   @BeforeEach
-  void commit() throws Exception {
-    Files.writeString(folder.resolve("large file"), "x".repeat(200_000));
-    Files.createSymbolicLink(folder.resolve("link"), Path.of("large file"));
-    Files.createSymbolicLink(folder.resolve("outside"), folder.resolve("large file"));
-    Files.writeString(folder.resolve(".gitattributes"), "* filter=upper\n");
-    Repositories.commit(folder);
+  void createRepository() throws Exception {
+    Files.writeString(repository.resolve("large file"), "x".repeat(200_000));
+    Files.createSymbolicLink(repository.resolve("link"), Path.of("large file"));
+    Files.createSymbolicLink(repository.resolve("outside"), repository.resolve("large file"));
+    Files.writeString(repository.resolve(".gitattributes"), "* filter=upper\n");
+    GitFixtures.commitAll(repository);
   }
 
   @Test
   void copiesCommittedBytesWithoutFilters() throws Exception {
-    Repositories.git(folder, "config", "filter.upper.smudge", "tr x X");
-    LocalGitRevision.find(folder, "HEAD", IN_A_HOOK)
-        .copy(Stream.of("absent", "outside", "link").map(other::resolve).toList(), other);
-    assertThat(other.toFile().list()).containsExactly("link");
-    assertThat(other.resolve("link")).hasContent("x".repeat(200_000));
+    GitFixtures.git(repository, "config", "filter.upper.smudge", "tr x X");
+    LocalGitRevision.findMergeBase(repository, "HEAD", GIT_HOOK_ENVIRONMENT)
+        .extractFiles(Stream.of("absent", "outside", "link").map(targetFolder::resolve).toList(), targetFolder);
+    assertThat(targetFolder.toFile().list()).containsExactly("link");
+    assertThat(targetFolder.resolve("link")).hasContent("x".repeat(200_000));
   }
 
   @Test
-  void runsNoHook() throws Exception {
+  void doesNotRunGitHooks() throws Exception {
     Path hook =
         Files.writeString(
-            Files.createDirectories(folder.resolve(".git/hooks")).resolve("reference-transaction"),
+            Files.createDirectories(repository.resolve(".git/hooks")).resolve("reference-transaction"),
             "#!/bin/sh\nexit 1\n");
     assertThat(hook.toFile().setExecutable(true)).isTrue();
-    assertThat(git().text("fetch", ".", "HEAD:copy")).isEmpty();
-    assertThat(git().text("rev-parse", "copy")).isEqualTo(git().text("rev-parse", "HEAD"));
+    assertThat(git().run("fetch", ".", "HEAD:copy")).isEmpty();
+    assertThat(git().run("rev-parse", "copy")).isEqualTo(git().run("rev-parse", "HEAD"));
   }
 
   @Test
-  void refusesTooMuchOutput() {
-    assertThatThrownBy(() -> git().text("cat-file", "blob", "HEAD:large file"))
+  void failsWhenOutputExceedsLimit() {
+    assertThatThrownBy(() -> git().run("cat-file", "blob", "HEAD:large file"))
         .hasMessageContaining("exceeds 1000 bytes");
   }
 
   @Test
-  void saysWhatAShallowCloneLacks() throws Exception {
-    Repositories.commit(folder);
-    Repositories.git(other, "clone", "--depth=1", folder.toUri().toString(), ".");
-    assertThatThrownBy(() -> LocalGitRevision.find(other, "HEAD~1", IN_A_HOOK))
+  void reportsRevisionMissingFromShallowClone() throws Exception {
+    GitFixtures.commitAll(repository);
+    GitFixtures.git(targetFolder, "clone", "--depth=1", repository.toUri().toString(), ".");
+    assertThatThrownBy(() -> LocalGitRevision.findMergeBase(targetFolder, "HEAD~1", GIT_HOOK_ENVIRONMENT))
         .hasMessageContaining("shallow clone lacks 'HEAD~1'");
-    assertThatThrownBy(() -> LocalGitRevision.find(folder, "--all", IN_A_HOOK))
+    assertThatThrownBy(() -> LocalGitRevision.findMergeBase(repository, "--all", GIT_HOOK_ENVIRONMENT))
         .hasMessageContaining("does not know '--all'");
   }
 
   private GitRunner git() {
-    return new GitRunner(folder, IN_A_HOOK, Duration.ofMinutes(1), 1000);
+    return new GitRunner(repository, GIT_HOOK_ENVIRONMENT, Duration.ofMinutes(1), 1000);
   }
 }

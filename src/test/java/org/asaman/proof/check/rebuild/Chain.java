@@ -85,7 +85,7 @@ public final class Chain {
       List<GitRefs.Ref> branches = copy.refs().branches();
       copy.fetchHistory(branches);
       CommitTree tree =
-          copy.files(copy.commit(branches.getFirst().commit()).orElseThrow(), Optional.empty());
+          copy.openTree(copy.findCommit(branches.getFirst().commit()).orElseThrow(), Optional.empty());
       SourceComparison.Outcome outcome = SourceScreen.compare(RELEASE, files, tree, "");
       return Stream.of(outcome.findings(), outcome.unchecked(), outcome.strays().in(installed))
           .flatMap(List::stream)

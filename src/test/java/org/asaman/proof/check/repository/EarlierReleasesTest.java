@@ -8,7 +8,7 @@ import java.util.Map;
 import org.asaman.engine.source.git.CachedClone;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitCache;
-import org.asaman.engine.source.git.GitHost;
+import org.asaman.engine.source.git.FakeGitServer;
 import org.asaman.engine.source.git.GitRefs.Ref;
 import org.asaman.engine.source.git.GitRemote;
 import org.asaman.engine.host.cache.CacheStore;
@@ -21,10 +21,10 @@ class EarlierReleasesTest {
 
   @Test
   void aBranchMayAdvanceDuringARunButNotDropTheRelease(@TempDir Path folder) throws Exception {
-    try (GitHost host = new GitHost(folder);
+    try (FakeGitServer host = new FakeGitServer(folder);
         CacheStore store = CacheStore.open(folder.resolve("cache"))) {
-      GitCache git = new GitCache(store, host.environment(""), new GitHostAllowlist(List.of()));
-      host.renamed.put("/o/old", "/o/new");
+      GitCache git = new GitCache(store, host.createEnvironment(""), new GitHostAllowlist(List.of()));
+      host.redirects.put("/o/old", "/o/new");
       host.commit("o/new", Map.of("a", "first"));
       host.commit("o/new", Map.of("a", "released"));
       Ref listed;

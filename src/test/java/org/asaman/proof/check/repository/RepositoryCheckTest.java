@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.source.git.GitHost;
+import org.asaman.engine.source.git.FakeGitServer;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexClient;
@@ -50,7 +50,7 @@ class RepositoryCheckTest {
   private static final String CLEAN = "value = 1\n";
   private static final String MARKED = CLEAN + "print('marker')\n";
   @TempDir Path folder;
-  private GitHost host;
+  private FakeGitServer host;
   private CacheStore store;
   private final List<ProgressEvent> events = new ArrayList<>();
   private final FakeIndex served = new FakeIndex();
@@ -58,7 +58,7 @@ class RepositoryCheckTest {
 
   @BeforeEach
   void start() throws Exception {
-    host = new GitHost(folder);
+    host = new FakeGitServer(folder);
     store = CacheStore.open(folder.resolve("cache"));
   }
 
@@ -112,7 +112,7 @@ class RepositoryCheckTest {
             .filter(one -> one.filename().equals("demo-" + version + ".tar.gz"))
             .findFirst()
             .orElseThrow();
-    return new RepositoryCheck(store, index, config, host.environment(""), events::add)
+    return new RepositoryCheck(store, index, config, host.createEnvironment(""), events::add)
         .check(release, file, folder.resolve(file.filename()), SourceScreen::compare);
   }
 
@@ -233,9 +233,9 @@ class RepositoryCheckTest {
                   .detail())
           .isEqualTo("1.0 names " + URL);
     }
-    host.renamed.put("/o/demo", "/o/gone");
+    host.redirects.put("/o/demo", "/o/gone");
     fails("1.2", Status.UNKNOWN, Reason.UNREACHABLE);
-    host.renamed.put("/o/demo", "/o/fork");
+    host.redirects.put("/o/demo", "/o/fork");
     assertThat(verified("1.2").repository()).endsWith("/o/fork");
   }
 

@@ -20,7 +20,7 @@ import org.asaman.engine.source.git.CommitTree;
 import org.asaman.engine.source.git.GitCache;
 import org.asaman.engine.source.git.GitRefs;
 import org.asaman.engine.source.git.GitRemote;
-import org.asaman.engine.source.git.Repositories;
+import org.asaman.engine.source.git.GitFixtures;
 import org.asaman.engine.plan.VerificationInterpreters;
 import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.engine.service.request.BuildRequest;
@@ -351,7 +351,7 @@ class SourceComparisonTest {
   void comparesSubmodulesAtTheirPinnedCommit() throws Exception {
     Path module = repository.resolve("project/vendor");
     both("vendor/a.c", "int a;\n");
-    Repositories.commit(module);
+    GitFixtures.commitAll(module);
     committed(
         "../.gitmodules",
         "[submodule \"v\"]\npath = project/vendor\nurl = https://github.com/project/vendor\n");
@@ -460,14 +460,14 @@ class SourceComparisonTest {
 
   private Outcome compare(Map<String, String> texts) throws Exception {
     if (tree.isEmpty()) {
-      Repositories.commit(repository);
+      GitFixtures.commitAll(repository);
       copy.close();
       copy = newRun();
       List<GitRefs.Ref> branches = copy.refs().branches();
       copy.fetchHistory(branches);
       tree =
-          copy.commit(branches.getFirst().commit())
-              .map(commit -> copy.files(commit, Optional.empty()));
+          copy.findCommit(branches.getFirst().commit())
+              .map(commit -> copy.openTree(commit, Optional.empty()));
     }
     Path archive = Files.createTempFile(folder, "", "");
     try (ZipArchiveOutputStream out = new ZipArchiveOutputStream(archive)) {

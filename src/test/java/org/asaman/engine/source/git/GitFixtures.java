@@ -11,23 +11,23 @@ import java.util.Map;
 import java.util.concurrent.TimeoutException;
 import org.asaman.engine.host.process.ChildProcess;
 
-/// Sets up real git repositories.
-public final class Repositories {
-  private Repositories() {}
+/// Creates real git repositories for tests.
+public final class GitFixtures {
+  private GitFixtures() {}
 
   public static void git(Path folder, String... arguments) throws IOException, TimeoutException {
     List<String> command =
         new ArrayList<>(
             List.of("git", "-c", "user.name=test", "-c", "user.email=test@example.org"));
     command.addAll(List.of(arguments));
-    ChildProcess.Ended ended =
+    ChildProcess.Ended result =
         new ChildProcess(
                 command, Map.of("PATH", System.getenv("PATH")), folder, "", Duration.ofMinutes(1))
             .run();
-    assertThat(ended.exitCode()).as(ended.errors()).isZero();
+    assertThat(result.exitCode()).as(result.errors()).isZero();
   }
 
-  public static void commit(Path folder) throws IOException, TimeoutException {
+  public static void commitAll(Path folder) throws IOException, TimeoutException {
     git(folder, "init", "-q");
     git(folder, "add", "-A");
     git(folder, "commit", "--allow-empty", "-qm", "state");
