@@ -103,7 +103,7 @@ public record Sync(
       return summary.get();
     }
     try (FolderLock _ =
-            FolderLock.await(
+            FolderLock.acquire(
                 layout.root(), () -> listener.note("waiting for another run in this project"));
         WheelHasher hasher = new WheelHasher()) {
       // Read the settings again, as another sync may have changed them while this one waited.

@@ -50,13 +50,13 @@ public final class Answers {
       Path folder = Files.createTempDirectory("answers");
       try {
         try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
-          HostFileCache files = HostFileCache.remembered(store);
+          HostFileCache files = HostFileCache.backedBy(store);
           var _ = Interpreter.probe("python3", environment, ExecutionContext.HOST, files);
           InstalledPythons.probe(environment, files);
         }
         return read(folder.resolve("store").resolve(PART));
       } finally {
-        RecursiveDeleter.of(folder);
+        RecursiveDeleter.delete(folder);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

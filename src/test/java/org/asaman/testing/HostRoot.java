@@ -147,7 +147,7 @@ public final class HostRoot {
       Map<String, String> environment = Map.of("PATH", "/usr/bin:/bin", "LC_ALL", "C.UTF-8");
       return new ChildProcess(command, environment, Path.of("/"), "", Duration.ofSeconds(30))
           .run()
-          .output();
+          .stdout();
     } catch (TimeoutException e) {
       throw new IOException(e);
     }

@@ -44,6 +44,6 @@ public final class Needed {
   /// The indexes that this machine is configured to use.
   public static IndexConfiguration configuredIndex() {
     return PipConfiguration.of("python3", System.getenv())
-        .with(UsualIndex.OPTIONS, new DefaultIndex(uv(), HostFileCache.read()));
+        .with(UsualIndex.OPTIONS, new DefaultIndex(uv(), HostFileCache.disabled()));
   }
 }

@@ -89,17 +89,17 @@ record Downloads(
       return;
     }
     answer.header(HeaderNames.CONTENT_TYPE, Answers.BYTES);
-    Optional<Digest> content = sha256.isEmpty() ? Optional.empty() : store.named(sha256);
+    Optional<Digest> content = sha256.isEmpty() ? Optional.empty() : store.findBySha256(sha256);
     if (content.isEmpty() && file.url().equals(Wheels.Built.PLACE)) {
       content = wheels.content(sha256).map(store::put);
-      content.ifPresent(store::makeFindable);
+      content.ifPresent(store::indexBySha256);
     }
     if (content.isEmpty() && policy == ServePolicy.STRICT) {
       // Not a byte goes out that is not checked.
       content = Optional.of(index.downloadKnown(project, file, store));
     }
     if (content.isPresent()) {
-      Answers.send(checked.computeIfAbsent(content.get(), store::path), request, answer);
+      Answers.send(checked.computeIfAbsent(content.get(), store::verifiedPath), request, answer);
     } else if (request.prologue().method().equals(Method.HEAD)) {
       file.size().ifPresent(answer::contentLength);
       answer.send();

@@ -253,8 +253,8 @@ public final class IndexServer implements AutoCloseable {
     try {
       while (true) {
         Thread.sleep(WATCH);
-        store.forget();
-        store.keepLimitWhileInUse();
+        store.releaseUsedEntries();
+        store.enforceSizeLimitWhileInUse();
         for (String name : wheels.projects("", Integer.MAX_VALUE)) {
           try {
             Optional<Catalogue.Offer> _ = ProjectName.tryParse(name).flatMap(catalogue::of);

@@ -156,7 +156,7 @@ final class Workers implements AutoCloseable {
   }
 
   private void build(Wheel source, String name) throws InterruptedException {
-    try (ScratchFolder folder = store.scratchFolder("serve")) {
+    try (ScratchFolder folder = store.createScratchFolder("serve")) {
       Path wheel = verifier.build(source, folder.path());
       byte[] content = Wheels.content(wheel);
       finish(

@@ -163,7 +163,7 @@ public record DistributionFile(
   /// Without credentials.
   @Override
   public String toString() {
-    return filename + " at " + Urls.shown(url);
+    return filename + " at " + Urls.redact(url);
   }
 
   /// A file's name, as an index may give it: not a path.

@@ -40,7 +40,7 @@ final class FindLinksReader {
   }
 
   List<String> shown() {
-    return locations.stream().map(Urls::shown).toList();
+    return locations.stream().map(Urls::redact).toList();
   }
 
   private List<DistributionFile> list() {
@@ -49,7 +49,7 @@ final class FindLinksReader {
 
   private List<DistributionFile> list(URI location) {
     if (Urls.isFile(location)) {
-      Path path = Urls.path(location);
+      Path path = Urls.toPath(location);
       if (FileSnapshot.isDirectory(path)) {
         return folder(path);
       }
@@ -64,7 +64,7 @@ final class FindLinksReader {
         .get()
         .page(location)
         .map(SimpleApiReader.Listing::files)
-        .orElseThrow(() -> NetworkErrors.failed(location, "not found", "correct --find-links"));
+        .orElseThrow(() -> NetworkErrors.requestError(location, "not found", "correct --find-links"));
   }
 
   static List<DistributionFile> folder(Path folder) {
@@ -75,9 +75,9 @@ final class FindLinksReader {
   }
 
   private DistributionFile hashed(DistributionFile file) {
-    Path path = Urls.path(file.url());
+    Path path = Urls.toPath(file.url());
     if (!locations.contains(file.url())) {
-      FileOwnership.require(path, path.resolveSibling(""));
+      FileOwnership.requireTrusted(path, path.resolveSibling(""));
     }
     return new DistributionFile(
         file.filename(),

@@ -69,13 +69,13 @@ public final class IndexClient {
       IndexOptions options,
       Supplier<IndexConfiguration> configuration,
       Map<String, String> environment) {
-    this(options, configuration, environment, Backoff.USUAL, Optional.empty());
+    this(options, configuration, environment, Backoff.DEFAULT, Optional.empty());
   }
 
   /// Nothing but what `where`, such as `in bundle.tar`, has already given: all else is not found.
   public static IndexClient none(String where) {
     return new IndexClient(
-        IndexOptions.NO_INDEX, IndexConfiguration::of, Map.of(), Backoff.USUAL, Optional.of(where));
+        IndexOptions.NO_INDEX, IndexConfiguration::of, Map.of(), Backoff.DEFAULT, Optional.of(where));
   }
 
   /// Reaches addresses as pip is configured to, and looks for no packages.
@@ -222,7 +222,7 @@ public final class IndexClient {
         && linked(name).isEmpty()
         && indexes(name).stream()
             .map(IndexUrl::url)
-            .allMatch(url -> Urls.isWeb(url) && !Urls.isThisMachine(url));
+            .allMatch(url -> Urls.isValidHttpUrl(url) && !Urls.isLocalhost(url));
   }
 
   private Optional<IndexUrl> onlyPage(ProjectName name) {
@@ -253,16 +253,16 @@ public final class IndexClient {
   /// hashes (if there are any), the index's own, and the size.
   public Digest download(DistributionFile file, List<Hash> expected, CacheStore store) {
     Optional<Digest> had =
-        file.hashes().stream().flatMap(hash -> store.named(hash.hex()).stream()).findFirst();
+        file.hashes().stream().flatMap(hash -> store.findBySha256(hash.hex()).stream()).findFirst();
     if (had.isPresent()) {
-      FileHasher.check(file.filename(), store.path(had.get()), expected);
+      FileHasher.check(file.filename(), store.verifiedPath(had.get()), expected);
       return had.get();
     }
-    try (ScratchFolder folder = store.scratchFolder("download")) {
+    try (ScratchFolder folder = store.createScratchFolder("download")) {
       Path target = folder.resolve("file");
       Digest digest = download(file, expected, target);
       store.moveIn(target, digest);
-      store.makeFindable(digest);
+      store.indexBySha256(digest);
       return digest;
     }
   }
@@ -279,23 +279,23 @@ public final class IndexClient {
 
   /// The names of the files in a wheel, as far as they can be read. No hash vouches for them.
   public Optional<List<String>> names(DistributionFile wheel, CacheStore store) {
-    Optional<Digest> had = wheel.sha256().flatMap(store::named);
+    Optional<Digest> had = wheel.sha256().flatMap(store::findBySha256);
     if (had.isPresent()) {
-      return ZipArchive.listFileNames(store.path(had.get()));
+      return ZipArchive.listFileNames(store.verifiedPath(had.get()));
     }
-    try (ScratchFolder folder = store.scratchFolder("listing")) {
+    try (ScratchFolder folder = store.createScratchFolder("listing")) {
       return RemoteZipListing.names(wheel, transport.get(), folder.resolve("wheel"))
           .or(() ->
               wheel.size().isPresent()
                   ? Optional.empty()
-                  : ZipArchive.listFileNames(store.path(download(wheel, List.of(), store))));
+                  : ZipArchive.listFileNames(store.verifiedPath(download(wheel, List.of(), store))));
     }
   }
 
   /// Fetches files of a project while no other thread does, so that a file with a known hash comes
   /// only once.
   public <T> T exclusively(ProjectName project, Supplier<T> fetch) {
-    return ParallelTasks.exclusively(fetching.of(project), fetch);
+    return ParallelTasks.withLock(fetching.forKey(project), fetch);
   }
 
   /// Whether no index is asked.
@@ -368,10 +368,10 @@ public final class IndexClient {
               Attestation.of(
                   read(url, MOST_PROVENANCE)
                       .orElseThrow(() ->
-                          AsamanException.badFile(Urls.shown(url), "is missing or forbidden", "")),
+                          AsamanException.badFile(Urls.redact(url), "is missing or forbidden", "")),
                   file));
     } catch (AsamanException e) {
-      if (e.getCause() instanceof NetworkErrors.BusyException) {
+      if (e.getCause() instanceof NetworkErrors.ServerBusyException) {
         throw e; // a passing fault must not change a verdict
       }
       unusable.accept(ProblemFormatter.oneLine(e.problem()));
@@ -384,7 +384,7 @@ public final class IndexClient {
   ///
   /// @param out asked for when the file begins to come; it is closed only if all of it came
   public void copy(DistributionFile file, Supplier<OutputStream> out, CacheStore store) {
-    try (ScratchFolder folder = store.scratchFolder("download")) {
+    try (ScratchFolder folder = store.createScratchFolder("download")) {
       Path target = folder.resolve("file");
       transport
           .get()
@@ -397,13 +397,13 @@ public final class IndexClient {
                 }
 
                 @Override
-                public ResponseBodyStream.Pace pace() {
-                  return ResponseBodyStream.Pace.OF_FILE;
+                public ResponseBodyStream.TimeLimit pace() {
+                  return ResponseBodyStream.TimeLimit.FILE_DOWNLOAD;
                 }
 
                 @Override
                 public Void read(HttpResponse answer) throws IOException {
-                  if (answer.missing()) {
+                  if (answer.isNotFound()) {
                     throw ResumableDownload.missing(file, answer.url());
                   }
                   long most = file.size().orElse(ResumableDownload.MOST_BYTES);
@@ -412,7 +412,7 @@ public final class IndexClient {
                 }
               });
       FileHasher.check(file.filename(), target, file.hashes());
-      store.makeFindable(store.putFile(target));
+      store.indexBySha256(store.putFile(target));
     }
   }
 
@@ -455,7 +455,7 @@ public final class IndexClient {
 
               @Override
               public Optional<byte[]> read(HttpResponse answer) throws IOException {
-                return answer.missing() || answer.status() == 403
+                return answer.isNotFound() || answer.status() == 403
                     ? Optional.empty()
                     : Optional.of(answer.body().readNBytes(limit + 1));
               }
@@ -465,19 +465,19 @@ public final class IndexClient {
   /// An address as it may be told to anyone: without credentials or query; none of a file on this
   /// machine.
   public static Optional<URI> publicUrl(URI url) {
-    return Urls.isFile(url) ? Optional.empty() : Optional.of(URI.create(Urls.shown(url)));
+    return Urls.isFile(url) ? Optional.empty() : Optional.of(URI.create(Urls.redact(url)));
   }
 
   /// The address of a file as a record or a recipe of somebody else names it. Only another machine
   /// is asked for that, and only over https; all else leads nowhere, and the file is looked for by
   /// its hash where files are looked for anyway.
   public static URI stated(Optional<URI> address) {
-    return address.filter(Urls::isElsewhere).orElse(NOWHERE);
+    return address.filter(Urls::isRemoteHttps).orElse(NOWHERE);
   }
 
   /// Where a file is, as a lock may tell it: its public address, or its plain path here.
   public static URI place(URI url) {
-    return Urls.isFile(url) ? Urls.path(url).toUri() : URI.create(Urls.shown(url));
+    return Urls.isFile(url) ? Urls.toPath(url).toUri() : URI.create(Urls.redact(url));
   }
 
   /// Whether an index configured for the project has this address, which is without a login.

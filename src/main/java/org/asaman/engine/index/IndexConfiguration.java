@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /// pip's configuration is not used.
 public record IndexConfiguration(
     List<IndexUrl> indexes,
-    CaCertificates trust,
+    CaCertificates caCertificates,
     Optional<Path> clientCert,
     Optional<URI> proxy,
     List<String> trustedHosts,
@@ -51,7 +51,7 @@ public record IndexConfiguration(
   public static IndexConfiguration of(IndexUrl... indexes) {
     return new IndexConfiguration(
         List.of(indexes),
-        CaCertificates.USUAL,
+        CaCertificates.DEFAULT,
         Optional.empty(),
         Optional.empty(),
         List.of(),
@@ -74,7 +74,7 @@ public record IndexConfiguration(
     }
     return new IndexConfiguration(
         asked.stream().distinct().toList(),
-        trust,
+        caCertificates,
         clientCert,
         proxy,
         Stream.concat(trustedHosts.stream(), options.trustedHosts().stream()).distinct().toList(),
@@ -90,17 +90,17 @@ public record IndexConfiguration(
   /// The same with the logins of the netrc file in the addresses, so that whoever gets them from
   /// here sends them to these places and to no other that a page links to.
   public IndexConfiguration withLogins(Map<String, String> environment) {
-    Netrc netrc = Netrc.of(environment);
+    Netrc netrc = Netrc.load(environment);
     return new IndexConfiguration(
-        indexes.stream().map(index -> new IndexUrl(keyring.into(netrc.into(index.url())))).toList(),
-        trust,
+        indexes.stream().map(index -> new IndexUrl(keyring.addCredentials(netrc.addCredentials(index.url())))).toList(),
+        caCertificates,
         clientCert,
         proxy,
         trustedHosts,
         timeout,
         retries,
         noIndex,
-        findLinks.stream().map(netrc::into).map(keyring::into).toList(),
+        findLinks.stream().map(netrc::addCredentials).map(keyring::addCredentials).toList(),
         notTaken,
         routes,
         keyring);
@@ -110,7 +110,7 @@ public record IndexConfiguration(
   @Override
   public String toString() {
     return "IndexConfiguration[indexes=%s, proxy=%s, findLinks=%s]"
-        .formatted(indexes, proxy.map(Urls::shown), findLinks.stream().map(Urls::shown).toList());
+        .formatted(indexes, proxy.map(Urls::redact), findLinks.stream().map(Urls::redact).toList());
   }
 
   /// Whether a list of simple indexes cannot express where packages come from.
@@ -132,14 +132,14 @@ public record IndexConfiguration(
   boolean isSecure(URI url) {
     return Urls.isFile(url)
         || Urls.isHttps(url)
-        || Urls.isThisMachine(url)
+        || Urls.isLocalhost(url)
         || TrustedHosts.contains(trustedHosts, url.getHost(), Urls.port(url));
   }
 
   /// The same for one more place that the user named. It gets their login, as an index does.
   public IndexConfiguration alsoAt(URI place) {
     return routed(
-        Stream.concat(Stream.of(place).filter(Urls::isWeb).map(IndexUrl::new), indexes.stream())
+        Stream.concat(Stream.of(place).filter(Urls::isValidHttpUrl).map(IndexUrl::new), indexes.stream())
             .toList(),
         routes,
         keyring);
@@ -148,7 +148,7 @@ public record IndexConfiguration(
   IndexConfiguration routed(List<IndexUrl> general, IndexRouter rules, Keyring logins) {
     return new IndexConfiguration(
         general.stream().map(rules::withLogin).distinct().toList(),
-        trust,
+        caCertificates,
         clientCert,
         proxy,
         trustedHosts,

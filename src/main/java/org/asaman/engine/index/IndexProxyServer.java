@@ -40,7 +40,7 @@ public record IndexProxyServer(IndexClient index, CacheStore store) {
       return;
     }
     Digest content = index.download(files.get(Integer.parseInt(path[1])), List.of(), store);
-    LoopbackServer.send(store.path(content), exchange);
+    LoopbackServer.send(store.verifiedPath(content), exchange);
   }
 
   private static byte[] page(List<DistributionFile> files) {

@@ -41,8 +41,8 @@ public final class IndexTransport {
       return Map.of();
     }
 
-    default ResponseBodyStream.Pace pace() {
-      return ResponseBodyStream.Pace.OF_PAGE;
+    default ResponseBodyStream.TimeLimit pace() {
+      return ResponseBodyStream.TimeLimit.INDEX_PAGE;
     }
 
     /// Whether a status that else ends the exchange is one that it reads.
@@ -105,22 +105,22 @@ public final class IndexTransport {
 
   /// @param login the `Authorization` for an address that this one leads to
   private <T> T get(URI url, Exchange<T> exchange, Function<URI, Optional<String>> login) {
-    if (!Urls.isFile(url) && !Urls.isWeb(url)) {
-      throw NetworkErrors.failed(url, "is not an http, https or file address", "");
+    if (!Urls.isFile(url) && !Urls.isValidHttpUrl(url)) {
+      throw NetworkErrors.requestError(url, "is not an http, https or file address", "");
     }
     for (int failed = 0; ; failed++) {
       try {
         return Urls.isFile(url) ? readFile(url, exchange) : send(url, exchange, login);
       } catch (IOException e) {
         if (Thread.currentThread().isInterrupted()) {
-          throw new CancellationException("interrupted while asking " + Urls.shown(url));
+          throw new CancellationException("interrupted while asking " + Urls.redact(url));
         }
         if (Urls.isFile(url)
-            || !NetworkErrors.mayPass(e)
-            || !pause.again(failed, configuration.retries(), NetworkErrors.retryAfter(e))) {
+            || !NetworkErrors.isTransient(e)
+            || !pause.awaitRetry(failed, configuration.retries(), NetworkErrors.retryAfter(e))) {
           throw new AsamanException(
               new Problem.IndexFailed(
-                  Urls.shown(url),
+                  Urls.redact(url),
                   NetworkErrors.describe(e, configuration.timeout())
                       + (failed > 0 ? " (tried " + (failed + 1) + " times)" : ""),
                   NetworkErrors.hint(e)),
@@ -139,7 +139,7 @@ public final class IndexTransport {
   /// @param forbiddenIsMissing decides whether status 403 means that there is no such page
   Optional<SimpleApiReader.Listing> page(URI url, SimpleApiReader page, BooleanSupplier forbiddenIsMissing) {
     if (!configuration.isSecure(url)) {
-      throw NetworkErrors.failed(
+      throw NetworkErrors.requestError(
           url,
           "is not secure, and the host is not trusted",
           "use https, or --trusted-host " + url.getHost());
@@ -194,10 +194,10 @@ public final class IndexTransport {
   }
 
   private static <T> T readFile(URI url, Exchange<T> exchange) throws IOException {
-    Path named = Urls.path(url);
+    Path named = Urls.toPath(url);
     Path file = Files.isDirectory(named) ? named.resolve("index.html") : named;
     if (Files.exists(file) && !Files.isRegularFile(file)) {
-      throw NetworkErrors.failed(url, "is not a regular file", "");
+      throw NetworkErrors.requestError(url, "is not a regular file", "");
     }
     try (InputStream body = Files.newInputStream(FileSnapshot.track(file))) {
       return exchange.read(new HttpResponse(url, 200, Map.of(), body));
@@ -225,7 +225,7 @@ public final class IndexTransport {
           continue;
         }
         boolean ofIndex = credentials.isConfigured(url) || credentials.isConfigured(first);
-        boolean signIn = ofIndex && SignInPageDetector.is(answer, first);
+        boolean signIn = ofIndex && SignInPageDetector.isSignInPage(answer, first);
         if (signIn && findsLogin(first, /* certain= */ true, login, sentFirst)) {
           url = first;
           continue;
@@ -234,13 +234,13 @@ public final class IndexTransport {
           continue;
         }
         if (signIn) {
-          throw CredentialProvider.fault(first, "leads to a sign-in page, so the login failed");
+          throw CredentialProvider.authenticationError(first, "leads to a sign-in page, so the login failed");
         }
         if (!exchange.takes(status)) {
           if (ofIndex
               && (status == 401
                   || (status == 403 && exchange.isPage() && forbidsFrontPage(first)))) {
-            throw CredentialProvider.fault(
+            throw CredentialProvider.authenticationError(
                 url,
                 (sent.isPresent() ? "refuses the login" : "needs a login")
                     + " (status "
@@ -252,12 +252,12 @@ public final class IndexTransport {
         return exchange.read(answer);
       }
     }
-    throw NetworkErrors.failed(first, "redirects more than " + MOST_REDIRECTS + " times", "");
+    throw NetworkErrors.requestError(first, "redirects more than " + MOST_REDIRECTS + " times", "");
   }
 
   /// If not, the index blocks one project. Only a readable front page shows that a login works.
   private boolean forbidsFrontPage(URI page) {
-    URI front = credentials.indexOf(page);
+    URI front = credentials.indexUrlFor(page);
     try {
       HttpResponse answer =
           connections
@@ -265,7 +265,7 @@ public final class IndexTransport {
               .get(
                   addToken.apply(front),
                   login(front).map(value -> Map.of("Authorization", value)).orElse(Map.of()),
-                  ResponseBodyStream.Pace.OF_PAGE);
+                  ResponseBodyStream.TimeLimit.INDEX_PAGE);
       answer.body().close();
       return answer.status() == 401
           || answer.status() == 403
@@ -277,7 +277,7 @@ public final class IndexTransport {
 
   private boolean findsLogin(
       URI url, boolean certain, Function<URI, Optional<String>> login, Optional<String> sent) {
-    credentials.lookFor(url, certain);
+    credentials.loadStoredCredentials(url, certain);
     return !login.apply(url).equals(sent);
   }
 
@@ -286,18 +286,18 @@ public final class IndexTransport {
     try {
       to = from.resolve(Urls.parse(location));
     } catch (IllegalArgumentException e) {
-      throw NetworkErrors.failed(from, "redirects to something that is not an address", "");
+      throw NetworkErrors.requestError(from, "redirects to something that is not an address", "");
     }
-    if (!Urls.isWeb(to)) {
-      throw NetworkErrors.failed(from, "redirects to something that is no web address", "");
+    if (!Urls.isValidHttpUrl(to)) {
+      throw NetworkErrors.requestError(from, "redirects to something that is no web address", "");
     }
-    if (!Urls.mayLead(from, to)) {
-      throw NetworkErrors.failed(from, "redirects to this machine", "");
+    if (!Urls.isLinkAllowed(from, to)) {
+      throw NetworkErrors.requestError(from, "redirects to this machine", "");
     }
     if (Urls.isHttps(from) && !Urls.isHttps(to) && !isTrusted(to)) {
-      throw NetworkErrors.failed(
+      throw NetworkErrors.requestError(
           from,
-          "redirects from https to http, to " + Urls.shown(to),
+          "redirects from https to http, to " + Urls.redact(to),
           "pass --trusted-host " + to.getHost() + " only if that host may be trusted");
     }
     return to;
@@ -312,17 +312,17 @@ public final class IndexTransport {
         // The reader's.
       }
       case 401, 403 ->
-          throw NetworkErrors.failed(
+          throw NetworkErrors.requestError(
               url,
               "refuses the request (status " + status + ")",
               "check the credentials: in the index's address, in the netrc file, or in pip's configuration");
-      case 407 -> throw HttpProxy.refusal(url);
+      case 407 -> throw HttpProxy.authenticationError(url);
 
       default -> {
-        if (Backoff.mayHelp(status)) {
-          throw new NetworkErrors.BusyException(answer);
+        if (Backoff.isRetryableStatus(status)) {
+          throw new NetworkErrors.ServerBusyException(answer);
         }
-        throw NetworkErrors.failed(url, "answers with status " + status, "");
+        throw NetworkErrors.requestError(url, "answers with status " + status, "");
       }
     }
   }

@@ -82,9 +82,9 @@ public final class PinnedFileCheck {
   private void check(Pin pin) {
     Optional<Digest> confirmed =
         store
-            .cachedDigest(key(pin, index.places()))
+            .findDigest(key(pin, index.places()))
             .or(() ->
-                index.isOffline() ? store.cachedDigest(key(pin, ANY_INDEX)) : Optional.empty())
+                index.isOffline() ? store.findDigest(key(pin, ANY_INDEX)) : Optional.empty())
             .filter(_ -> !pin.from().strict());
     if (confirmed.equals(Optional.of(pin.content()))) {
       return;
@@ -98,9 +98,9 @@ public final class PinnedFileCheck {
         boolean isLinked = isAmong(pin, linked);
         project = isLinked ? List.of() : index.indexed(name).map(IndexProjectListing::files).orElse(List.of());
         if (isLinked || isAmong(pin, project)) {
-          store.cache(key(pin, index.places()), pin.content());
+          store.putValue(key(pin, index.places()), pin.content());
           if (!isLinked) {
-            store.cache(key(pin, ANY_INDEX), pin.content());
+            store.putValue(key(pin, ANY_INDEX), pin.content());
           }
           return;
         }
@@ -138,13 +138,13 @@ public final class PinnedFileCheck {
     }
     Digest key =
         Digest.ofLines("upload time 1", index.places(), release.toString(), filename.orElse(""));
-    Optional<String> cached = store.cachedText(key);
+    Optional<String> cached = store.findText(key);
     if (!from.strict() && (cached.isPresent() || unreached.get())) {
       return cached.filter(text -> !text.equals(UNDATED)).map(Instant::parse);
     }
     try {
       Optional<Instant> time = listedTime(release, filename);
-      store.cache(key, time.map(Instant::toString).orElse(UNDATED));
+      store.putValue(key, time.map(Instant::toString).orElse(UNDATED));
       return time;
     } catch (AsamanException | SetupException e) {
       if (from.strict()) {
@@ -191,7 +191,7 @@ public final class PinnedFileCheck {
         ? index.download(file, List.of(), store).equals(content)
         : file.sha256()
             .map(content.hash()::equals)
-            .orElseGet(() -> file.has(FileHasher.of(store.path(content), FileHasher.ALGORITHMS)));
+            .orElseGet(() -> file.has(FileHasher.of(store.verifiedPath(content), FileHasher.ALGORITHMS)));
   }
 
   /// Anybody can invent a deleted release. So its file must lie where the project's other files do,
@@ -208,7 +208,7 @@ public final class PinnedFileCheck {
 
   private static String host(URI file) {
     return Urls.isFile(file)
-        ? Urls.path(file).normalize().resolveSibling("").toString()
+        ? Urls.toPath(file).normalize().resolveSibling("").toString()
         : Urls.origin(file);
   }
 

@@ -54,7 +54,7 @@ public final class PipConfiguration {
 
   /// The configuration of an interpreter that may not exist.
   public static PipConfiguration of(String python, Map<String, String> environment) {
-    return of(find(python, environment, HostFileCache.read()), environment, HostFileCache.read());
+    return of(find(python, environment, HostFileCache.disabled()), environment, HostFileCache.disabled());
   }
 
   private static Optional<Interpreter> find(
@@ -133,7 +133,7 @@ public final class PipConfiguration {
         indexes,
         trust(),
         settings.path("client-cert").or(() -> uv.variable("SSL_CLIENT_CERT").map(Path::of)),
-        settings.text("proxy").map(HttpProxy::address),
+        settings.text("proxy").map(HttpProxy::parseUrl),
         Stream.concat(
                 settings.words("trusted-host").stream(),
                 uv.variable("UV_INSECURE_HOST").stream()

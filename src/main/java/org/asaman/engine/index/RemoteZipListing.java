@@ -47,8 +47,8 @@ record RemoteZipListing(DistributionFile file, Path copy, long tail)
   }
 
   @Override
-  public ResponseBodyStream.Pace pace() {
-    return ResponseBodyStream.Pace.OF_FILE;
+  public ResponseBodyStream.TimeLimit pace() {
+    return ResponseBodyStream.TimeLimit.FILE_DOWNLOAD;
   }
 
   @Override

@@ -81,8 +81,8 @@ public final class ResumableDownload implements IndexTransport.Exchange<Void>, A
   }
 
   @Override
-  public ResponseBodyStream.Pace pace() {
-    return ResponseBodyStream.Pace.OF_FILE;
+  public ResponseBodyStream.TimeLimit pace() {
+    return ResponseBodyStream.TimeLimit.FILE_DOWNLOAD;
   }
 
   /// It takes no unusual status, and only notes the last one.
@@ -102,7 +102,7 @@ public final class ResumableDownload implements IndexTransport.Exchange<Void>, A
 
   @Override
   public Void read(HttpResponse answer) throws IOException {
-    if (answer.missing()) {
+    if (answer.isNotFound()) {
       throw missing(file, answer.url());
     }
     if (answer.status() != 206 || !goesOn(answer)) {
@@ -120,7 +120,7 @@ public final class ResumableDownload implements IndexTransport.Exchange<Void>, A
   static AsamanException missing(DistributionFile file, URI url) {
     return AsamanException.notFound(
         file.filename(),
-        "at " + Urls.shown(url),
+        "at " + Urls.redact(url),
         "the index lists it but does not have it; try again later, or use another --index-url");
   }
 
@@ -153,7 +153,7 @@ public final class ResumableDownload implements IndexTransport.Exchange<Void>, A
     for (int count; (count = answer.body().read(buffer)) >= 0; ) {
       if (written + count > most) {
         tooLong = true;
-        throw NetworkErrors.failed(
+        throw NetworkErrors.requestError(
             answer.url(), "sends more than the " + most + " bytes that are expected", "");
       }
       if (size >= MEGABYTE && (written == 0 || written / MEGABYTE < (written + count) / MEGABYTE)) {

@@ -101,7 +101,7 @@ record SimpleApiReader(ReleaseFilter wanted, Map<String, String> conditions, int
 
   @Override
   public Optional<Listing> read(HttpResponse answer) throws IOException {
-    if (answer.missing()) {
+    if (answer.isNotFound()) {
       return Optional.empty();
     }
     if (takes(answer.status())) {
@@ -110,7 +110,7 @@ record SimpleApiReader(ReleaseFilter wanted, Map<String, String> conditions, int
     }
     byte[] body = decoded(answer).readNBytes(mostBytes + 1);
     if (body.length > mostBytes) {
-      throw NetworkErrors.failed(
+      throw NetworkErrors.requestError(
           answer.url(), "the page is larger than " + (mostBytes >> 20) + " MiB", "");
     }
     try {
@@ -131,7 +131,7 @@ record SimpleApiReader(ReleaseFilter wanted, Map<String, String> conditions, int
               answer));
     } catch (IllegalArgumentException | JacksonException e) {
       String why = e instanceof JacksonException ? "not JSON" : e.getMessage();
-      throw NetworkErrors.failed(
+      throw NetworkErrors.requestError(
           answer.url(), "is not a page of a package index: " + why, "check the index url");
     }
   }
@@ -149,7 +149,7 @@ record SimpleApiReader(ReleaseFilter wanted, Map<String, String> conditions, int
       case "gzip", "x-gzip" -> new GZIPInputStream(answer.body());
       case "identity", "" -> answer.body();
       default ->
-          throw NetworkErrors.failed(answer.url(), "sends an unknown encoding '" + coding + "'", "");
+          throw NetworkErrors.requestError(answer.url(), "sends an unknown encoding '" + coding + "'", "");
     };
   }
 
@@ -170,7 +170,7 @@ record SimpleApiReader(ReleaseFilter wanted, Map<String, String> conditions, int
       checkVersion(version.attr("content"));
     }
     Element base = document.selectFirst("base[href]");
-    URI start = base == null ? page : Urls.link(page, base.attr("href")).orElse(page);
+    URI start = base == null ? page : Urls.resolveLink(page, base.attr("href")).orElse(page);
     return new Listing(
         document.select("a[href]").stream()
             .filter(
@@ -205,7 +205,7 @@ record SimpleApiReader(ReleaseFilter wanted, Map<String, String> conditions, int
                 file.size(),
                 attribute(link, "data-requires-python").filter(text -> !text.isBlank()),
                 attribute(link, "data-yanked"),
-                attribute(link, "data-provenance").flatMap(href -> Urls.link(base, href)),
+                attribute(link, "data-provenance").flatMap(href -> Urls.resolveLink(base, href)),
                 attribute(link, "data-core-metadata")
                     .or(() -> attribute(link, "data-dist-info-metadata"))
                     .map(text -> text.split("=", 2))
@@ -215,7 +215,7 @@ record SimpleApiReader(ReleaseFilter wanted, Map<String, String> conditions, int
   }
 
   private static Optional<URI> address(URI base, String href) {
-    Optional<URI> url = Urls.link(base, href);
+    Optional<URI> url = Urls.resolveLink(base, href);
     if (url.map(Urls::fileName).filter(DistributionFile::isFileName).isEmpty()) {
       refuseWheel(href);
     }
@@ -290,7 +290,7 @@ record SimpleApiReader(ReleaseFilter wanted, Map<String, String> conditions, int
     }
     if (!Urls.fileName(url.get()).equals(name.get())) {
       // pip goes by the address, uv by the name.
-      throw new IllegalArgumentException("it lists " + name.get() + " at " + Urls.shown(url.get()));
+      throw new IllegalArgumentException("it lists " + name.get() + " at " + Urls.redact(url.get()));
     }
     return Stream.of(
         new DistributionFile(
@@ -301,7 +301,7 @@ record SimpleApiReader(ReleaseFilter wanted, Map<String, String> conditions, int
             size(entry.path("size")),
             text(entry, "requires-python"),
             yanked(entry.path("yanked")),
-            text(entry, "provenance").flatMap(href -> Urls.link(page, href)),
+            text(entry, "provenance").flatMap(href -> Urls.resolveLink(page, href)),
             hashes(entry.path("core-metadata")).stream().findFirst()));
   }
 

@@ -100,7 +100,7 @@ public final class Wheelhouse {
           return new IndexTransport(
               usual.isSecure(address) ? usual.alsoAt(address) : usual,
               environment,
-              Backoff.USUAL,
+              Backoff.DEFAULT,
               Map.of(),
               url -> Urls.withQueryOf(address, url));
         });
@@ -109,11 +109,11 @@ public final class Wheelhouse {
   /// Without its login and its query.
   @Override
   public String toString() {
-    return Urls.shown(address);
+    return Urls.redact(address);
   }
 
   public Answer fetch(Wanted wanted) {
-    Optional<Digest> had = store.named(wanted.hash().hex());
+    Optional<Digest> had = store.findBySha256(wanted.hash().hex());
     if (had.isPresent() && wanted.fileName().isPresent()) {
       return new Found(wanted.fileName().get(), had.get());
     }
@@ -128,7 +128,7 @@ public final class Wheelhouse {
 
   /// Returns what a miss means in view of all other answers. Call it after the last [#fetch].
   public Miss explain(Miss miss) {
-    return miss.equals(Miss.ABSENT) && Urls.isWeb(address) && !hasServed
+    return miss.equals(Miss.ABSENT) && Urls.isValidHttpUrl(address) && !hasServed
         ? new Miss(Reason.ABSENT_OR_HIDDEN, "")
         : miss;
   }
@@ -202,7 +202,7 @@ public final class Wheelhouse {
   private List<DistributionFile> links() {
     Optional<Path> folder = IndexOptions.path(address).filter(path -> !Files.isRegularFile(path));
     if (folder.filter(path -> !Files.isDirectory(path)).isPresent()) {
-      throw NetworkErrors.failed(address, "is no folder", "");
+      throw NetworkErrors.requestError(address, "is no folder", "");
     }
     return folder.map(FindLinksReader::folder).orElseGet(() -> page(address, SimpleApiReader.MOST_BYTES));
   }
@@ -226,7 +226,7 @@ public final class Wheelhouse {
 
   /// What the wheelhouse states of a file's size or hash does not count.
   private Answer download(DistributionFile listed, Wanted wanted) {
-    Path folder = store.temporaryFolder("download");
+    Path folder = store.createTempFolder("download");
     Path target = folder.resolve("file");
     DistributionFile file = new DistributionFile(listed.filename(), listed.url(), List.of());
     try (ResumableDownload download = new ResumableDownload(file, List.of(wanted.hash()), target, listener)) {
@@ -239,7 +239,7 @@ public final class Wheelhouse {
         return miss.get();
       }
       store.moveIn(target, download.digest());
-      store.makeFindable(download.digest());
+      store.indexBySha256(download.digest());
       return new Found(file.filename(), download.digest());
     } finally {
       store.discard(folder);

@@ -103,11 +103,11 @@ public final class BundleCreator {
       fetches.add(() -> fetch(pin.release().subject(), () -> wheel(wheels, pin)));
     }
     listener.onEvent(new ProgressEvent.WorkPlanned(fetches.size()));
-    ValueOrProblem.requireAll(ParallelTasks.fetch(fetches, ValueOrProblem.Step::run).stream());
+    ValueOrProblem.throwIfAnyFailed(ParallelTasks.mapIo(fetches, ValueOrProblem.Step::run).stream());
     toolchain(lock);
     packages.removeIf(planned -> entry(planned).crates().crates().isEmpty());
-    ValueOrProblem.requireAll(
-        ParallelTasks.build(settings.jobs(), packages, planned -> crates(planned, first.pinFile()))
+    ValueOrProblem.throwIfAnyFailed(
+        ParallelTasks.map(settings.jobs(), packages, planned -> crates(planned, first.pinFile()))
             .stream());
     return files;
   }
@@ -129,7 +129,7 @@ public final class BundleCreator {
   private ValueOrProblem<String> fetch(String subject, ValueOrProblem.Step<String> step)
       throws InterruptedException {
     listener.onEvent(new ProgressEvent.Phase(subject, "fetch"));
-    return ValueOrProblem.of(
+    return ValueOrProblem.capture(
         subject,
         listener,
         () -> {
@@ -170,7 +170,7 @@ public final class BundleCreator {
   private ValueOrProblem<Integer> crates(PackagePlan planned, PinFile lock)
       throws InterruptedException {
     LockedPackage entry = entry(planned);
-    return ValueOrProblem.of(
+    return ValueOrProblem.capture(
         planned.wanted().subject(),
         listener,
         () -> {

@@ -52,7 +52,7 @@ public record LockEntryFactory(
     return new DistributionFile(
         file.fileName(),
         place,
-        FileHasher.of(sources.store().path(file.digest()), algorithms),
+        FileHasher.of(sources.store().verifiedPath(file.digest()), algorithms),
         sources.uploadTime(source),
         OptionalLong.of(file.digest().size()));
   }

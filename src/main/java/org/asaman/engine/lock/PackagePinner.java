@@ -194,7 +194,7 @@ public final class PackagePinner {
       } catch (AsamanException failure) {
         // A failed build does not say what it required. Without that, no lock could be written.
         if (!failure.problem().mayPass()) {
-          ValueOrProblem.of(source.subject(), _ -> {}, () -> builder.frontend().queryRequirements(source, from))
+          ValueOrProblem.capture(source.subject(), _ -> {}, () -> builder.frontend().queryRequirements(source, from))
               .value()
               .ifPresent(asked -> keep(task, source, asked));
         }

@@ -60,7 +60,7 @@ public final class RequirementsLocker {
     List<PublishedWheelPlan> taken = plan.unlocked().published();
     List<ValueOrProblem<DistributionFile>> published = new ArrayList<>();
     List<PackagePinner.Pinned> pinned = new ArrayList<>();
-    ParallelTasks.together(
+    ParallelTasks.runAll(
         () -> published.addAll(publishedWheels.fetchEach(taken)),
         () -> pinned.addAll(pin(wanted, builds, jobs)));
     for (List<PackagePlan> tools = missing();

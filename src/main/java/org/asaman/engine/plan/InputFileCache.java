@@ -169,7 +169,7 @@ public final class InputFileCache {
   }
 
   Config settings(Path file) {
-    return settings.get(file, () -> FileOwnership.settings(file));
+    return settings.get(file, () -> FileOwnership.readConfigBeside(file));
   }
 
   /// Selects the lines for an interpreter. They need hashes only if the file itself requires them.

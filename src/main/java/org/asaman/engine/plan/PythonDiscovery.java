@@ -88,7 +88,7 @@ record PythonDiscovery(Map<String, String> environment, HostFileCache files, Opt
     return Stream.of(
             ExecutableSearchPath.of(environment).folders().stream()
                 .map(folder -> folder.resolve("python.exe"))
-                .filter(ExecutableSearchPath::isProgram),
+                .filter(ExecutableSearchPath::isExecutableFile),
             installed(folder("LOCALAPPDATA"), "Programs/Python", "Python3*"),
             installed(folder("LOCALAPPDATA"), "Python", "pythoncore-3*"),
             installed(folder("PROGRAMFILES"), "", "Python3*"),

@@ -232,7 +232,7 @@ final class BuildComponentFactory {
         plan.python().libraryPath(),
         system.cargoCacheKey(source.pins()),
         context.environment(),
-        () -> indexes.configuration().get().trust().file(context.environment()),
+        () -> indexes.configuration().get().caCertificates().findBundle(context.environment()),
         plan.request().offlineSource(),
         () ->
             system
@@ -260,7 +260,7 @@ final class BuildComponentFactory {
     if (settings.isolation() && !plan.isLocked()) {
       // Start reading pip's configuration early, because that takes as long as the rest of a fully
       // cached run.
-      indexes.configuration().begin();
+      indexes.configuration().prefetch();
     }
     try (BuildToolPrefetcher prefetcher = newPrefetcher(jobs)) {
       return new BuildRunner<>(prefetcher, settings, wheelBuilder, handler, listener, packages).run(jobs);
@@ -300,7 +300,7 @@ final class BuildComponentFactory {
 
   private WheelOutputHandler newCacheOutputHandler(Map<Release, Path> existingWheels) {
     WheelOutputHandler outputHandler =
-        newOutputHandler(store.temporaryFolder("wheels"), new ReusableWheels(), /* locked= */ true);
+        newOutputHandler(store.createTempFolder("wheels"), new ReusableWheels(), /* locked= */ true);
     existingWheels.forEach(
         (release, wheel) -> outputHandler.wheels().add(release, HostFileCache.put(RealPath.of(wheel), store)));
     return outputHandler;

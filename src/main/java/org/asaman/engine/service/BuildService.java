@@ -444,7 +444,7 @@ public final class BuildService implements AutoCloseable {
     // matter.
     if (!cacheChecked.getAndSet(true) && !context.environment().containsKey("CI")) {
       context.store()
-          .exposed()
+          .unsafeAncestor()
           .ifPresent(folder ->
               listener.warn(
                   "other users can rename folders in "

@@ -35,13 +35,13 @@ public record BuildContext(
 
   /// Returns the persistent cache of digests of the host's files.
   public HostFileCache hostFileCache() {
-    return HostFileCache.remembered(store);
+    return HostFileCache.backedBy(store);
   }
 
   /// Runs `task` while holding the mutex for `source`. A concurrent build of the same source waits,
   /// and then finds the result in the cache.
   public <T> T withSourceLock(Digest source, ValueOrProblem.Step<T> task) throws InterruptedException {
-    ReentrantLock lock = sourceLocks.of(source);
+    ReentrantLock lock = sourceLocks.forKey(source);
     lock.lockInterruptibly();
     try {
       return task.run();

@@ -42,7 +42,7 @@ record HostSystem(
     }
     String path =
         Stream.concat(
-                OperatingSystem.folder(environment, "SYSTEMROOT")
+                OperatingSystem.folderFromVariable(environment, "SYSTEMROOT")
                     .map(systemRoot -> systemRoot.resolve("System32"))
                     .stream(),
                 ExecutableSearchPath.of(environment).find("git").map(Path::getParent).stream())

@@ -83,7 +83,7 @@ public final class BillOfMaterials {
     shipped.forEach(wheel -> byReference.putIfAbsent(wheel.wheel().id(), wheel));
     List<ShippedWheel> sorted = List.copyOf(byReference.values());
     Iterator<EmbeddedComponents> contents =
-        ParallelTasks.build(Runtime.getRuntime().availableProcessors(), sorted, EmbeddedComponents::new)
+        ParallelTasks.map(Runtime.getRuntime().availableProcessors(), sorted, EmbeddedComponents::new)
             .iterator();
     for (ShippedWheel wheel : sorted) {
       wheels.put(wheel, contents.next());

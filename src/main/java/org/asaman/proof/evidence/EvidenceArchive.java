@@ -53,7 +53,7 @@ public final class EvidenceArchive {
     this.store = store;
     this.source = source;
     this.author = author;
-    this.folder = store.temporaryFolder("evidence");
+    this.folder = store.createTempFolder("evidence");
   }
 
   /// Where the statements on the wheels are put.
@@ -121,7 +121,7 @@ public final class EvidenceArchive {
           });
       List<CanonicalZipWriter.Item> items = new ArrayList<>();
       members.forEach((name, content) -> items.add(new CanonicalZipWriter.Item(name, content)));
-      Path whole = store.temporaryFolder("archive").resolve("evidence.zip");
+      Path whole = store.createTempFolder("archive").resolve("evidence.zip");
       CanonicalZipWriter.write(whole, items, epochSecond);
       AtomicFile.write(target, out -> Files.copy(whole, out));
     } catch (IOException e) {

@@ -152,12 +152,12 @@ public record EvidenceFolder(Path root, Author author) {
     write(path, out -> out.write(text.getBytes(UTF_8)));
   }
 
-  private void write(String path, AtomicFile.Content content) {
+  private void write(String path, AtomicFile.ContentWriter content) {
     Path target = root.resolve(path);
     try {
       requireInside(target);
       Files.createDirectories(target.resolveSibling(""));
-      AtomicFile.publish(target, content);
+      AtomicFile.writeWorldReadable(target, content);
     } catch (IOException e) {
       throw failed(e);
     }

@@ -97,7 +97,7 @@ public record Baseline(String reference, Map<String, String> environment) {
                   root);
         }
       }
-      return FileOwnership.settingsToVerify(beside);
+      return FileOwnership.readVerifyConfig(beside);
     }
   }
 

@@ -78,7 +78,7 @@ public final class BaselineReader {
     Map<Path, Set<List<?>>> byProject = new HashMap<>();
     ProgressListener withoutRepeats = BuildService.deduplicateMessages(listener);
     for (RequirementsInput input : inputs) {
-      try (ScratchFolder scratch = store.scratchFolder("since")) {
+      try (ScratchFolder scratch = store.createScratchFolder("since")) {
         Path absolute = input.path().toAbsolutePath();
         Path today =
             absolute
@@ -133,7 +133,7 @@ public final class BaselineReader {
     listener.note(
         "settings are not compared, as " + baseline + " is a file and not a git revision");
     RequirementsInput old =
-        read(older, FileOwnership.settings(ProjectFiles.settingsLookupPath(input.path())).verify());
+        read(older, FileOwnership.readConfigBeside(ProjectFiles.settingsLookupPath(input.path())).verify());
     for (Path file : old.file().files()) {
       for (Path current : input.file().files()) {
         if (Files.exists(current) && Files.isSameFile(file, current)) {
@@ -149,7 +149,7 @@ public final class BaselineReader {
 
   private List<Dependency> ofRevision(RequirementsInput input, Path today, Baseline.Earlier earlier)
       throws IOException {
-    Config now = FileOwnership.settingsToVerify(ProjectFiles.settingsLookupPath(today));
+    Config now = FileOwnership.readVerifyConfig(ProjectFiles.settingsLookupPath(today));
     Config before;
     try {
       before = earlier.settings();

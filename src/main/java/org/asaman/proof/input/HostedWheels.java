@@ -157,7 +157,7 @@ public record HostedWheels(CacheStore store, IndexClient index) {
 
   /// The content of a published wheel.
   public Digest fetch(Original.Published wheel) {
-    return store.named(wheel.sha256()).orElseGet(() -> fetch(wheel.release().name(), file(wheel)));
+    return store.findBySha256(wheel.sha256()).orElseGet(() -> fetch(wheel.release().name(), file(wheel)));
   }
 
   /// The SHA-256 of the hosted wheel of a file's name, if there is one.

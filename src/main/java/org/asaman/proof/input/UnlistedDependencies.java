@@ -87,16 +87,16 @@ public record UnlistedDependencies(
   /// One requirement on each line. It is cached, so that later runs open no wheel.
   private String requiresDist(Artifact wheel, boolean download) {
     CacheStore store = hosted.store();
-    Optional<String> known = store.cachedText(key(wheel.sha256()));
+    Optional<String> known = store.findText(key(wheel.sha256()));
     if (known.isPresent()) {
       return known.get();
     }
-    if (!download && store.named(wheel.sha256()).isEmpty()) {
+    if (!download && store.findBySha256(wheel.sha256()).isEmpty()) {
       return "";
     }
     Digest content =
         hosted.fetch(new Original.Published(wheel.filename(), wheel.sha256(), Optional.empty()));
-    return remember(store, wheel.sha256(), WheelMetadataReader.of(store.path(content)));
+    return remember(store, wheel.sha256(), WheelMetadataReader.of(store.verifiedPath(content)));
   }
 
   private static Digest key(String sha256) {
@@ -109,7 +109,7 @@ public record UnlistedDependencies(
         metadata.all("Requires-Dist").stream()
             .map(field -> field.replaceAll("\\R", " "))
             .collect(Collectors.joining("\n"));
-    store.cache(key(sha256), text);
+    store.putValue(key(sha256), text);
     return text;
   }
 }

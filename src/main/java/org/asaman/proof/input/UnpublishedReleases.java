@@ -27,7 +27,7 @@ record UnpublishedReleases(IndexClient index, CacheStore store) {
         .findFirst()
         .filter(_ -> index.everywhere(release.name()).stream().noneMatch(own))
         .map(sdist -> {
-          FileOwnership.require(sdist, folder);
+          FileOwnership.requireTrusted(sdist, folder);
           return new Original.OnDisk(wheel.path(), wheel.name(), Optional.of(listed(sdist, store)));
         })
         .orElse(wheel);
@@ -36,7 +36,7 @@ record UnpublishedReleases(IndexClient index, CacheStore store) {
   /// Describes a file as an index would.
   static DistributionFile listed(Path file, CacheStore store) {
     Digest content = store.putFile(file);
-    store.makeFindable(content);
+    store.indexBySha256(content);
     return new DistributionFile(
         String.valueOf(file.getFileName()),
         file.toUri(),

@@ -267,7 +267,7 @@ public final class VerifyTargets {
     }
     folders.add(folder);
     for (Path file :
-        FileArguments.inside(folder, WHEEL, "holds no wheel, lock or requirements file")) {
+        FileArguments.listMatching(folder, WHEEL, "holds no wheel, lock or requirements file")) {
       String name = String.valueOf(file.getFileName());
       if (WheelName.tryParse(name).isPresent()) {
         wheel(file, false);

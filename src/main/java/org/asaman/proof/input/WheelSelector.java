@@ -291,7 +291,7 @@ public record WheelSelector(
             == 1) {
       return file;
     }
-    Path content = store.path(index.download(file, List.of(), store));
+    Path content = store.verifiedPath(index.download(file, List.of(), store));
     file.hashes().forEach(stated -> FileHasher.check(file.filename(), content, List.of(stated)));
     DistributionFile known = file;
     for (Hash hash : FileHasher.of(content, algorithms)) {

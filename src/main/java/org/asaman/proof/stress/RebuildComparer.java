@@ -66,7 +66,7 @@ record RebuildComparer(CacheStore store, boolean raw) {
   }
 
   private List<Difference> compare(RebuildResult.Wheel left, RebuildResult.Wheel right) {
-    Path folder = store.temporaryFolder("compare");
+    Path folder = store.createTempFolder("compare");
     try {
       return new Comparer()
           .compare(named(folder.resolve("left"), left), named(folder.resolve("right"), right))
@@ -80,6 +80,6 @@ record RebuildComparer(CacheStore store, boolean raw) {
 
   private Path named(Path folder, RebuildResult.Wheel wheel) throws IOException {
     Path file = Files.createDirectory(folder).resolve(wheel.fileName());
-    return Files.copy(store.path(digest(wheel)), file);
+    return Files.copy(store.verifiedPath(digest(wheel)), file);
   }
 }

@@ -100,7 +100,7 @@ public final class SdistTree implements FileTree, AutoCloseable {
       in.readFully(content);
       return Optional.of(content);
     } catch (IOException e) {
-      throw store.failed(e);
+      throw store.ioError(e);
     }
   }
 
@@ -123,7 +123,7 @@ public final class SdistTree implements FileTree, AutoCloseable {
 
   private Path copy() throws IOException {
     if (copy == null) {
-      copy = store.temporaryFolder("sdist");
+      copy = store.createTempFolder("sdist");
       try (FileChannel out =
           FileChannel.open(
               copy.resolve("content"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {

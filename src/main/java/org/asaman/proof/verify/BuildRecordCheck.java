@@ -202,9 +202,9 @@ record BuildRecordCheck(
   private VerificationResult compared(
       VerificationResult result, Path own, String builder, Digest other) {
     CacheStore store = service.store();
-    try (ScratchFolder folder = store.scratchFolder("other")) {
+    try (ScratchFolder folder = store.createScratchFolder("other")) {
       Path theirs = folder.resolve("other.whl");
-      store.place(other, theirs);
+      store.materialize(other, theirs);
       Map<String, List<Difference>> byMember =
           new Comparer()
               .compare(theirs, own).differences().stream()

@@ -77,7 +77,7 @@ record CheckSequence(
     // First screen each published wheel, unless the cache, a recipe or trusted builders answer.
     Map<Original, VerificationResult> screened = new ConcurrentHashMap<>();
     List<List<Original>> unscreened =
-        ParallelTasks.fetch(
+        ParallelTasks.mapIo(
             plans,
             plan -> {
               List<Original> wheels = new ArrayList<>(plan.wheels());
@@ -93,7 +93,7 @@ record CheckSequence(
             });
     DownloadNotice.of(unscreened, index).ifPresent(listener::onEvent);
     List<Integer> all = IntStream.range(0, plans.size()).boxed().toList();
-    ParallelTasks.Work<Integer, ReleasePlan> screen =
+    ParallelTasks.InterruptibleFunction<Integer, ReleasePlan> screen =
         i -> {
           screens
               .check(unscreened.get(i))
@@ -105,12 +105,12 @@ record CheckSequence(
     // Then check both links. A quick run does so at once, and any other shows all screens before it
     // builds.
     IdentityHashMap<RecordedWheelRebuild, VerificationResult> rebuilt = new IdentityHashMap<>();
-    ParallelTasks.Work<ReleasePlan, List<VerificationResult>> check =
+    ParallelTasks.InterruptibleFunction<ReleasePlan, List<VerificationResult>> check =
         plan -> progress.finished(plan, check(plan, screened, rebuilt, depth));
     if (options.quick()) {
-      return joined(ParallelTasks.build(DOWNLOADS_AT_ONCE, all, i -> check.on(screen.on(i))));
+      return joined(ParallelTasks.map(DOWNLOADS_AT_ONCE, all, i -> check.apply(screen.apply(i))));
     }
-    for (ReleasePlan plan : ParallelTasks.build(DOWNLOADS_AT_ONCE, all, screen)) {
+    for (ReleasePlan plan : ParallelTasks.map(DOWNLOADS_AT_ONCE, all, screen)) {
       progress.screened(
           plan.wheels().stream()
               .filter(wheel -> rebuilds.cache().latest(wheel).isEmpty())
@@ -130,7 +130,7 @@ record CheckSequence(
   /// Only the screen, whatever else is known of these wheels.
   List<VerificationResult> screen(List<ReleasePlan> plans) throws InterruptedException {
     return joined(
-        ParallelTasks.build(
+        ParallelTasks.map(
             DOWNLOADS_AT_ONCE,
             plans,
             plan ->
@@ -179,7 +179,7 @@ record CheckSequence(
     // A second download must not hide that the index sent other bytes than it lists.
     if (screened.filter(VerificationResult::isAltered).isPresent()
         && wheel instanceof Original.Published published
-        && index.store().named(published.sha256()).isEmpty()) {
+        && index.store().findBySha256(published.sha256()).isEmpty()) {
       return screened.orElseThrow();
     }
     Optional<Screening> screening = screened.flatMap(VerificationResult::screening);

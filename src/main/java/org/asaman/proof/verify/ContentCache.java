@@ -31,7 +31,7 @@ record ContentCache(CacheStore store, String program) {
 
   Optional<Screening> find(Original.Published wheel) {
     return store
-        .cached(key(wheel))
+        .findValue(key(wheel))
         .map(bytes -> JsonMapper.shared().readValue(bytes, Entry.class).outcome());
   }
 
@@ -46,7 +46,7 @@ record ContentCache(CacheStore store, String program) {
             outcome.buildHook(),
             outcome.origins().size(),
             PackedOrigins.pack(outcome.origins()));
-    store.cache(key(wheel), JsonMapper.shared().writeValueAsBytes(entry));
+    store.putValue(key(wheel), JsonMapper.shared().writeValueAsBytes(entry));
     return entry.outcome();
   }
 

@@ -22,13 +22,13 @@ final class DownloadNotice {
   static Optional<ProgressEvent> of(List<List<Original>> releases, HostedWheels hosted)
       throws InterruptedException {
     List<List<DistributionFile>> files =
-        ParallelTasks.fetch(
+        ParallelTasks.mapIo(
             releases,
             wheels -> wheels.stream().flatMap(wheel -> files(wheel, hosted)).distinct().toList());
     return of(
         files.stream()
             .flatMap(List::stream)
-            .filter(file -> file.sha256().flatMap(hosted.store()::named).isEmpty())
+            .filter(file -> file.sha256().flatMap(hosted.store()::findBySha256).isEmpty())
             .map(DistributionFile::size)
             .toList());
   }

@@ -79,7 +79,7 @@ record InstalledCheck(
   }
 
   Path file(Original.Published wheel) {
-    return hosted.store().path(hosted.fetch(wheel));
+    return hosted.store().verifiedPath(hosted.fetch(wheel));
   }
 
   InstalledWheel compare(Release release, Path wheel) {

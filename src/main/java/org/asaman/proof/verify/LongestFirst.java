@@ -17,15 +17,15 @@ final class LongestFirst {
 
   /// Returns the results in the order of the plans.
   static <R> List<R> run(
-      int jobs, List<ReleasePlan> plans, CacheStore store, ParallelTasks.Work<ReleasePlan, R> work)
+      int jobs, List<ReleasePlan> plans, CacheStore store, ParallelTasks.InterruptibleFunction<ReleasePlan, R> work)
       throws InterruptedException {
     List<Job> queue =
         IntStream.range(0, plans.size())
             .mapToObj(place -> job(place, plans.get(place), store))
             .sorted(Comparator.comparing(Job::compiles).thenComparingLong(Job::bytes).reversed())
             .toList();
-    return ParallelTasks.build(
-            jobs, queue, job -> Map.entry(job.place(), work.on(plans.get(job.place()))))
+    return ParallelTasks.map(
+            jobs, queue, job -> Map.entry(job.place(), work.apply(plans.get(job.place()))))
         .stream()
         .sorted(Map.Entry.comparingByKey())
         .map(Map.Entry::getValue)
@@ -39,7 +39,7 @@ final class LongestFirst {
     for (Original original : plan.wheels()) {
       if (original instanceof Original.Published wheel) {
         compiles |= !wheel.name().isForAnyPlatform();
-        bytes += wheel.source().flatMap(store::named).map(Digest::size).orElse(0L);
+        bytes += wheel.source().flatMap(store::findBySha256).map(Digest::size).orElse(0L);
       }
     }
     return new Job(place, compiles, bytes);

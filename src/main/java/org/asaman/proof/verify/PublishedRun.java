@@ -102,7 +102,7 @@ final class PublishedRun {
     }
     List<ReleasePlan> plans =
         new ArrayList<>(
-            ParallelTasks.fetch(
+            ParallelTasks.mapIo(
                 targets.dependencies,
                 dependency -> ReleasePlan.of(dependency, this::select).onlyNew(targets.diff())));
     targets.originals.forEach(wheel -> plans.add(ReleasePlan.of(wheel)));
@@ -127,7 +127,7 @@ final class PublishedRun {
                   new ProgressEvent.Finished(
                       seed.subject(), ProgressEvent.Outcome.CACHED, "came with your Python")));
       List<ReleasePlan> own =
-          ParallelTasks.fetch(
+          ParallelTasks.mapIo(
               environment.fromIndex().stream().filter(one -> !seeds.containsKey(one)).toList(),
               release ->
                   ReleasePlan.of(
@@ -167,7 +167,7 @@ final class PublishedRun {
             wheels.put(published.sha256(), published);
           }
         });
-    return ParallelTasks.build(
+    return ParallelTasks.map(
         COMPARISONS_AT_ONCE,
         results,
         result -> {

@@ -94,7 +94,7 @@ final class QuickCheck {
                                       _ ->
                                           SdistTree.read(
                                               source.filename(),
-                                              store.path(source.content()),
+                                              store.verifiedPath(source.content()),
                                               store)),
                                   files.name().release()))));
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
@@ -115,17 +115,17 @@ final class QuickCheck {
     Source source =
         new Source(
             sdist.filename(),
-            sdist.sha256().flatMap(store::named).orElseGet(() -> hosted.fetch(project, sdist)));
+            sdist.sha256().flatMap(store::findBySha256).orElseGet(() -> hosted.fetch(project, sdist)));
     if (original instanceof Original.OnDisk wheel) {
       // A copy cannot change between hashing and comparing.
       Digest copy = store.putFile(wheel.path());
-      return new Fetched(wheel.name(), store.path(copy), copy.hash(), hosted.sha256(wheel), source);
+      return new Fetched(wheel.name(), store.verifiedPath(copy), copy.hash(), hosted.sha256(wheel), source);
     }
     DistributionFile wheel = files.wheel().orElseThrow();
     Digest content = hosted.fetch(project, wheel);
     return new Fetched(
         WheelName.parse(wheel.filename()),
-        store.path(content),
+        store.verifiedPath(content),
         content.hash(),
         Optional.of(content.hash()),
         source);

@@ -21,7 +21,7 @@ record ResultCache(CacheStore store, String conditions, String scope, Supplier<S
   Optional<VerificationResult> find(Original wheel) {
     return identity(wheel)
         .flatMap(
-            text -> store.cachedText(key(text, true)).or(() -> store.cachedText(key(text, false))))
+            text -> store.findText(key(text, true)).or(() -> store.findText(key(text, false))))
         .map(ResultJson::read);
   }
 
@@ -32,18 +32,18 @@ record ResultCache(CacheStore store, String conditions, String scope, Supplier<S
       keepAsLatest(wheel, result);
       boolean good =
           result.result().compareTo(Result.COMPILED) <= 0 && !result.has(Cause.NOT_PROVEN);
-      identity(wheel).ifPresent(text -> store.cache(key(text, good), ResultJson.write(result)));
+      identity(wheel).ifPresent(text -> store.putValue(key(text, good), ResultJson.write(result)));
     }
   }
 
   /// The last rebuild that could be compared, whatever Pythons and compilers it had.
   Optional<VerificationResult> latest(Original wheel) {
-    return latestKey(wheel).flatMap(store::cachedText).map(ResultJson::read);
+    return latestKey(wheel).flatMap(store::findText).map(ResultJson::read);
   }
 
   void keepAsLatest(Original wheel, VerificationResult result) {
     if (result.result() != Result.UNKNOWN) {
-      latestKey(wheel).ifPresent(key -> store.cache(key, ResultJson.write(result)));
+      latestKey(wheel).ifPresent(key -> store.putValue(key, ResultJson.write(result)));
     }
   }
 

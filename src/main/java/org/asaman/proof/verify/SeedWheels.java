@@ -60,7 +60,7 @@ record SeedWheels(InstalledCheck check) {
   /// A patched wheel may have gaps between its files, which asaman's own reader refuses.
   private Path repacked(Path wheel) {
     Path copy =
-        check.hosted().store().temporaryFolder("seed").resolve(String.valueOf(wheel.getFileName()));
+        check.hosted().store().createTempFolder("seed").resolve(String.valueOf(wheel.getFileName()));
     try (java.util.zip.ZipFile zip = new java.util.zip.ZipFile(wheel.toFile())) {
       CanonicalZipWriter.write(
           copy,

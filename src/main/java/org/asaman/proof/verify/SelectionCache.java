@@ -64,7 +64,7 @@ final class SelectionCache {
             dependency.release() + " " + dependency.hashes() + dependency.files());
     Optional<Entry> known =
         store
-            .cached(key)
+            .findValue(key)
             .filter(bytes -> bytes.length > 0)
             .map(bytes -> JsonMapper.shared().readValue(bytes, Entry.class));
     boolean pinned = known.filter(entry -> isPinned(dependency, entry.selected())).isPresent();
@@ -114,7 +114,7 @@ final class SelectionCache {
 
   private WheelSelector.Selected keep(
       Digest key, Map<String, String> validators, WheelSelector.Selected selected) {
-    store.cache(
+    store.putValue(
         key,
         JsonMapper.shared()
             .writeValueAsBytes(new Entry(Instant.now().getEpochSecond(), validators, selected)));
@@ -123,7 +123,7 @@ final class SelectionCache {
 
   /// A release that was withdrawn must not pass again when the index is down.
   private void forget(Digest key) {
-    store.cache(key, new byte[0]);
+    store.putValue(key, new byte[0]);
   }
 
   /// Says how old the answers are that the index could not confirm.

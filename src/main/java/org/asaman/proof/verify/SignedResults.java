@@ -85,8 +85,8 @@ public record SignedResults(
         .flatMap(vote -> vote.statement().stream())
         .forEach(file ->
             store
-                .named(file.sha256())
-                .ifPresent(content -> folder.copy(file.path(), store.path(content))));
+                .findBySha256(file.sha256())
+                .ifPresent(content -> folder.copy(file.path(), store.verifiedPath(content))));
   }
 
   /// Whether it is a published wheel among the user's own.

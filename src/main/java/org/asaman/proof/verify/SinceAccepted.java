@@ -116,6 +116,6 @@ record SinceAccepted(HostedWheels hosted, Policy policy) {
             .findFirst()
             .map(file ->
                 ReleaseFiles.read(
-                    filename, hosted.store().path(hosted.fetch(project, file)), hosted.store())));
+                    filename, hosted.store().verifiedPath(hosted.fetch(project, file)), hosted.store())));
   }
 }

@@ -150,7 +150,7 @@ final class SourceCheck {
             ? own.path()
             : hosted
                 .store()
-                .path(
+                .verifiedPath(
                     hosted.fetch(wheel.release().name(), hosted.find(wheel).wheel().orElseThrow()));
     try (WheelTree files = new WheelTree("the wheel of " + wheel.release().subject(), file)) {
       return strays.in(files);
@@ -161,7 +161,7 @@ final class SourceCheck {
       throws InterruptedException {
     Digest content =
         file.sha256()
-            .flatMap(hosted.store()::named)
+            .flatMap(hosted.store()::findBySha256)
             .orElseGet(() -> hosted.fetch(release.name(), file));
     RepositoryOutcome.Compared compared =
         new RepositoryOutcome.Compared(file.filename(), content.hash());
@@ -172,7 +172,7 @@ final class SourceCheck {
           check.check(
               release,
               file,
-              hosted.store().path(content),
+              hosted.store().verifiedPath(content),
               (_, files, commit, folder) -> {
                 SourceComparison.Outcome found =
                     SourceComparison.compare(release, files, commit, folder, pythons, config);

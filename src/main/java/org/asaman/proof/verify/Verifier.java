@@ -142,7 +142,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
         own.put(wheel.build(), wheel);
       }
       plans.addAll(
-          ParallelTasks.fetch(
+          ParallelTasks.mapIo(
               wheels.published(),
               wheel ->
                   new TakenWheel(wheel).plan(selector, options.policy().requiresRepository())));
@@ -168,7 +168,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
         service.openRebuildSession(wheels.request(), wheels.input(), VerificationInterpreters.Scope.TARGET, listener)) {
       WheelSelector selector = selector(builds);
       List<ReleasePlan> plans =
-          ParallelTasks.fetch(wheels.published(), wheel -> new TakenWheel(wheel).plan(selector, false));
+          ParallelTasks.mapIo(wheels.published(), wheel -> new TakenWheel(wheel).plan(selector, false));
       return checks(builds).screen(plans).stream().map(options.policy()::decide).toList();
     }
   }
@@ -257,7 +257,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
       CheckSequence checks = checks(builds);
       Digest content =
           checks.index().fetch(new Original.Published(name.fileName(), sha256, Optional.empty()));
-      ReleasePlan plan = ReleasePlan.of(new Original.OnDisk(service.store().path(content), name));
+      ReleasePlan plan = ReleasePlan.of(new Original.OnDisk(service.store().verifiedPath(content), name));
       Depth depth =
           name.tags().stream().noneMatch(Verifier::isMadeHere)
               ? Depth.OTHER_SYSTEM
@@ -330,7 +330,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
                     trust,
                     options.policy().require(),
                     index,
-                    statement -> store.makeFindable(store.put(statement)),
+                    statement -> store.indexBySha256(store.put(statement)),
                     listener)
                 .with(options.machineCode(), options.policy().strictness()));
   }

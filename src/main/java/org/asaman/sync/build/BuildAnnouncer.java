@@ -73,7 +73,7 @@ final class BuildAnnouncer implements ProgressListener {
             .filter(planned -> planned.action() == PlannedWheel.Action.BUILD)
             .toList();
     List<PlannedWheel> compiled =
-        ParallelTasks.fetch(built, planned -> Optional.of(planned).filter(publishedWheels::compiles))
+        ParallelTasks.mapIo(built, planned -> Optional.of(planned).filter(publishedWheels::compiles))
             .stream()
             .flatMap(Optional::stream)
             .toList();
@@ -98,7 +98,7 @@ final class BuildAnnouncer implements ProgressListener {
                     published == 0 ? "" : ", taking " + published + " as published")));
     announceLong(
         compiled.stream()
-            .filter(planned -> store.cached(finished(planned)).isEmpty())
+            .filter(planned -> store.findValue(finished(planned)).isEmpty())
             .flatMap(planned -> planned.line().project().stream())
             .filter(KNOWN_AS_LONG::containsKey)
             .toList());
@@ -116,7 +116,7 @@ final class BuildAnnouncer implements ProgressListener {
                 .project()
                 .filter(name -> announced.contains(name) && done.contains(name.value()))
                 .isPresent())
-        .forEach(planned -> store.cache(finished(planned), finished(planned)));
+        .forEach(planned -> store.putValue(finished(planned), finished(planned)));
   }
 
   private static Digest finished(PlannedWheel wheel) {

@@ -50,7 +50,7 @@ public record BuildResults(
                 new WheelFile(
                     wheel.file(),
                     wheel.digest(),
-                    Optional.of(BuildRecord.read(store.path(wheel.record()))),
+                    Optional.of(BuildRecord.read(store.verifiedPath(wheel.record()))),
                     wheel.cached() ? WheelFile.Origin.CACHED : WheelFile.Origin.BUILT));
       }
     }

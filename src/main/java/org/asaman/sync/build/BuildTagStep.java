@@ -27,7 +27,7 @@ record BuildTagStep(CacheStore store) {
       result =
           result.withBuilt(
               target.key(),
-              ParallelTasks.build(
+              ParallelTasks.map(
                   Runtime.getRuntime().availableProcessors(),
                   untagged,
                   wheel -> tag(wheel, forms)));
@@ -40,7 +40,7 @@ record BuildTagStep(CacheStore store) {
         forms.withAutoBuildTag(
             new BackendResponse.Built(wheel.fileName(), store.putFile(RealPath.of(wheel.file()))));
     return new WheelFile(
-        store.withName(tagged.digest(), tagged.fileName()),
+        store.materializeTempFile(tagged.digest(), tagged.fileName()),
         tagged.digest(),
         wheel.record().map(record -> record.withWheel(tagged.fileName(), tagged.digest())),
         wheel.inputs(),

@@ -79,7 +79,7 @@ public final class FetchStep {
             planned -> plan.fetchable(planned).forEach(file -> wanted.putIfAbsent(file, planned)));
     listener.onEvent(new ProgressEvent.Stage("fetching wheels"));
     List<Download> downloads =
-        ParallelTasks.fetch(
+        ParallelTasks.mapIo(
             List.copyOf(wanted.entrySet()),
             entry -> {
               Download download = fetch(entry.getValue(), entry.getKey());
@@ -141,7 +141,7 @@ public final class FetchStep {
   public ValueOrProblem<WheelFile> downloadPublished(PlannedWheel planned)
       throws InterruptedException {
     DistributionFile file = planned.published().orElseThrow();
-    return ValueOrProblem.of(
+    return ValueOrProblem.capture(
         planned.subject(),
         _ -> {},
         () ->

@@ -47,7 +47,7 @@ record WheelSdistComparison(BuildService engine, ProgressListener log) {
     Policy policy =
         Policy.of(
             Optional.of(ResultLabel.COMPILED),
-            FileOwnership.settingsToVerify(ProjectFiles.settingsLookupPath(plan.request().input())).verify());
+            FileOwnership.readVerifyConfig(ProjectFiles.settingsLookupPath(plan.request().input())).verify());
     try {
       new Verifier(
               engine,

@@ -104,7 +104,7 @@ public record VerifiedFileWriter(
     List<Selected> targets = select(source, selection);
     Path path = path(targets.getFirst().file());
     VerifiedFileCheck file = new VerifiedFileCheck(path, format, command);
-    FileOwnership.require(path, input);
+    FileOwnership.requireTrusted(path, input);
     Function<MarkerEnvironment, WheelFolder> folders =
         withoutWheels && source instanceof FolderHashes
             ? environment -> environment.listedIn(file)
@@ -127,7 +127,7 @@ public record VerifiedFileWriter(
             listener)
         : new FolderHashes(
             layout,
-            wheels.orElseGet(() -> FileOwnership.settings(input).forInput(input).output()),
+            wheels.orElseGet(() -> FileOwnership.readConfigBeside(input).forInput(input).output()),
             variables,
             host(),
             listener);
@@ -192,7 +192,7 @@ public record VerifiedFileWriter(
 
   private Witnesses builders(Path input, int count) {
     TrustConfig trust =
-        FileOwnership.settings(input)
+        FileOwnership.readConfigBeside(input)
             .trust()
             .orElseThrow(() ->
                 AsamanException.usage(

@@ -49,7 +49,7 @@ public final class WheelProvenanceCheck {
         new Lazy<>(() ->
             new InstallerConfigReader(
                     input.path(), input.applying(markers.get()), environment, markers.get())
-                .read(FileOwnership.settings(input.path()), input.optionLines(), Set.of()));
+                .read(FileOwnership.readConfigBeside(input.path()), input.optionLines(), Set.of()));
     this.listener = listener;
   }
 

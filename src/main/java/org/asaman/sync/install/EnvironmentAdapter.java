@@ -80,7 +80,7 @@ interface EnvironmentAdapter {
   }
 
   /// Runs the manager to create the environment with this interpreter.
-  ChildProcess.Ended create(PackageManagerRunner runner, String python);
+  ChildProcess.ProcessResult create(PackageManagerRunner runner, String python);
 
   /// Whether the environments that the manager creates outside a project serve only that project.
   default boolean createsDedicatedEnvironments() {

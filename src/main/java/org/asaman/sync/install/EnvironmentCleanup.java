@@ -96,7 +96,7 @@ record EnvironmentCleanup(VirtualEnvironment environment, InstallManifest manife
 
   private static void delete(Path path) {
     try {
-      RecursiveDeleter.of(path);
+      RecursiveDeleter.delete(path);
     } catch (IOException e) {
       throw AsamanException.badFile(path, "is outdated, and cannot be removed", e, "delete it");
     }

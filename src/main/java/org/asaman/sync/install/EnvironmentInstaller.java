@@ -55,7 +55,7 @@ record EnvironmentInstaller(BuildContext host, ProjectEnvironment environment, I
   /// Installs wheels by name and hash instead of by path. An install by path records that path as
   /// the origin, and the user's package manager would then reinstall the published wheel.
   void install(List<WheelFile> wheels, WheelHasher hasher) {
-    Path findLinks = host.store().temporaryFolder("install");
+    Path findLinks = host.store().createTempFolder("install");
     StringBuilder lines = new StringBuilder();
     for (WheelFile wheel : wheels) {
       hasher.read(wheel).sha256().keySet().stream()
@@ -104,7 +104,7 @@ record EnvironmentInstaller(BuildContext host, ProjectEnvironment environment, I
   /// Compiles bytecode without uv, which would start the environment's Python and run its `.pth`
   /// files. Like uv, this skips files that do not compile.
   void compile(Path sitePackages) {
-    ChildProcess.Ended _ =
+    ChildProcess.ProcessResult _ =
         run(
             python.binary(),
             List.of(
@@ -188,7 +188,7 @@ record EnvironmentInstaller(BuildContext host, ProjectEnvironment environment, I
   /// Writes a setuptools config that selects an empty build folder. Otherwise, setuptools would
   /// reinstall deleted modules from the project's stale `build` folder.
   private Path writeSetuptoolsConfig() {
-    Path folder = host.store().temporaryFolder("setuptools").toAbsolutePath();
+    Path folder = host.store().createTempFolder("setuptools").toAbsolutePath();
     Path file = folder.resolve("extra.cfg");
     String text = "[build]\nbuild_base = " + folder.toString().replace("%", "%%") + "\n";
     ExceptionTranslator.write(file, "choose another --cache-dir", () -> Files.writeString(file, text));
@@ -226,14 +226,14 @@ record EnvironmentInstaller(BuildContext host, ProjectEnvironment environment, I
   }
 
   private List<String> pipCommand(String command, Stream<String> arguments) {
-    Path shim = PythonShim.write(host.store().temporaryFolder("python"), environment, python);
+    Path shim = PythonShim.write(host.store().createTempFolder("python"), environment, python);
     return Stream.concat(Stream.of("pip", command, "--python", shim.toString()), arguments)
         .toList();
   }
 
   /// Runs uv offline and ignores the user's uv settings, as `no-binary` would reject the wheels.
   private void runUvOffline(String failure, List<String> arguments, String input) {
-    Path home = host.store().temporaryFolder("uv").toAbsolutePath();
+    Path home = host.store().createTempFolder("uv").toAbsolutePath();
     try {
       SortedMap<String, String> variables = new TreeMap<>();
       variables.put("PATH", "/usr/bin:/bin");
@@ -248,13 +248,13 @@ record EnvironmentInstaller(BuildContext host, ProjectEnvironment environment, I
           failure,
           "correct that or delete it, and run asaman sync again");
     } finally {
-      host.store().discardLater(home);
+      host.store().discardAsync(home);
     }
   }
 
-  static void requireSuccess(ChildProcess.Ended result, Path subject, String failure, String hint) {
+  static void requireSuccess(ChildProcess.ProcessResult result, Path subject, String failure, String hint) {
     if (result.exitCode() != 0) {
-      List<String> lines = result.errors().lines().filter(line -> !line.isBlank()).toList();
+      List<String> lines = result.stderr().lines().filter(line -> !line.isBlank()).toList();
       throw new AsamanException(
           new Problem.BuildFailed(
               subject.toString(),
@@ -265,7 +265,7 @@ record EnvironmentInstaller(BuildContext host, ProjectEnvironment environment, I
     }
   }
 
-  static ChildProcess.Ended run(
+  static ChildProcess.ProcessResult run(
       Path program,
       List<String> arguments,
       Map<String, String> variables,

@@ -142,7 +142,7 @@ final class InstallManifest {
     ExceptionTranslator.write(
         file,
         "check its folder's permissions",
-        () -> AtomicFile.publish(file, out -> out.write(text.getBytes(UTF_8))));
+        () -> AtomicFile.writeWorldReadable(file, out -> out.write(text.getBytes(UTF_8))));
     saved = text;
   }
 }

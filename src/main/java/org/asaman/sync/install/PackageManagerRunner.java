@@ -103,17 +103,17 @@ public record PackageManagerRunner(
     return EnvironmentAdapter.of(kind);
   }
 
-  ChildProcess.Ended create(Path python) {
+  ChildProcess.ProcessResult create(Path python) {
     return adapter().create(this, python.toString());
   }
 
   Optional<String> output(Map<String, String> extra, String... arguments) {
     return Optional.of(run(extra, arguments))
         .filter(result -> result.exitCode() == 0)
-        .map(ChildProcess.Ended::output);
+        .map(ChildProcess.ProcessResult::stdout);
   }
 
-  ChildProcess.Ended run(Map<String, String> extra, String... arguments) {
+  ChildProcess.ProcessResult run(Map<String, String> extra, String... arguments) {
     Map<String, String> variables = new HashMap<>(host.environment());
     variables.putAll(extra);
     variables.remove("FORCE_COLOR");

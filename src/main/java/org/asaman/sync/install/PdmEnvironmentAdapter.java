@@ -21,7 +21,7 @@ final class PdmEnvironmentAdapter implements EnvironmentAdapter {
   }
 
   @Override
-  public ChildProcess.Ended create(PackageManagerRunner runner, String python) {
+  public ChildProcess.ProcessResult create(PackageManagerRunner runner, String python) {
     return runner.run(Map.of(), "venv", "create", "--force", python);
   }
 

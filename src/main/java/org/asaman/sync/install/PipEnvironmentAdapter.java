@@ -16,7 +16,7 @@ final class PipEnvironmentAdapter implements EnvironmentAdapter {
   }
 
   @Override
-  public ChildProcess.Ended create(PackageManagerRunner runner, String python) {
+  public ChildProcess.ProcessResult create(PackageManagerRunner runner, String python) {
     throw new IllegalStateException("pip creates no environments");
   }
 

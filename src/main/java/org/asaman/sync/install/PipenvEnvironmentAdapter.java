@@ -14,7 +14,7 @@ final class PipenvEnvironmentAdapter implements EnvironmentAdapter {
   }
 
   @Override
-  public ChildProcess.Ended create(PackageManagerRunner runner, String python) {
+  public ChildProcess.ProcessResult create(PackageManagerRunner runner, String python) {
     return runner.run(Map.of(), "--python", python);
   }
 

@@ -112,7 +112,7 @@ public record ProjectEnvironment(
 
   Path python() {
     return folder()
-        .resolve(OperatingSystem.current().script("python"))
+        .resolve(OperatingSystem.current().scriptPath("python"))
         .toAbsolutePath()
         .normalize();
   }

@@ -32,7 +32,7 @@ final class UvEnvironmentAdapter implements EnvironmentAdapter {
   }
 
   @Override
-  public ChildProcess.Ended create(PackageManagerRunner runner, String python) {
+  public ChildProcess.ProcessResult create(PackageManagerRunner runner, String python) {
     return runner.run(Map.of(), "venv", "--allow-existing", "--python", python);
   }
 

@@ -28,7 +28,7 @@ public final class WheelHasher implements AutoCloseable {
   }
 
   Map<Release, HashedWheel> readAll(List<WheelFile> wheels) throws InterruptedException {
-    return ParallelTasks.build(
+    return ParallelTasks.map(
             Runtime.getRuntime().availableProcessors(),
             wheels,
             wheel -> Map.entry(wheel.release(), read(wheel)))

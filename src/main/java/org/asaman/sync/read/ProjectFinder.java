@@ -34,7 +34,7 @@ public final class ProjectFinder {
       // In a synced project, docs/requirements.txt does not make docs a project of its own.
       if (start.toString().isEmpty()
           && folders.indexOf(folder) < folders.indexOf(nearest)
-          && !FileOwnership.settingsIn(nearest).syncTables().isEmpty()
+          && !FileOwnership.readConfigIn(nearest).syncTables().isEmpty()
           && BuildLockFile.lockedIn(folder).isEmpty()
           && DependencyFileFinder.find(folder).stream().noneMatch(DependencyFileReader::isLock)) {
         continue;
@@ -58,7 +58,7 @@ public final class ProjectFinder {
           "this folder has several requirements files",
           "name one of " + ProblemFormatter.some(files.stream().map(Path::toString).toList(), 5));
       if (!files.isEmpty()) {
-        FileOwnership.require(files.getFirst(), start);
+        FileOwnership.requireTrusted(files.getFirst(), start);
         return ProjectLayout.of(files.getFirst());
       }
     }
@@ -100,14 +100,14 @@ public final class ProjectFinder {
   public static List<Config> settingsIn(Path folder) {
     Path nested = folder.resolve("requirements");
     return ProjectRoot.hasSettings(nested)
-        ? List.of(FileOwnership.settingsIn(folder), FileOwnership.settingsIn(nested))
-        : List.of(FileOwnership.settingsIn(folder));
+        ? List.of(FileOwnership.readConfigIn(folder), FileOwnership.readConfigIn(nested))
+        : List.of(FileOwnership.readConfigIn(folder));
   }
 
   /// Returns the default file for `lock` and `build`, if `[tool.asaman.sync]` names exactly one.
   public static Optional<Path> onlyInput() {
     List<Path> inputs =
-        FileOwnership.settingsIn(Path.of("")).syncTables().stream()
+        FileOwnership.readConfigIn(Path.of("")).syncTables().stream()
             .map(SyncTable::input)
             .filter(FileSnapshot::isRegularFile)
             .toList();

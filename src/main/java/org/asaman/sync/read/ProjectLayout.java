@@ -54,12 +54,12 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
     boolean besideInput =
         (source == ChoiceSource.LOCK && root.syncTables().isEmpty())
             || InlineScript.readForLock(input).isPresent();
-    Config settings = besideInput ? FileOwnership.settings(input) : root.orNewFile();
+    Config settings = besideInput ? FileOwnership.readConfigBeside(input) : root.orNewFile();
     return new ProjectLayout(input, settings.forInput(input), root, source);
   }
 
   public static ProjectLayout of(Path input) {
-    return of(input, FileOwnership.settingsIn(ProjectRoot.settingsFolder(input)));
+    return of(input, FileOwnership.readConfigIn(ProjectRoot.settingsFolder(input)));
   }
 
   private static ChoiceSource sourceWithoutTable(Path input) {

@@ -84,7 +84,7 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
             name -> ExecutableSearchPath.of(host.environment()).find(name).or(() -> PortablePath.parse(name)))
         .map(path ->
             FileSnapshot.isDirectory(path)
-                ? path.resolve(OperatingSystem.current().script("python"))
+                ? path.resolve(OperatingSystem.current().scriptPath("python"))
                 : path)
         .filter(FileSnapshot::isRegularFile)
         .map(program ->

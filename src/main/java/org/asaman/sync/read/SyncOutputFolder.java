@@ -154,7 +154,7 @@ public record SyncOutputFolder(
   }
 
   private static Optional<SyncOutputFolder> withoutTables(Path folder, Path root) {
-    Config settings = FileOwnership.settingsIn(root);
+    Config settings = FileOwnership.readConfigIn(root);
     List<ProjectLayout> synced =
         ProjectFinder.in(root).stream().filter(ProjectLayout::isSynced).toList();
     boolean isDefault =

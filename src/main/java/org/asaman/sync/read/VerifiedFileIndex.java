@@ -42,7 +42,7 @@ public record VerifiedFileIndex(
     if (Files.notExists(FileSnapshot.track(file))) {
       return NONE;
     }
-    FileOwnership.require(file, input);
+    FileOwnership.requireTrusted(file, input);
     String text = HashPinnedRequirements.text(file, HINT);
     OutputFormat format =
         file.toString().endsWith(".toml") ? OutputFormat.PYLOCK : OutputFormat.REQUIREMENTS;

@@ -58,7 +58,7 @@ public record WheelFile(
 
   /// Refers to a downloaded wheel in the cache.
   public static WheelFile inCache(CacheStore store, String fileName, Digest content, Origin origin) {
-    return new WheelFile(store.withName(content, fileName), content, Optional.empty(), origin);
+    return new WheelFile(store.materializeTempFile(content, fileName), content, Optional.empty(), origin);
   }
 
   /// Hashes the wheels of a folder, and groups them by release, without local version labels.
@@ -67,7 +67,7 @@ public record WheelFile(
         ProjectFiles.glob(folder, "*.whl").stream()
             .filter(file -> WheelName.tryParse(String.valueOf(file.getFileName())).isPresent())
             .toList();
-    return ParallelTasks.build(Runtime.getRuntime().availableProcessors(), files, WheelFile::read)
+    return ParallelTasks.map(Runtime.getRuntime().availableProcessors(), files, WheelFile::read)
         .stream()
         .collect(
             Collectors.groupingBy(

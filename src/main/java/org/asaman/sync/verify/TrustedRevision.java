@@ -55,7 +55,7 @@ record TrustedRevision(
       return nothing;
     }
     Path input = project.request().input();
-    try (ScratchFolder scratch = store.scratchFolder("since")) {
+    try (ScratchFolder scratch = store.createScratchFolder("since")) {
       Baseline.Earlier copy =
           since.get().atTip(RealPath.resolveParent(input), scratch.path().toAbsolutePath(), listener);
       refuseIf(
@@ -79,7 +79,7 @@ record TrustedRevision(
           copy.settings(ProjectRoot.settingsFolder(input).resolve("pyproject.toml"))
               .forInput(input);
       Config now =
-          FileOwnership.settingsToVerify(Path.of(request.layout().rootSettings().file()))
+          FileOwnership.readVerifyConfig(Path.of(request.layout().rootSettings().file()))
               .forInput(request.input());
       BuildSettings options = request.build().settings();
       if (!request.layout().storesChoicesLike(input, before)

@@ -136,7 +136,7 @@ final class WheelRebuilds implements BuildPurpose {
     CacheStore store = engine.store();
     WheelWithBuildRecord rebuilt =
         new WheelWithBuildRecord(
-            store.withName(built.digest(), built.fileName()), built.digest(), engine.createRecord(built));
+            store.materializeTempFile(built.digest(), built.fileName()), built.digest(), engine.createRecord(built));
     Optional<WheelFile> file =
         Optional.ofNullable(inFolder.get(key)).filter(wheel -> !LfsPointer.isPointer(wheel.file()));
     WheelWithBuildRecord tested = file.map(wheel -> withRecord(wheel, rebuilt)).orElse(rebuilt);

@@ -97,7 +97,7 @@ final class WheelVerifier {
                     && rebuilds.fileInFolder(planned).isEmpty())
             .toList();
     Iterator<ValueOrProblem<WheelFile>> downloads =
-        ParallelTasks.fetch(absent, fetcher::downloadPublished).iterator();
+        ParallelTasks.mapIo(absent, fetcher::downloadPublished).iterator();
     for (PlannedWheel planned : absent) {
       ValueOrProblem<WheelFile> download = downloads.next();
       download

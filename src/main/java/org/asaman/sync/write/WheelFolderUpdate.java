@@ -102,7 +102,7 @@ record WheelFolderUpdate(
   /// Backs a file up in the cache, and says where unless git can restore the same bytes.
   private void saveCopy(Path file) {
     if (Files.isRegularFile(file)) {
-      Path copy = store.saveCopy(file);
+      Path copy = store.backUp(file);
       if (!tracked.canRestore(file)) {
         log.note("saved a copy of " + file + " as " + copy);
       }

@@ -67,7 +67,7 @@ public final class WheelOwnership {
                 + RealPath.resolveParent(request.lockFile())
                 + "\n"
                 + RealPath.resolveParent(request.output()));
-    this.remembered = store.cachedText(key).orElse("").lines().collect(Collectors.toSet());
+    this.remembered = store.findText(key).orElse("").lines().collect(Collectors.toSet());
   }
 
   /// Returns the wheels that asaman wrote, and that no requirements file needs any more.
@@ -102,7 +102,7 @@ public final class WheelOwnership {
   /// original may be gone by the next run. Earlier wheels stay recorded while they are in the
   /// folder.
   void remember(Stream<WheelFile> wheels) {
-    store.cache(
+    store.putValue(
         key,
         Stream.concat(
                 wheels,
@@ -122,7 +122,7 @@ public final class WheelOwnership {
   void rememberDownloads() {
     Stream<String> downloads =
         project.allWheels().stream().filter(this::isDownload).map(WheelOwnership::identity);
-    store.cache(
+    store.putValue(
         key,
         Stream.concat(remembered.stream(), downloads).distinct().collect(Collectors.joining("\n")));
   }

@@ -22,7 +22,7 @@ final class NoSandboxTest {
   @TempDir Path folder;
 
   /// The limit holds only in the user namespace that the test makes.
-  private ChildProcess.Ended run(LockWorld world, String words) throws Exception {
+  private ChildProcess.ProcessResult run(LockWorld world, String words) throws Exception {
     List<String> line =
         new ArrayList<>(
             List.of(
@@ -60,12 +60,12 @@ final class NoSandboxTest {
     return new ChildProcess(line, environment, folder, "", Duration.ofMinutes(2)).run();
   }
 
-  private static void assertStopped(ChildProcess.Ended ended) {
-    assertThat(ended.errors())
+  private static void assertStopped(ChildProcess.ProcessResult ended) {
+    assertThat(ended.stderr())
         .containsOnlyOnce("error:")
         .contains("error: no sandbox works here", "user.max_user_namespaces=15000")
         .doesNotContain("install bubblewrap", "unbuildable");
-    assertThat(ended.output()).isEmpty();
+    assertThat(ended.stdout()).isEmpty();
     assertThat(ended.exitCode()).isEqualTo(1);
   }
 
@@ -107,8 +107,8 @@ final class NoSandboxTest {
           """
               .formatted(Base64.getEncoder().encodeToString(key)));
       assertStopped(run(world, "verify first==1.0 second==1.0"));
-      ChildProcess.Ended without = run(world, "verify first==1.0 --no-rebuild");
-      assertThat(without.output() + without.errors())
+      ChildProcess.ProcessResult without = run(world, "verify first==1.0 --no-rebuild");
+      assertThat(without.stdout() + without.stderr())
           .contains("first 1.0")
           .doesNotContain("sandbox");
     }

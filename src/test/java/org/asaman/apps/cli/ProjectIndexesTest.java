@@ -186,7 +186,7 @@ class ProjectIndexesTest {
   }
 
   private String lock() throws Exception {
-    ChildProcess.Ended ended =
+    ChildProcess.ProcessResult ended =
         new ChildProcess(
                 List.of(
                     Needed.uv().toString(), "lock", "--no-cache", "--python", HostedWorld.python()),
@@ -195,7 +195,7 @@ class ProjectIndexesTest {
                 "",
                 Duration.ofMinutes(2))
             .run();
-    assertThat(ended.exitCode()).as(ended.errors()).isZero();
+    assertThat(ended.exitCode()).as(ended.stderr()).isZero();
     return folder.resolve("app/uv.lock").toString();
   }
 }

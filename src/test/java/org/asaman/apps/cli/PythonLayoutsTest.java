@@ -43,7 +43,7 @@ final class PythonLayoutsTest {
 
   private void install(String suffix, String rpath) throws Exception {
     Needed.require(Files.exists(Path.of("/usr/bin/python3-config")), "python3-dev");
-    ChildProcess.Ended ended =
+    ChildProcess.ProcessResult ended =
         new ChildProcess(
                 List.of("sh", "-euc", INSTALL, "sh", suffix, rpath),
                 Map.of("PATH", "/usr/bin:/bin"),
@@ -51,7 +51,7 @@ final class PythonLayoutsTest {
                 "",
                 Duration.ofMinutes(2))
             .run();
-    assertThat(ended.exitCode()).as(ended.errors()).isZero();
+    assertThat(ended.exitCode()).as(ended.stderr()).isZero();
   }
 
   @ParameterizedTest

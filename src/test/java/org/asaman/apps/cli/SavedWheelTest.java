@@ -48,12 +48,12 @@ final class SavedWheelTest {
     Path copy;
     Path blob;
     try (CacheStore store = CacheStore.open(folder.resolve("cache"))) {
-      blob = store.path(store.putFile(wheel));
+      blob = store.verifiedPath(store.putFile(wheel));
       Files.delete(blob);
       Files.createLink(blob, wheel);
-      copy = store.saveCopy(wheel);
+      copy = store.backUp(wheel);
       Files.writeString(wheel, "broken");
-      store.cleaning().limit(1);
+      store.cleaner().writeSizeLimit(1);
       Files.setLastModifiedTime(store.root().resolve("limit"), FileTime.fromMillis(0));
     }
     assertThat(blob).doesNotExist();

@@ -104,8 +104,8 @@ class IndexTransportTest {
   /// Any answer is too slow for one that should have begun before it was asked for.
   private record Impatient() implements IndexTransport.Exchange<byte[]> {
     @Override
-    public ResponseBodyStream.Pace pace() {
-      return new ResponseBodyStream.Pace(Duration.ofMinutes(-1), Long.MAX_VALUE);
+    public ResponseBodyStream.TimeLimit pace() {
+      return new ResponseBodyStream.TimeLimit(Duration.ofMinutes(-1), Long.MAX_VALUE);
     }
 
     @Override
@@ -134,8 +134,8 @@ class IndexTransportTest {
   })
   void aSlowLineIsFastEnoughForAFile(int seconds, long bytes, boolean kept) {
     DistributionFile file = DistributionFile.of(fake.url("demo-1.0.tar.gz"));
-    ResponseBodyStream.Pace pace = new ResumableDownload(file, List.of(), Path.of("unused"), _ -> {}).pace();
-    assertThat(pace.isKept(Duration.ofSeconds(seconds), bytes)).isEqualTo(kept);
+    ResponseBodyStream.TimeLimit pace = new ResumableDownload(file, List.of(), Path.of("unused"), _ -> {}).pace();
+    assertThat(pace.allows(Duration.ofSeconds(seconds), bytes)).isEqualTo(kept);
   }
 
   @Test
@@ -170,7 +170,7 @@ class IndexTransportTest {
   private IndexConfiguration configuration(Duration timeout, int retries) {
     return new IndexConfiguration(
         List.of(fake.index()),
-        CaCertificates.USUAL,
+        CaCertificates.DEFAULT,
         Optional.empty(),
         Optional.empty(),
         List.of(),

@@ -45,7 +45,7 @@ class PipConfigurationTest {
   private static IndexConfiguration ask(
       Path python, Map<String, String> environment, IndexOptions options) {
     return PipConfiguration.of(python.toString(), environment)
-        .with(options, new DefaultIndex(Needed.uv(), HostFileCache.read()));
+        .with(options, new DefaultIndex(Needed.uv(), HostFileCache.disabled()));
   }
 
   private IndexConfiguration askWithFile(String content) throws IOException {
@@ -61,7 +61,7 @@ class PipConfigurationTest {
     assertThat(configuration.indexes().getFirst().url()).hasScheme("https").hasPath("/simple/");
     assertThat(configuration.timeout()).isEqualTo(IndexConfiguration.TIMEOUT);
     assertThat(configuration.retries()).isEqualTo(IndexConfiguration.RETRIES);
-    assertThat(configuration.trust().cert()).isEmpty();
+    assertThat(configuration.caCertificates().configuredBundle()).isEmpty();
     assertThat(configuration.notTaken()).isEmpty();
   }
 
@@ -84,7 +84,7 @@ class PipConfigurationTest {
             IndexUrl.of("http://me:p%40ss@one.example/simple/"),
             IndexUrl.of("http://two.example/s/"),
             IndexUrl.of("http://three.example/"));
-    assertThat(configuration.trust().cert()).contains(folder.resolve("authority.pem"));
+    assertThat(configuration.caCertificates().configuredBundle()).contains(folder.resolve("authority.pem"));
     assertThat(configuration.clientCert()).contains(Path.of("/client.pem"));
     assertThat(configuration.proxy()).contains(URI.create("http://u:p@proxy.example:3128"));
     assertThat(configuration.trustedHosts()).containsExactly("one.example", "two.example:81");

@@ -28,7 +28,7 @@ class PythonDiscoveryTest {
     Files.createSymbolicLink(
         Files.createDirectories(folder.resolve(place).resolve("bin")).resolve("python3"), python);
     Map<String, String> environment = Map.of("PATH", "/nowhere", variable, folder.toString());
-    assertThat(new PythonDiscovery(environment, HostFileCache.read(), Optional.empty()).find())
+    assertThat(new PythonDiscovery(environment, HostFileCache.disabled(), Optional.empty()).find())
         .map(Interpreter::binary)
         .containsExactly(python);
   }

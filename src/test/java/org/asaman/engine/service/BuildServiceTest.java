@@ -128,7 +128,7 @@ final class BuildServiceTest {
     for (String content : List.of("added", "other")) {
       Path tool = Files.writeString(findLinks.resolve("tool-1.0.tar.gz"), content);
       Files.setLastModifiedTime(tool, FileTime.fromMillis(0));
-      while (HostFileCache.identity(tool).isEmpty()) {
+      while (HostFileCache.fingerprint(tool).isEmpty()) {
         Thread.sleep(100);
       }
       assertThat(runHitsCache(request)).isFalse();

@@ -27,7 +27,7 @@ final class ConfigReaderTest {
   }
 
   private Config readSettings() {
-    return ConfigReader.readForInput(requirements, file -> FileOwnership.require(file, requirements));
+    return ConfigReader.readForInput(requirements, file -> FileOwnership.requireTrusted(file, requirements));
   }
 
   @ParameterizedTest

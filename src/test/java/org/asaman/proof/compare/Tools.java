@@ -22,11 +22,11 @@ public final class Tools {
   }
 
   private static void run(Path folder, String... command) throws IOException, TimeoutException {
-    ChildProcess.Ended ended =
+    ChildProcess.ProcessResult ended =
         new ChildProcess(List.of(command), System.getenv(), folder, "", Duration.ofSeconds(60))
             .run();
     if (ended.exitCode() != 0) {
-      throw new AssertionError(List.of(command) + ": " + ended.errors());
+      throw new AssertionError(List.of(command) + ": " + ended.stderr());
     }
   }
 

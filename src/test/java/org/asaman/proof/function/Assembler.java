@@ -23,15 +23,15 @@ final class Assembler {
   /// A function with an instruction that does not exist, such as `mov ah, sil`, is empty.
   static List<TestFunction> assemble(Path folder, List<String> texts) throws Exception {
     List<String> bodies = new ArrayList<>(texts);
-    ChildProcess.Ended ended = as(folder, bodies);
+    ChildProcess.ProcessResult ended = as(folder, bodies);
     if (ended.exitCode() != 0) {
       ERROR
-          .matcher(ended.errors())
+          .matcher(ended.stderr())
           .results()
           .forEach(error -> bodies.set(Integer.parseInt(error.group(1)) - 1, ""));
       ended = as(folder, bodies);
     }
-    assertThat(ended.exitCode()).as(ended.errors()).isZero();
+    assertThat(ended.exitCode()).as(ended.stderr()).isZero();
     var _ = Programs.output(folder, "", "objcopy", "-Obinary", "-j.text", "all.o", "all.bin");
     ByteBuffer all =
         ByteBuffer.wrap(Files.readAllBytes(folder.resolve("all.bin")))
@@ -47,7 +47,7 @@ final class Assembler {
   }
 
   /// Each function is one line, and begins with its size.
-  private static ChildProcess.Ended as(Path folder, List<String> bodies) throws Exception {
+  private static ChildProcess.ProcessResult as(Path folder, List<String> bodies) throws Exception {
     List<String> lines = new ArrayList<>();
     for (String body : bodies) {
       String named =

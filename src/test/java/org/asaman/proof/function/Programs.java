@@ -11,7 +11,7 @@ import org.asaman.engine.host.process.ChildProcess;
 final class Programs {
   private Programs() {}
 
-  static ChildProcess.Ended run(Path folder, String input, String... command) throws Exception {
+  static ChildProcess.ProcessResult run(Path folder, String input, String... command) throws Exception {
     return new ChildProcess(
             List.of(command), System.getenv(), folder, input, Duration.ofMinutes(30))
         .run();
@@ -19,8 +19,8 @@ final class Programs {
 
   /// The program must succeed.
   static String output(Path folder, String input, String... command) throws Exception {
-    ChildProcess.Ended ended = run(folder, input, command);
-    assertThat(ended.exitCode()).as(ended.errors()).isZero();
-    return ended.output();
+    ChildProcess.ProcessResult ended = run(folder, input, command);
+    assertThat(ended.exitCode()).as(ended.stderr()).isZero();
+    return ended.stdout();
   }
 }

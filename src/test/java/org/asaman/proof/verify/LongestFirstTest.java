@@ -39,7 +39,7 @@ final class LongestFirstTest {
 
   private static ReleasePlan plan(String wheel, int bytes, CacheStore store) {
     Digest sdist = store.put(new byte[bytes]);
-    store.makeFindable(sdist);
+    store.indexBySha256(sdist);
     return ReleasePlan.of(new Original.Published(wheel, "0".repeat(64), Optional.of(sdist.hash())));
   }
 }

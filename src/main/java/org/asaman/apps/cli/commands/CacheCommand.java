@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.host.cache.CacheCleaner;
-import org.asaman.engine.host.cache.CacheCleaner.Repaired;
+import org.asaman.engine.host.cache.CacheCleaner.RepairResult;
 import org.asaman.engine.host.cache.CacheCleaner.Size;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.problem.AsamanException;
@@ -97,7 +97,7 @@ public final class CacheCommand extends ProgramCommand {
       return ExitCode.OK;
     }
     try (CacheStore store = CacheStore.open(root)) {
-      run(store.root(), store.cleaning());
+      run(store.root(), store.cleaner());
       return ExitCode.OK;
     } catch (IOException e) {
       throw AsamanException.badFile(
@@ -107,29 +107,29 @@ public final class CacheCommand extends ProgramCommand {
 
   private void run(Path root, CacheCleaner cleaning) throws IOException {
     if (limit.isPresent()) {
-      cleaning.limit(limit.get());
+      cleaning.writeSizeLimit(limit.get());
     }
     if (repair) {
-      Repaired repaired = cleaning.repair();
+      RepairResult repaired = cleaning.repair();
       console.line(
-          repaired.damaged() == 0
+          repaired.corruptFiles() == 0
               ? "no file is damaged"
-              : "removed " + repaired.damaged() + " damaged files; asaman gets them again");
-      if (repaired.inUse() > 0) {
+              : "removed " + repaired.corruptFiles() + " damaged files; asaman gets them again");
+      if (repaired.foldersInUse() > 0) {
         console.note(
             "warning: not checked, as other commands use them: "
-                + repaired.inUse()
+                + repaired.foldersInUse()
                 + " build environments or root file systems; repeat this when no asaman runs");
       }
     }
     if (limit.isPresent() || unused.isPresent()) {
       Duration age = Duration.ofDays(unused.orElse(Integer.MAX_VALUE));
-      Size removed = cleaning.prune(age, cleaning.limit());
+      Size removed = cleaning.prune(age, cleaning.readSizeLimit());
       console.line("removed " + text(removed.bytes()));
     }
-    Map<String, Size> sizes = cleaning.sizes();
+    Map<String, Size> sizes = cleaning.sizesBySection();
     long all = sizes.values().stream().mapToLong(Size::bytes).sum();
-    console.line(root + " takes " + text(all) + ", and may take " + text(cleaning.limit()));
+    console.line(root + " takes " + text(all) + ", and may take " + text(cleaning.readSizeLimit()));
     sizes.forEach((part, size) -> {
       if (size.count() > 0) {
         console.line(String.format(Locale.ROOT, "%9s  %s", text(size.bytes()), PARTS.get(part)));

@@ -137,7 +137,7 @@ public final class CanonicaliseCommand extends ProgramCommand {
         }
         return changed;
       } finally {
-        RecursiveDeleter.of(work);
+        RecursiveDeleter.delete(work);
       }
     } catch (IOException e) {
       throw AsamanException.unreadable(file, e);

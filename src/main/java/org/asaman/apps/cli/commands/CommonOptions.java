@@ -218,12 +218,12 @@ public final class CommonOptions {
   }
 
   static Path usualStore(Map<String, String> environment, OperatingSystem system) {
-    return usual(system.caches(environment), "XDG_CACHE_HOME", "--cache-dir");
+    return usual(system.cacheHome(environment), "XDG_CACHE_HOME", "--cache-dir");
   }
 
   /// Where a server keeps its results and its key.
   static Path usualData(Map<String, String> environment) {
-    return usual(OperatingSystem.current().data(environment), "XDG_DATA_HOME", "--data");
+    return usual(OperatingSystem.current().dataHome(environment), "XDG_DATA_HOME", "--data");
   }
 
   private static Path usual(Optional<Path> folder, String variable, String option) {

@@ -132,7 +132,7 @@ public final class EvidenceCommand extends VerifyCommand {
       DistributionFile file =
           new DistributionFile(name, IndexClient.stated(url), List.of(Hash.sha256(sha256)));
       try {
-        return Optional.of(store.path(index.downloadKnown(ProjectName.of(project), file, store)));
+        return Optional.of(store.verifiedPath(index.downloadKnown(ProjectName.of(project), file, store)));
       } catch (AsamanException _) {
         missing.add(name);
         return Optional.empty();

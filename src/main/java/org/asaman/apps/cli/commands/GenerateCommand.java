@@ -140,7 +140,7 @@ public final class GenerateCommand extends ProgramCommand {
         inputs.size() > 1 && output.isPresent(),
         "-o names one file, and several are checked",
         "leave it out");
-    Path usual = FileOwnership.settings(inputs.getFirst()).forInput(inputs.getFirst()).output();
+    Path usual = FileOwnership.readConfigBeside(inputs.getFirst()).forInput(inputs.getFirst()).output();
     // A pylock.toml is of no use without the wheels that it names by their paths.
     boolean withoutWheels =
         wheels.isEmpty() && format == OutputFormat.REQUIREMENTS && Files.notExists(usual);

@@ -78,7 +78,7 @@ public final class KeyCommand extends ProgramCommand {
   static void write(Path file, SigningKey key, char[] passphrase) {
     byte[] text = key.pem(passphrase).getBytes(StandardCharsets.US_ASCII);
     try {
-      FilePermissions.privateFile(file);
+      FilePermissions.createPrivateFile(file);
     } catch (FileAlreadyExistsException _) {
       throw AsamanException.usage(file + " is there already", "name a new file");
     } catch (IOException e) {

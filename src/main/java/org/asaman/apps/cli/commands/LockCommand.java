@@ -122,7 +122,7 @@ public final class LockCommand extends ProgramCommand {
                 project
                     ? List.of()
                     : ProjectFiles.glob(
-                        FileOwnership.settings(requirement).forInput(requirement).output(), "*.whl"));
+                        FileOwnership.readConfigBeside(requirement).forInput(requirement).output(), "*.whl"));
     List<String> dropped =
         BuildLockFile.choice(file).options().stream()
             .filter(option -> !request.packages().options().contains(option))

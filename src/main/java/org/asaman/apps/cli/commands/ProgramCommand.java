@@ -40,7 +40,7 @@ public abstract class ProgramCommand implements Callable<Integer> {
 
   /// The options that those settings give.
   public List<String> defaults() {
-    return project().map(file -> FileOwnership.settings(file).forInput(file).options()).orElse(List.of());
+    return project().map(file -> FileOwnership.readConfigBeside(file).forInput(file).options()).orElse(List.of());
   }
 
   /// What a command has the engine do.

@@ -184,7 +184,7 @@ public final class ServeCommand extends ProgramCommand {
     Path folder = data.orElseGet(() -> CommonOptions.usualData(console.environment()));
     try {
       Path made = Files.createDirectories(folder);
-      FileOwnership.require(made, made.resolveSibling(""));
+      FileOwnership.requireTrusted(made, made.resolveSibling(""));
       return made;
     } catch (IOException e) {
       throw AsamanException.badFile(folder, "cannot be made", e, "name another folder with --data");

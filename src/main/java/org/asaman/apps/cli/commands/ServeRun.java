@@ -102,7 +102,7 @@ final class ServeRun implements Jobs {
     this.policy =
         Policy.of(
             Optional.empty(),
-            FileOwnership.settingsToVerify(ProjectFiles.settingsLookupPath(options.settings()))
+            FileOwnership.readVerifyConfig(ProjectFiles.settingsLookupPath(options.settings()))
                 .verify()
                 .withFlagIf(VerifyFlag.REPOSITORY, options.repository)
                 .withFlagIf(VerifyFlag.STRICT, options.policy == ServePolicy.STRICT));
@@ -353,7 +353,7 @@ final class ServeRun implements Jobs {
       Digest content =
           listed.index().downloadKnown(ProjectName.of(source.project()), file, service.store());
       Path sdist = folder.resolve(file.filename());
-      ExceptionTranslator.write(sdist, "", () -> service.store().place(content, sdist));
+      ExceptionTranslator.write(sdist, "", () -> service.store().materialize(content, sdist));
       SourceOptions what = new SourceOptions();
       what.sources = List.of(sdist);
       BuildRequest request =

@@ -109,7 +109,7 @@ public final class SourceOptions {
     Stream<Path> inside =
         directories.stream()
             .flatMap(folder ->
-                FileArguments.inside(folder, SDIST, "holds no source distribution").stream());
+                FileArguments.listMatching(folder, SDIST, "holds no source distribution").stream());
     return Stream.concat(sources.stream(), inside).toList();
   }
 
@@ -129,7 +129,7 @@ public final class SourceOptions {
   List<String> defaults(boolean project) {
     int named = Stream.of(targets, requirements, sources, directories).mapToInt(List::size).sum();
     Path file = named == 0 && !project ? preferredInput().orElse(first()) : first();
-    Config settings = FileOwnership.settings(file);
+    Config settings = FileOwnership.readConfigBeside(file);
     return (named > 1 ? settings : settings.forInput(file)).options();
   }
 

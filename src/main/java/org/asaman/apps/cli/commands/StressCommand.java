@@ -133,7 +133,7 @@ public final class StressCommand extends ProgramCommand {
         .flatMap(verdict -> verdict.record().stream())
         .forEach(record ->
             folder.add(
-                record, store.path(new Digest(record.wheel().sha256(), record.wheel().size()))));
+                record, store.verifiedPath(new Digest(record.wheel().sha256(), record.wheel().size()))));
   }
 
   /// Whether everybody gets the same wheel of a project, by `asaman.backend`.

@@ -243,7 +243,7 @@ public class VerifyCommand extends ProgramCommand {
   /// Sync's table says nothing of published wheels.
   @Override
   public List<String> defaults() {
-    return FileOwnership.settings(project().orElseThrow()).options();
+    return FileOwnership.readConfigBeside(project().orElseThrow()).options();
   }
 
   @Override
@@ -318,7 +318,7 @@ public class VerifyCommand extends ProgramCommand {
       baseline.ifPresent(named::since);
     }
     Path project = named.files.isEmpty() ? usualSettings() : named.files.getFirst();
-    Config config = FileOwnership.settingsToVerify(ProjectFiles.settingsLookupPath(project));
+    Config config = FileOwnership.readVerifyConfig(ProjectFiles.settingsLookupPath(project));
     refuseIf(rebuild && noRebuild, "--rebuild and --no-rebuild cannot be combined", "use one");
     refuseIf(
         noRebuild && config.trust().isEmpty(),
@@ -329,7 +329,7 @@ public class VerifyCommand extends ProgramCommand {
     refuseIf(
         Stream.concat(named.files.stream(), synced().map(SyncOutputFolder::settings))
             .map(ProjectFiles::settingsLookupPath)
-            .map(FileOwnership::settingsToVerify)
+            .map(FileOwnership::readVerifyConfig)
             .anyMatch(other -> !other.hasSameVerifyPolicy(config)),
         "the files have different settings of what is good enough",
         "verify them one by one");

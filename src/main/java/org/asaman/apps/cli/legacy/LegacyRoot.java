@@ -102,7 +102,7 @@ final class LegacyRoot extends ProgramCommand {
             epoch.map(String::valueOf).orElse(""));
     String script = Resource.text("apps/cli/legacy/legacy_root.py");
     try (Interruption _ = new Interruption(console)) {
-      ChildProcess.Ended ended =
+      ChildProcess.ProcessResult ended =
           new ChildProcess(
                   command,
                   console.environment(),
@@ -111,10 +111,10 @@ final class LegacyRoot extends ProgramCommand {
                   Duration.ofHours(6))
               .run();
       if (verbose || ended.exitCode() != 0) {
-        ended.errors().lines().forEach(console::note);
+        ended.stderr().lines().forEach(console::note);
       }
       if (!quiet) {
-        console.lines(ended.output());
+        console.lines(ended.stdout());
       }
       return ended.exitCode();
     } catch (IOException | TimeoutException e) {

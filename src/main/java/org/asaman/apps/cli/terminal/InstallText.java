@@ -149,7 +149,7 @@ public record InstallText(
   private boolean hasPip() {
     String active = environment.getOrDefault("VIRTUAL_ENV", "");
     return active.isEmpty()
-        || Files.exists(Path.of(active, OperatingSystem.current().script("pip")));
+        || Files.exists(Path.of(active, OperatingSystem.current().scriptPath("pip")));
   }
 
   private ShellContext shell() {

@@ -125,7 +125,7 @@ public final class BuildActionFactory {
     }
     String python =
         environment.isPresent()
-            ? "/" + workingDirectory + "/" + ENVIRONMENT_DIRECTORY + "/" + OperatingSystem.current().script("python")
+            ? "/" + workingDirectory + "/" + ENVIRONMENT_DIRECTORY + "/" + OperatingSystem.current().scriptPath("python")
             : interpreter.executable().toString();
     ActionCommand command =
         new ActionCommand(

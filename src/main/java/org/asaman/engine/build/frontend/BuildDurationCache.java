@@ -12,14 +12,14 @@ public record BuildDurationCache(CacheStore store) {
 
   public Optional<Duration> find(ProjectName name) {
     return store
-        .cachedText(cacheKey(name))
+        .findText(cacheKey(name))
         .filter(text -> text.matches("\\d{1,9}"))
         .map(text -> Duration.ofSeconds(Long.parseLong(text)));
   }
 
   void put(ProjectName name, Duration duration) {
     if (duration.compareTo(MIN_RECORDED_DURATION) >= 0) {
-      store.cache(cacheKey(name), Long.toString(duration.toSeconds()));
+      store.putValue(cacheKey(name), Long.toString(duration.toSeconds()));
     }
   }
 

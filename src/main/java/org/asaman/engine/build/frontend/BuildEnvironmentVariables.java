@@ -54,7 +54,7 @@ public record BuildEnvironmentVariables(
   }
 
   private static String scriptsDirectory(Release release, BuildVariant variant) {
-    return "/" + workingDirectory(release, variant) + "/env/" + OperatingSystem.current().scripts();
+    return "/" + workingDirectory(release, variant) + "/env/" + OperatingSystem.current().scriptsFolder();
   }
 
   /// Returns the flags that asaman passes to rustc in addition to the package's own.

@@ -119,7 +119,7 @@ public record BuildLogs(
         store.root().resolve("logs").resolve(prefix + result.log().hash().substring(0, 8) + ".log");
     try {
       if (!Files.exists(logFile)) {
-        store.place(result.log(), logFile);
+        store.materialize(result.log(), logFile);
       }
     } catch (FileAlreadyExistsException _) {
       // A concurrent run has already saved this log.

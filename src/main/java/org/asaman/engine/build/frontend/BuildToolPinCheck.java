@@ -135,10 +135,10 @@ public final class BuildToolPinCheck {
         tool.toPin().release(),
         hashes ->
             tool.origin() == BuildToolWheel.Origin.SOURCE
-                || FileHasher.hasAny(store.path(tool.digest()), hashes));
+                || FileHasher.hasAny(store.verifiedPath(tool.digest()), hashes));
   }
 
   private List<Requirement> readDependencies(BuildToolWheel tool) {
-    return dependencyCache.get(tool.digest(), () -> BuildToolGraph.readDependencies(store.path(tool.digest())));
+    return dependencyCache.get(tool.digest(), () -> BuildToolGraph.readDependencies(store.verifiedPath(tool.digest())));
   }
 }

@@ -103,7 +103,7 @@ public final class CrateProvider {
           "has a crate from git, which a bundle cannot hold",
           "leave it out, and build it with a network");
     }
-    vendoredCrates.crates().forEach(crate -> files.put(crate, store.named(crate.sha256()).orElseThrow()));
+    vendoredCrates.crates().forEach(crate -> files.put(crate, store.findBySha256(crate.sha256()).orElseThrow()));
     return files;
   }
 

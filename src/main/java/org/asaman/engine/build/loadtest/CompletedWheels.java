@@ -78,7 +78,7 @@ public final class CompletedWheels {
   }
 
   private List<Requirement> requirements(Digest wheel, Set<String> extras) {
-    return WheelMetadataReader.requirements(store.path(wheel)).stream()
+    return WheelMetadataReader.requirements(store.verifiedPath(wheel)).stream()
         .filter(one -> one.appliesTo(markers, extras))
         .toList();
   }

@@ -144,7 +144,7 @@ public record WheelLoadTester(
         || imports
             .map(List::isEmpty)
             .orElseGet(() ->
-                !new PublishedWheelPaths(ZipArchive.listFileNames(store.path(wheel)).orElse(List.of()))
+                !new PublishedWheelPaths(ZipArchive.listFileNames(store.verifiedPath(wheel)).orElse(List.of()))
                     .hasMachineCode())) {
       return;
     }

@@ -67,7 +67,7 @@ public final class IncompleteWheelCheck {
     if (published.paths().isEmpty()) {
       return new WheelCheckResults(Optional.empty(), List.of(), wheel.prebuiltBinaries(), Optional.empty());
     }
-    List<String> paths = ZipArchive.listFileNames(store.path(wheel.digest())).orElseThrow();
+    List<String> paths = ZipArchive.listFileNames(store.verifiedPath(wheel.digest())).orElseThrow();
     WheelContents ours = WheelContents.of(paths);
     List<String> lacks = ours.lacks(WheelContents.of(published.paths()));
     if (!lacks.isEmpty()) {
@@ -155,13 +155,13 @@ public final class IncompleteWheelCheck {
             system.python().cacheTag(),
             system.python().platform(),
             system.python().libc());
-    Optional<String> known = store.cachedText(Digest.ofUtf8(question));
+    Optional<String> known = store.findText(Digest.ofUtf8(question));
     if (known.isPresent()) {
       return List.of(known.get().split("\0"));
     }
     Digest none =
         Digest.ofLines(question, sdistIndex.places(), LocalDate.now(ZoneOffset.UTC).toString());
-    if (unreached.get() || store.cached(none).isPresent()) {
+    if (unreached.get() || store.findValue(none).isPresent()) {
       return List.of();
     }
     try {
@@ -175,7 +175,7 @@ public final class IncompleteWheelCheck {
       } else if (wheel.isEmpty() && sdistIndex.isOffline()) {
         notCompared("no index is used");
       } else if (!sdistIndex.isOffline()) {
-        store.cache(wheel.isEmpty() ? none : Digest.ofUtf8(question), String.join("\0", names));
+        store.putValue(wheel.isEmpty() ? none : Digest.ofUtf8(question), String.join("\0", names));
       }
       return names;
     } catch (AsamanException | SetupException _) {

@@ -94,7 +94,7 @@ public final class LastRunCache implements ProgressListener {
 
   /// Call it before a file or folder is read.
   public void watch(Path path) {
-    states.computeIfAbsent(path.toAbsolutePath().normalize(), HostFileCache::stateOfTree);
+    states.computeIfAbsent(path.toAbsolutePath().normalize(), HostFileCache::fingerprintTree);
   }
 
   /// Adds all that the command has read. Call it just before [#keep].
@@ -104,7 +104,7 @@ public final class LastRunCache implements ProgressListener {
     Predicate<Path> isWatched = path -> watched.stream().anyMatch(path.normalize()::startsWith);
     for (Path file : FileSnapshot.trackedFiles()) {
       if (!isWatched.test(file)) {
-        states.put(file, HostFileCache.stateOfTree(file).filter(_ -> !FileSnapshot.hasChanged(file)));
+        states.put(file, HostFileCache.fingerprintTree(file).filter(_ -> !FileSnapshot.hasChanged(file)));
       }
     }
     FileSnapshot.forEachQuery((lookup, firstAnswer) -> {
@@ -123,7 +123,7 @@ public final class LastRunCache implements ProgressListener {
 
   /// Call it after this run has changed one.
   public void wrote(Path path) {
-    states.put(path.toAbsolutePath().normalize(), HostFileCache.stateOfTree(path));
+    states.put(path.toAbsolutePath().normalize(), HostFileCache.fingerprintTree(path));
   }
 
   @Override
@@ -145,7 +145,7 @@ public final class LastRunCache implements ProgressListener {
 
   /// The last answer, if it still holds and `reader` takes it. Then its messages are shown again.
   public <T> Optional<T> find(Function<String, Optional<T>> reader) {
-    Optional<Entry> entry = store.cachedText(key).flatMap(Entry::parse).filter(this::isCurrent);
+    Optional<Entry> entry = store.findText(key).flatMap(Entry::parse).filter(this::isCurrent);
     Optional<T> answer = entry.map(Entry::answer).flatMap(reader);
     if (answer.isPresent()) {
       entry.orElseThrow().messages().stream().map(LastRunCache::event).forEach(listener::onEvent);
@@ -158,7 +158,7 @@ public final class LastRunCache implements ProgressListener {
         .state()
         .equals(
             state(
-                entry.files().stream().map(Path::of).map(HostFileCache::stateOfTree).toList(),
+                entry.files().stream().map(Path::of).map(HostFileCache::fingerprintTree).toList(),
                 entry.lookups().stream().map(FileSystemQuery::parse).map(FileSystemQuery::execute).toList(),
                 entry.variableNames()));
   }
@@ -174,7 +174,7 @@ public final class LastRunCache implements ProgressListener {
               messages,
               states.keySet().stream().map(Path::toString).toList(),
               List.copyOf(lookups.keySet()));
-      store.cache(key, entry.text());
+      store.putValue(key, entry.text());
     }
   }
 

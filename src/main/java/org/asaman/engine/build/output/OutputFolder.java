@@ -51,7 +51,7 @@ public final class OutputFolder {
     this.store = store;
     try {
       Files.createDirectories(records);
-      user = FilePermissions.user();
+      user = FilePermissions.currentUser();
       StaleTempFileCleaner.removeOlderThan(folder, Instant.now().minus(LONG_AGO));
     } catch (IOException e) {
       throw AsamanException.badFile(folder, "cannot be written", e, HINT);
@@ -108,7 +108,7 @@ public final class OutputFolder {
       return target;
     }
     ExceptionTranslator.write(
-        target, HINT, () -> AtomicFile.publish(target, out -> Files.copy(store.path(content), out)));
+        target, HINT, () -> AtomicFile.writeWorldReadable(target, out -> Files.copy(store.verifiedPath(content), out)));
     return target;
   }
 
@@ -142,7 +142,7 @@ public final class OutputFolder {
   private boolean isThere(Path target, Digest content) {
     return ExceptionTranslator.orEmpty(() ->
             Files.size(target) == content.size()
-                && HostFileCache.remembered(store).digest(target).equals(content))
+                && HostFileCache.backedBy(store).digest(target).equals(content))
         .orElse(false);
   }
 }

@@ -148,7 +148,7 @@ public record WheelFolder(
 
   /// A wheel that is what its name says and agrees with itself, and that nobody slipped in.
   private static Checked check(Path file, Path requirements, Release release, boolean foreign) {
-    FileOwnership.require(file, requirements);
+    FileOwnership.requireTrusted(file, requirements);
     LfsPointer.rejectPointer(file);
     try (ValidatedWheel wheel = ValidatedWheel.open(file, ArchiveLimits.DEFAULT)) {
       wheel.checkRequested(release.name(), release.version());

@@ -79,7 +79,7 @@ public record WheelOutputHandler(
       throws InterruptedException {
     List<Pending> all = new ArrayList<>(built);
     place(wanted).forEach(taken -> all.add(() -> tried(taken)));
-    return ParallelTasks.build(jobs, all, Pending::finish);
+    return ParallelTasks.map(jobs, all, Pending::finish);
   }
 
   /// Tries wheels that another Python built, and returns a failure for each that does not load.
@@ -109,7 +109,7 @@ public record WheelOutputHandler(
   }
 
   private List<PackageOutcome> place(List<PublishedWheelPlan> wanted) throws InterruptedException {
-    return ParallelTasks.fetch(
+    return ParallelTasks.mapIo(
         wanted,
         one -> {
           long began = System.nanoTime();

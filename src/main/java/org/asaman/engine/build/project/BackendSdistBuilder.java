@@ -78,9 +78,9 @@ public record BackendSdistBuilder(
                         ? reason
                         : "the build backend made no source distribution"))
             .digest();
-    Path folder = store.temporaryFolder(SDIST);
+    Path folder = store.createTempFolder(SDIST);
     try {
-      store.place(rawDigest, folder.resolve(fileName));
+      store.materialize(rawDigest, folder.resolve(fileName));
       Path canonicalFile =
           CanonicalSdist.write(
                   folder.resolve(fileName),
@@ -106,14 +106,14 @@ public record BackendSdistBuilder(
     return new MerkleTreeStore(store)
         .file(source.tree(), source.inProject(BuildLockFile.OF_PROJECT))
         .filter(_ -> system.locksLibraries())
-        .map(lock -> Map.of(BuildLockFile.OF_PROJECT, store.path(lock)))
+        .map(lock -> Map.of(BuildLockFile.OF_PROJECT, store.verifiedPath(lock)))
         .orElse(Map.of());
   }
 
   /// Materializes a cached sdist in `folder` under its file name, and returns its path.
   public Path materialize(BuiltWheel sdist, Path folder) {
     Path file = folder.resolve(sdist.fileName());
-    ExceptionTranslator.write(file, "", () -> store.place(sdist.digest(), file));
+    ExceptionTranslator.write(file, "", () -> store.materialize(sdist.digest(), file));
     return file;
   }
 

@@ -98,7 +98,7 @@ public record ProjectSdistBuilder(
     return new ProjectSdist(
         buildResult,
         new SdistRequest.File(
-            sdistBuilder.materialize(buildResult, context.store().temporaryFolder("project")),
+            sdistBuilder.materialize(buildResult, context.store().createTempFolder("project")),
             plan.installer().config(),
             SourcePackage.Kind.PROJECT_SDIST),
         pins);

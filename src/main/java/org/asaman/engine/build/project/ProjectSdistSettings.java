@@ -24,7 +24,7 @@ public final class ProjectSdistSettings {
 
   static PackageConfig read(Path projectFolder, String directory, Map<String, String> hostEnvironment) {
     Path pyproject = projectFolder.resolve("pyproject.toml");
-    Config config = FileOwnership.settings(pyproject);
+    Config config = FileOwnership.readConfigBeside(pyproject);
     PackageConfig packageConfig =
         config.forPackage(
             Optional.of(pyproject)

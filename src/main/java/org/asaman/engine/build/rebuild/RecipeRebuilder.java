@@ -157,7 +157,7 @@ public record RecipeRebuilder(
     String archiveName = "commit.tar.gz";
     List<String> tags = List.of(commit.tag().orElse("v" + release.version()));
     Digest key = Digest.ofUtf8("checkout 1\n" + commit.commit() + tags);
-    Digest archive = store().cachedDigest(key).filter(store()::has).orElse(null);
+    Digest archive = store().findDigest(key).filter(store()::has).orElse(null);
     if (archive == null) {
       CommitArchive.Packed<Boolean> packedCommit =
           CommitArchive.ofCommit(
@@ -168,7 +168,7 @@ public record RecipeRebuilder(
       archive = packedCommit.archive();
       // Cache only complete checkouts, because a missing submodule may become available later.
       if (packedCommit.result()) {
-        store().cache(key, archive);
+        store().putValue(key, archive);
       }
     }
     return sourceFetcher.get(

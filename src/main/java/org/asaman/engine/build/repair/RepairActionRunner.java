@@ -137,7 +137,7 @@ public record RepairActionRunner(
             source.subject(),
             "repairing the wheel " + description,
             logLines.subList(Math.max(0, logLines.size() - 5), logLines.size()),
-            store.path(result.log()).toString(),
+            store.verifiedPath(result.log()).toString(),
             ""));
   }
 }

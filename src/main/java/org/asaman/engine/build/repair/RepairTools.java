@@ -32,7 +32,7 @@ public record RepairTools(
   private static Stream<BuildToolWheel> findCachedWheel(Tool tool, CacheStore store) {
     PinnedBuildRequirement pin = tool.pin();
     return pin.hashes().stream()
-        .flatMap(hash -> store.named(hash.hex()).stream())
+        .flatMap(hash -> store.findBySha256(hash.hex()).stream())
         .map(digest ->
             new BuildToolWheel(pin.name(), pin.version(), tool.fileName(), digest, BuildToolWheel.Origin.INDEX))
         .limit(1);

@@ -40,8 +40,8 @@ public final class PackagePipeline {
   private final Steps steps;
   private final ProgressListener listener;
   private final TaskScheduler schedule;
-  private final Semaphore downloads = new Semaphore(ParallelTasks.FETCHES_AT_ONCE, true);
-  private final Semaphore pinning = new Semaphore(2 * ParallelTasks.FETCHES_AT_ONCE, true);
+  private final Semaphore downloads = new Semaphore(ParallelTasks.MAX_CONCURRENT_FETCHES, true);
+  private final Semaphore pinning = new Semaphore(2 * ParallelTasks.MAX_CONCURRENT_FETCHES, true);
   private final Map<Integer, SourcePackage> pinned = new ConcurrentHashMap<>();
   private final Set<Instant> uploads = ConcurrentHashMap.newKeySet();
   private final CountDownLatch unread;
@@ -97,13 +97,13 @@ public final class PackagePipeline {
   public void run(int atOnce) throws InterruptedException {
     listener.onEvent(new ProgressEvent.WorkPlanned(plans.size()));
     List<Integer> tasks = IntStream.range(0, plans.size()).boxed().toList();
-    ParallelTasks.together(
-        () -> ParallelTasks.each(tasks, task -> stopOnError(() -> fetch(task))),
+    ParallelTasks.runAll(
+        () -> ParallelTasks.mapUnbounded(tasks, task -> stopOnError(() -> fetch(task))),
         () -> schedule.run(atOnce, task -> stopOnError(() -> work(task))));
   }
 
   /// After a fault of the whole run, such as a missing sandbox, nothing new starts.
-  private boolean stopOnError(ParallelTasks.Part part) throws InterruptedException {
+  private boolean stopOnError(ParallelTasks.InterruptibleRunnable part) throws InterruptedException {
     try {
       part.run();
       return true;
@@ -187,7 +187,7 @@ public final class PackagePipeline {
     return uploads.stream().max(Comparator.naturalOrder());
   }
 
-  private void attempt(int task, String subject, boolean located, ParallelTasks.Part part)
+  private void attempt(int task, String subject, boolean located, ParallelTasks.InterruptibleRunnable part)
       throws InterruptedException {
     long began = System.nanoTime();
     try {

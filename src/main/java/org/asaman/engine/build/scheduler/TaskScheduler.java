@@ -78,7 +78,7 @@ final class TaskScheduler {
   /// Runs all tasks on so many threads.
   void run(int jobs, Work work) throws InterruptedException {
     int workers = Math.clamp(before.size(), 1, jobs);
-    List<Boolean> _ = ParallelTasks.build(workers, Collections.nCopies(workers, work), this::work);
+    List<Boolean> _ = ParallelTasks.map(workers, Collections.nCopies(workers, work), this::work);
   }
 
   private boolean work(Work work) throws InterruptedException {

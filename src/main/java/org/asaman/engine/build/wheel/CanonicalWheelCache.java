@@ -51,7 +51,7 @@ public record CanonicalWheelCache(CacheStore store, long epoch) {
     Digest key = cacheKey(source, rawWheel);
     return JsonCache.find(store, key, CanonicalForm.class)
         .filter(form -> store.has(form.digest()))
-        .orElseGet(() -> JsonCache.keep(store, key, validateAndRewrite(source, rawWheel)));
+        .orElseGet(() -> JsonCache.put(store, key, validateAndRewrite(source, rawWheel)));
   }
 
   /// Returns a copy of a finished wheel with a build tag derived from its content, for `build-tag =
@@ -62,18 +62,18 @@ public record CanonicalWheelCache(CacheStore store, long epoch) {
     Digest key =
         Digest.ofLines(
             "tagged wheel 1", untaggedWheel.digest().toString(), untaggedWheel.fileName(), Long.toString(epoch));
-    Digest taggedDigest = store.cachedDigest(key).filter(store::has).orElse(null);
+    Digest taggedDigest = store.findDigest(key).filter(store::has).orElse(null);
     if (taggedDigest == null) {
       taggedDigest = writeWithTag(untaggedWheel, tag);
-      store.cache(key, taggedDigest);
+      store.putValue(key, taggedDigest);
     }
     return new BackendResponse.Built(name.with(tag).fileName(), taggedDigest);
   }
 
   private Digest writeWithTag(BackendResponse.Built untaggedWheel, BuildTag tag) {
-    Path folder = store.temporaryFolder("wheel");
+    Path folder = store.createTempFolder("wheel");
     try (ValidatedWheel wheel =
-        ValidatedWheel.open(store.withName(untaggedWheel.digest(), untaggedWheel.fileName()), ArchiveLimits.DEFAULT)) {
+        ValidatedWheel.open(store.materializeTempFile(untaggedWheel.digest(), untaggedWheel.fileName()), ArchiveLimits.DEFAULT)) {
       return store.putFile(CanonicalWheel.write(wheel, folder, epoch, Optional.of(tag)).file());
     } finally {
       store.discard(folder);
@@ -92,10 +92,10 @@ public record CanonicalWheelCache(CacheStore store, long epoch) {
   }
 
   private CanonicalForm validateAndRewrite(SourcePackage source, BackendResponse.Built rawWheel) {
-    Path folder = store.temporaryFolder("wheel");
+    Path folder = store.createTempFolder("wheel");
     Path rawFile = folder.resolve(rawWheel.fileName());
     try {
-      store.place(rawWheel.digest(), rawFile);
+      store.materialize(rawWheel.digest(), rawFile);
       try (ValidatedWheel wheel = ValidatedWheel.openToRewrite(rawFile, ArchiveLimits.DEFAULT)) {
         wheel.checkRequested(source.name(), source.version());
         CanonicalWheel canonicalWheel =

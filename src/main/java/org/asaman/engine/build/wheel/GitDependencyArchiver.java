@@ -91,12 +91,12 @@ public record GitDependencyArchiver(
             .orElse(null);
     if (archivedCommit == null) {
       Version resolvedVersion = version.isPresent() ? version.get() : determineVersion(request, target, plan, 0);
-      archivedCommit = JsonCache.keep(store, key, archiveCommit(target, Optional.of(resolvedVersion), 0));
+      archivedCommit = JsonCache.put(store, key, archiveCommit(target, Optional.of(resolvedVersion), 0));
     }
     Digest archive = archivedCommit.archive();
     request
         .known()
-        .ifPresent(file -> FileHasher.check(file.filename(), store.path(archive), file.hashes()));
+        .ifPresent(file -> FileHasher.check(file.filename(), store.verifiedPath(archive), file.hashes()));
     return readArchive(request, target, Kind.COMMIT, archivedCommit);
   }
 
@@ -133,7 +133,7 @@ public record GitDependencyArchiver(
         int count = hiddenTags;
         // The backend may fail once tags are hidden. Treat that as a version mismatch, not as an
         // error.
-        if (ValueOrProblem.of(
+        if (ValueOrProblem.capture(
                 request.subject(), _ -> {}, () -> determineVersion(request, target, plan, count).toString())
             .value()
             .equals(Optional.of(expectedVersion))) {
@@ -189,7 +189,7 @@ public record GitDependencyArchiver(
     // Build on a platform thread: the caller's may be virtual, and a sandbox is killed when the OS
     // thread that started it exits.
     BuildFrontend.Attempt attempt =
-        ParallelTasks.build(
+        ParallelTasks.map(
                 1, List.of(source), sourcePackage -> frontend.build(sourcePackage, provider, BuildVariant.NONE))
             .getFirst();
     return frontend.logs().requireWheel(source, attempt.result()).release().version();

@@ -36,15 +36,15 @@ public record PublishedWheelDownloader(
   /// download fails.
   public List<DistributionFile> fetchAll(List<PublishedWheelPlan> plans) throws InterruptedException {
     List<ValueOrProblem<DistributionFile>> results = fetchEach(plans);
-    ValueOrProblem.requireAll(results.stream());
+    ValueOrProblem.throwIfAnyFailed(results.stream());
     return results.stream().flatMap(result -> result.value().stream()).toList();
   }
 
   /// Like [#fetchAll], but returns a result or an error for each wheel instead of throwing.
   public List<ValueOrProblem<DistributionFile>> fetchEach(List<PublishedWheelPlan> plans)
       throws InterruptedException {
-    return ParallelTasks.fetch(
-        plans, plan -> ValueOrProblem.of(plan.subject(), listener, () -> fetch(plan)));
+    return ParallelTasks.mapIo(
+        plans, plan -> ValueOrProblem.capture(plan.subject(), listener, () -> fetch(plan)));
   }
 
   public DistributionFile fetch(PublishedWheelPlan plan) {
@@ -63,7 +63,7 @@ public record PublishedWheelDownloader(
                           name,
                           line.target() instanceof RequirementTarget.Url url ? file.at(url.uri()) : file,
                           sourceFetcher.store()));
-      FileHasher.check(file.filename(), sourceFetcher.store().path(digest), line.hashesOf(file.filename()));
+      FileHasher.check(file.filename(), sourceFetcher.store().verifiedPath(digest), line.hashesOf(file.filename()));
       if (line.hashes().isEmpty()
           && line.target() instanceof RequirementTarget.ArchivePath localArchive
           && Files.exists(localArchive.path())) {

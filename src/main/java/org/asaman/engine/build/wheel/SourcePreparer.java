@@ -79,7 +79,7 @@ public record SourcePreparer(
   /// Throws if a build tool's sdist violates a build constraint that has hashes. Constraints apply
   /// to sdists as well as wheels.
   private void checkBuildConstraints(SourcePackage tool, InstallerSettings settings) {
-    Path sdist = sourceFetcher.store().path(tool.sdist().digest());
+    Path sdist = sourceFetcher.store().verifiedPath(tool.sdist().digest());
     for (InstallerSettings.Constraint constraint : settings.constraints(system.toolPython().markers())) {
       if (!constraint.hashes().isEmpty()
           && !constraint.allows(tool.release(), hashes -> FileHasher.hasAny(sdist, hashes))) {

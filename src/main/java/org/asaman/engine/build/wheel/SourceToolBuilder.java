@@ -446,7 +446,7 @@ public final class SourceToolBuilder {
     if (result == null) {
       buildStack.addLast(name.value());
       try {
-        result = ValueOrProblem.of(name.value(), _ -> {}, () -> register(buildStep.run(), name));
+        result = ValueOrProblem.capture(name.value(), _ -> {}, () -> register(buildStep.run(), name));
         resultsBySource.put(sourceKey, result);
       } catch (InterruptedException _) {
         throw ParallelTasks.cancelled("interrupted while building " + name);

@@ -163,7 +163,7 @@ public record WheelBuilder(
             .buildStrategy()
             .findPlatformMismatch(
                 WheelName.parse(wheel.fileName()),
-                context.store().path(wheel.digest()),
+                context.store().verifiedPath(wheel.digest()),
                 canonicalForm.copied());
     if (error.isPresent()) {
       throw logs.wrongPlatformError(source, error.get());

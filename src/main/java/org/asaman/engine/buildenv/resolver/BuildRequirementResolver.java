@@ -252,8 +252,8 @@ public final class BuildRequirementResolver {
 
   private Optional<Resolution> readCache(String fingerprint) {
     return store
-        .cachedText(cacheKey(fingerprint, /* hasUploadTimes= */ true))
-        .or(() -> store.cachedText(cacheKey(fingerprint, /* hasUploadTimes= */ false)))
+        .findText(cacheKey(fingerprint, /* hasUploadTimes= */ true))
+        .or(() -> store.findText(cacheKey(fingerprint, /* hasUploadTimes= */ false)))
         .flatMap(Resolution.Resolved::parse);
   }
 
@@ -276,7 +276,7 @@ public final class BuildRequirementResolver {
         cutoff.isBefore(clock.instant().truncatedTo(ChronoUnit.DAYS))
             ? applyEstimatedDates(newest, query)
             : newest;
-    store.cache(cacheKey(fingerprint, resolved.undatedProjects().isEmpty()), resolved.serialize());
+    store.putValue(cacheKey(fingerprint, resolved.undatedProjects().isEmpty()), resolved.serialize());
     return resolved;
   }
 
@@ -324,20 +324,20 @@ public final class BuildRequirementResolver {
     constraintLines.addAll(query.constraints().constraintLines());
     builtWheels.forEach(wheel ->
         constraintLines.add(
-            wheel.name() + " @ " + store.withName(wheel.digest(), wheel.fileName()).toUri()));
+            wheel.name() + " @ " + store.materializeTempFile(wheel.digest(), wheel.fileName()).toUri()));
     SortedSet<ProjectName> undatedProjects = new TreeSet<>(knownUndated);
     while (true) {
       List<String> options = uvOptions(query, undatedProjects);
       if (!constraintLines.isEmpty()) {
         Digest constraintsFile = store.putText(String.join("\n", constraintLines));
         // Pass a URI instead of a path, because uv splits this argument at spaces.
-        options.addAll(List.of("--constraints", store.path(constraintsFile).toUri().toString()));
+        options.addAll(List.of("--constraints", store.verifiedPath(constraintsFile).toUri().toString()));
       }
-      ChildProcess.Ended result =
+      ChildProcess.ProcessResult result =
           uv.compile(index, interpreter.hostLibraryPath(), options, query.requirements());
       if (result.exitCode() == 0) {
         Stream<String> pinLines =
-            result.output().replace("\\\n", " ").lines().filter(line -> !line.matches("\\s*|#.*"));
+            result.stdout().replace("\\\n", " ").lines().filter(line -> !line.matches("\\s*|#.*"));
         return new Resolution.Resolved(pinLines.map(line -> parsePin(line, builtWheels)).toList(), undatedProjects);
       }
       UvError error = UvError.of(result);

@@ -90,7 +90,7 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
                   .filter(_ -> file.hashes().stream().anyMatch(pin.hashes()::contains))
                   .filter(store::has)
                   .orElseGet(() -> download(pin, file, lockedFiles.isPresent()));
-          store.cache(key, file.filename() + "\n" + digest);
+          store.putValue(key, file.filename() + "\n" + digest);
           return indexWheel(pin, file.filename(), digest);
         });
   }
@@ -141,7 +141,7 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
 
   private Optional<BuildToolWheel> readCache(PinnedBuildRequirement pin, Digest key) {
     return store
-        .cachedText(key)
+        .findText(key)
         .map(value -> value.split("\n", -1))
         .filter(fields -> fields.length == 2)
         .flatMap(fields ->

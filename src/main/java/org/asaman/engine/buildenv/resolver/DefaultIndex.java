@@ -24,8 +24,8 @@ public record DefaultIndex(Path uv, HostFileCache hostFileCache) implements Supp
   @Override
   public IndexUrl get() {
     return IndexUrl.of(
-        hostFileCache.answer(
-            "default index of " + uv, () -> new HostFileCache.Answer(readUrlFromUvHelp(), Optional.of(List.of(uv)))));
+        hostFileCache.getOrRun(
+            "default index of " + uv, () -> new HostFileCache.ProgramOutput(readUrlFromUvHelp(), Optional.of(List.of(uv)))));
   }
 
   /// Extracts the URL from uv's `--help` output, which needs no interpreter, cache or network.
@@ -36,7 +36,7 @@ public record DefaultIndex(Path uv, HostFileCache hostFileCache) implements Supp
           DEFAULT_INDEX_PATTERN.matcher(
               new ChildProcess(command, Map.of(), Path.of(""), "", Duration.ofSeconds(30))
                   .run()
-                  .output());
+                  .stdout());
       if (matcher.find()) {
         return matcher.group(1);
       }

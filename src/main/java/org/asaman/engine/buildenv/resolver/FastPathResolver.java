@@ -126,7 +126,7 @@ final class FastPathResolver {
         wheel,
         () ->
             BuildToolMetadata.read(
-                store.path(index.download(wheel, List.of(), store)), wheel, pythonVersion()));
+                store.verifiedPath(index.download(wheel, List.of(), store)), wheel, pythonVersion()));
   }
 
   private Version pythonVersion() {

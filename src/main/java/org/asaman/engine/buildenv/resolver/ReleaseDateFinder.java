@@ -101,13 +101,13 @@ public record ReleaseDateFinder(CacheStore store, IndexClient index) {
 
   private Optional<Instant> estimateDate(DistributionFile file) {
     Digest key = Digest.ofUtf8("newest timestamp in " + file + " " + file.hashes());
-    Optional<String> cached = store.cachedText(key);
+    Optional<String> cached = store.findText(key);
     if (cached.isPresent()) {
       return cached.filter(text -> !text.equals("none")).map(Instant::parse);
     }
     try {
       Optional<Instant> date = readNewestTimestamp(file, index.download(file, List.of(), store));
-      store.cache(key, date.map(Instant::toString).orElse("none"));
+      store.putValue(key, date.map(Instant::toString).orElse("none"));
       return date;
     } catch (AsamanException e) {
       if (e.problem() instanceof Problem.BadArchive || e.problem() instanceof Problem.NotFound) {
@@ -122,7 +122,7 @@ public record ReleaseDateFinder(CacheStore store, IndexClient index) {
     if (!file.isWheel()) {
       return newestPlausibleTime(SdistListing.read(file.filename(), content, store).times());
     }
-    try (ZipArchive wheel = ZipArchive.open(store.path(content), ArchiveLimits.DEFAULT)) {
+    try (ZipArchive wheel = ZipArchive.open(store.verifiedPath(content), ArchiveLimits.DEFAULT)) {
       return newestPlausibleTime(
           wheel.members().stream().map(member -> member.modifiedTime().toEpochSecond(ZoneOffset.UTC)));
     }

@@ -45,7 +45,7 @@ record UvEnvironmentVariables(IndexConfiguration configuration, Map<String, Stri
     variables.put(
         "UV_HTTP_RETRIES", Integer.toString(Math.min(MAX_RETRIES, configuration.retries())));
     addIndexes(variables);
-    addCertificates(variables, configuration.trust().file(userEnvironment, home));
+    addCertificates(variables, configuration.caCertificates().findOrExportBundle(userEnvironment, home));
     addProxies(variables);
     return variables;
   }
@@ -104,7 +104,7 @@ record UvEnvironmentVariables(IndexConfiguration configuration, Map<String, Stri
 
   SortedMap<String, String> networkVariables() {
     SortedMap<String, String> variables = new TreeMap<>();
-    addCertificates(variables, configuration.trust().file(userEnvironment));
+    addCertificates(variables, configuration.caCertificates().findBundle(userEnvironment));
     addProxies(variables);
     return variables;
   }

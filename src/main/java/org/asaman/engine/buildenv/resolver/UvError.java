@@ -82,11 +82,11 @@ public record UvError(String stderr, int exitCode) {
     return String.join(" ", problem.detail()).replaceAll("\\s+", " ");
   }
 
-  public static UvError of(ChildProcess.Ended result) {
+  public static UvError of(ChildProcess.ProcessResult result) {
     return new UvError(
-        result.errors().isBlank()
+        result.stderr().isBlank()
             ? "uv ended with exit code " + result.exitCode() + " and said nothing"
-            : result.errors(),
+            : result.stderr(),
         result.exitCode());
   }
 

@@ -21,7 +21,7 @@ import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.host.process.ExecutionContext;
-import org.asaman.engine.host.process.ExecutionContext.Shown;
+import org.asaman.engine.host.process.ExecutionContext.Mount;
 import org.asaman.engine.toolchain.python.PythonLibraryPath;
 import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.host.cache.CacheStore;
@@ -60,13 +60,13 @@ public record UvRunner(
             "",
             Duration.ofSeconds(30));
     String version =
-        HostFileCache.remembered(store)
-            .answer(
+        HostFileCache.backedBy(store)
+            .getOrRun(
                 "version of " + binary,
                 () -> {
                   try {
-                    String output = process.run().output().strip();
-                    return new HostFileCache.Answer(output, Optional.of(List.of(binary)));
+                    String output = process.run().stdout().strip();
+                    return new HostFileCache.ProgramOutput(output, Optional.of(List.of(binary)));
                   } catch (IOException | TimeoutException e) {
                     throw launchError(binary, e);
                   }
@@ -81,21 +81,21 @@ public record UvRunner(
   ///
   /// uv cannot pin a transitive dependency to an index, and has its own handling of HTTP 401 and
   /// 403. In those cases, uv fetches packages through a local proxy backed by `index`.
-  ChildProcess.Ended compile(
+  ChildProcess.ProcessResult compile(
       IndexClient index,
       PythonLibraryPath libraryPath,
       List<String> options,
       List<String> requirements) {
     if (!indexes.get().needsRouting() && !indexes.get().hasStoredLogin(environment)) {
-      ChildProcess.Ended result = runPipCompile(Optional.empty(), libraryPath, options, requirements);
+      ChildProcess.ProcessResult result = runPipCompile(Optional.empty(), libraryPath, options, requirements);
       if (result.exitCode() == 0
           || hasNoIndex(indexes.get())
-          || !AUTH_ERROR_PATTERN.matcher(result.errors().replaceAll("\\s+", " ")).find()) {
+          || !AUTH_ERROR_PATTERN.matcher(result.stderr().replaceAll("\\s+", " ")).find()) {
         return result;
       }
     }
     try (LoopbackServer proxy = new IndexProxyServer(index, store).start()) {
-      ChildProcess.Ended result =
+      ChildProcess.ProcessResult result =
           runPipCompile(Optional.of(proxy.address()), libraryPath, options, requirements);
       if (proxy.fault().isPresent()) {
         throw proxy.fault().get();
@@ -104,7 +104,7 @@ public record UvRunner(
     }
   }
 
-  private ChildProcess.Ended runPipCompile(
+  private ChildProcess.ProcessResult runPipCompile(
       Optional<IndexUrl> proxyUrl,
       PythonLibraryPath libraryPath,
       List<String> options,
@@ -121,7 +121,7 @@ public record UvRunner(
       arguments.add("--no-index");
     }
     arguments.addAll(options);
-    Path home = store.temporaryFolder("uv");
+    Path home = store.createTempFolder("uv");
     UvEnvironmentVariables uvVariables = new UvEnvironmentVariables(configuration, environment);
     ChildProcess process =
         new ChildProcess(
@@ -156,36 +156,36 @@ public record UvRunner(
             file.toAbsolutePath().resolveSibling(""),
             "",
             Duration.ofSeconds(30));
-    return !run(process, ExecutionContext.HOST, List.of()).errors().contains("Failed to parse");
+    return !run(process, ExecutionContext.HOST, List.of()).stderr().contains("Failed to parse");
   }
 
   /// Installs local wheels into a virtual environment, offline and without uv's installer metadata.
   ///
   /// @param context the host or rootfs of the interpreter; uv must run there too, because it starts
   ///   the interpreter
-  public ChildProcess.Ended install(
+  public ChildProcess.ProcessResult install(
       ExecutionContext context, PythonLibraryPath libraryPath, Path venv, Path wheelFolder, List<String> wheelNames) {
-    Path home = store.temporaryFolder("uv");
+    Path home = store.createTempFolder("uv");
     List<String> arguments =
-        new ArrayList<>(List.of(context.inside(binary).toString(), "pip", "install"));
+        new ArrayList<>(List.of(context.toGuestPath(binary).toString(), "pip", "install"));
     String python =
-        context.inside(venv).resolve(OperatingSystem.current().script("python")).toString();
+        context.toGuestPath(venv).resolve(OperatingSystem.current().scriptPath("python")).toString();
     arguments.addAll(List.of("--python", python, "--no-deps", "--no-cache"));
     arguments.addAll(List.of("--no-index", "--offline", "--no-progress", "--color", "never"));
-    wheelNames.forEach(name -> arguments.add(context.inside(wheelFolder).resolve(name).toString()));
+    wheelNames.forEach(name -> arguments.add(context.toGuestPath(wheelFolder).resolve(name).toString()));
     ChildProcess process =
         new ChildProcess(
             arguments,
-            libraryPath.addTo(UvEnvironmentVariables.forInstall(context.inside(home))),
+            libraryPath.addTo(UvEnvironmentVariables.forInstall(context.toGuestPath(home))),
             home,
             "",
             TIMEOUT);
-    List<Shown> mounts =
+    List<Mount> mounts =
         List.of(
-            Shown.readOnly(binary),
-            Shown.writable(home),
-            Shown.writable(venv),
-            Shown.readOnly(wheelFolder));
+            Mount.readOnly(binary),
+            Mount.writable(home),
+            Mount.writable(venv),
+            Mount.readOnly(wheelFolder));
     try {
       return run(process, context, mounts);
     } finally {
@@ -193,9 +193,9 @@ public record UvRunner(
     }
   }
 
-  private ChildProcess.Ended run(ChildProcess process, ExecutionContext context, List<Shown> mounts) {
+  private ChildProcess.ProcessResult run(ChildProcess process, ExecutionContext context, List<Mount> mounts) {
     try {
-      return context.run(process.limited(), mounts);
+      return context.run(process.withResourceLimits(), mounts);
     } catch (IOException e) {
       throw launchError(binary, e);
     } catch (TimeoutException e) {

@@ -29,7 +29,7 @@ final class AppendOnlyDirectory {
 
   /// Creates the parent folders of a file, and returns the file's path.
   Path prepareFile(String file) throws IOException {
-    ConfinedDirectory.requireName(file);
+    ConfinedDirectory.requireValidPath(file);
     createFolder(file.substring(0, Math.max(0, file.lastIndexOf('/'))));
     return path().resolve(file);
   }
@@ -37,7 +37,7 @@ final class AppendOnlyDirectory {
   void createFolder(String folder) throws IOException {
     if (!createdFolders.contains(folder)) {
       Path _ = prepareFile(folder);
-      root.folder(folder);
+      root.createFolders(folder);
       createdFolders.add(folder);
     }
   }

@@ -47,10 +47,10 @@ public final class BuildEnvironmentFactory {
     Digest key = Digest.ofUtf8("directory of environment 1\n" + environment.digest());
     Digest directoryDigest =
         store
-            .cachedDigest(key)
+            .findDigest(key)
             .orElseGet(() -> {
               Digest digest = environment.toMerkleTree().digest();
-              store.cache(key, digest);
+              store.putValue(key, digest);
               return digest;
             });
     return new PreparedEnvironment(directoryDigest, environment, wheels);
@@ -58,7 +58,7 @@ public final class BuildEnvironmentFactory {
 
   /// Writes the environment to disk ahead of the build, unless its listing is already cached.
   public void materializeIfNew(String subject, List<BuildToolWheel> wheels) {
-    if (store.cachedDigest(cacheKey(wheels)).isEmpty()) {
+    if (store.findDigest(cacheKey(wheels)).isEmpty()) {
       var _ = materialize(subject, prepare(subject, wheels).environment(), wheels);
     }
   }
@@ -126,12 +126,12 @@ public final class BuildEnvironmentFactory {
 
   private BuildEnvironment readOrInstall(String subject, List<BuildToolWheel> wheels, Digest key) {
     return store
-        .cachedDigest(key)
+        .findDigest(key)
         .filter(store::has)
         .map(listing -> BuildEnvironment.read(listing, store))
         .orElseGet(() -> {
           BuildEnvironment environment = installer.computeEnvironment(subject, wheels);
-          store.cache(key, environment.digest());
+          store.putValue(key, environment.digest());
           return environment;
         });
   }

@@ -89,7 +89,7 @@ final class BuildToolInstaller {
   /// Installs the wheels into a temporary virtual environment, and copies every file into the
   /// cache.
   BuildEnvironment installWithUv(String subject, List<BuildToolWheel> wheels) {
-    try (ScratchFolder scratch = store.scratchFolder("environment")) {
+    try (ScratchFolder scratch = store.createScratchFolder("environment")) {
       Path folder = scratch.path();
       createEmptyVenv(new ConfinedDirectory(folder));
       if (!wheels.isEmpty()) {
@@ -112,9 +112,9 @@ final class BuildToolInstaller {
   /// Creates an empty virtual environment like `python -m venv --without-pip`, but without
   /// recording its own path or the time.
   private void createEmptyVenv(ConfinedDirectory venv) throws IOException {
-    venv.folder(interpreter.sitePackages());
+    venv.createFolders(interpreter.sitePackages());
     if (OperatingSystem.isWindows()) {
-      Files.copy(findWindowsLauncher(), venv.place(OperatingSystem.WINDOWS.script("python")));
+      Files.copy(findWindowsLauncher(), venv.prepareFile(OperatingSystem.WINDOWS.scriptPath("python")));
     } else {
       createSymlinks(venv);
     }
@@ -130,16 +130,16 @@ final class BuildToolInstaller {
                 interpreter.binary().getParent(),
                 interpreter.markers().get("platform_python_implementation"),
                 interpreter.version());
-    FilePermissions.readable(Files.writeString(venv.place("pyvenv.cfg"), configuration));
+    FilePermissions.makeWorldReadable(Files.writeString(venv.prepareFile("pyvenv.cfg"), configuration));
   }
 
   private void createSymlinks(ConfinedDirectory venv) throws IOException {
-    Files.createSymbolicLink(venv.place("bin/python"), interpreter.binary());
+    Files.createSymbolicLink(venv.prepareFile("bin/python"), interpreter.binary());
     for (String name : List.of("bin/python3", "bin/python" + interpreter.minorVersion())) {
-      Files.createSymbolicLink(venv.place(name), Path.of("python"));
+      Files.createSymbolicLink(venv.prepareFile(name), Path.of("python"));
     }
     if (interpreter.markers().getOrDefault("platform_machine", "").endsWith("64")) {
-      Files.createSymbolicLink(venv.place("lib64"), Path.of("lib"));
+      Files.createSymbolicLink(venv.prepareFile("lib64"), Path.of("lib"));
     }
   }
 
@@ -157,20 +157,20 @@ final class BuildToolInstaller {
 
   private void installWheels(String subject, List<BuildToolWheel> wheels, Path folder)
       throws IOException {
-    try (ScratchFolder wheelFolder = store.scratchFolder("wheels")) {
+    try (ScratchFolder wheelFolder = store.createScratchFolder("wheels")) {
       List<String> wheelNames = new ArrayList<>();
       for (BuildToolWheel wheel : wheels.stream().sorted(BuildToolWheel.BY_NAME).toList()) {
         Path file = wheelFolder.resolve(wheel.fileName());
-        store.place(wheel.digest(), file);
+        store.materialize(wheel.digest(), file);
         // Reject zip bombs first, because uv extracts wheels without a size limit.
         ZipArchive.open(file, WHEEL_LIMITS).close();
         wheelNames.add(wheel.fileName());
       }
       ExecutionContext context = interpreter.site();
-      ChildProcess.Ended result =
+      ChildProcess.ProcessResult result =
           uv.install(context, interpreter.libraryPath(), folder, wheelFolder.path(), wheelNames);
       if (result.exitCode() != 0) {
-        throw UvError.of(result).withoutText(context.inside(wheelFolder.path()) + "/").toException(subject);
+        throw UvError.of(result).withoutText(context.toGuestPath(wheelFolder.path()) + "/").toException(subject);
       }
     }
   }

@@ -98,7 +98,7 @@ final class BytecodeCache {
   /// bytecode, and are tried again for the next environment.
   private void compile(AppendOnlyDirectory folder, List<BuildEnvironment.Entry.File> modules)
       throws IOException {
-    try (ScratchFolder outputFolder = store.scratchFolder("bytecode")) {
+    try (ScratchFolder outputFolder = store.createScratchFolder("bytecode")) {
       boolean succeeded =
           compiler.compile(
               folder.path(),
@@ -107,8 +107,8 @@ final class BytecodeCache {
       for (int i = 0; succeeded && i < modules.size(); i++) {
         Path file = outputFolder.resolve("" + i);
         if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-          FilePermissions.readable(file);
-          FileTimeNormalizer.level(file);
+          FilePermissions.makeWorldReadable(file);
+          FileTimeNormalizer.setFixedMtime(file);
           Files.move(file, folder.prepareFile(pycPath(modules.get(i))), StandardCopyOption.ATOMIC_MOVE);
         }
       }

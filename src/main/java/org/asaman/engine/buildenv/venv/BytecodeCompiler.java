@@ -36,13 +36,13 @@ final class BytecodeCompiler {
   boolean compile(Path folder, List<String> modules, Path outputFolder) throws IOException {
     ExecutionContext context = interpreter.site();
     String batch =
-        context.inside(folder) + "\0" + context.inside(outputFolder) + "\0" + String.join("\0", modules) + "\0\0";
+        context.toGuestPath(folder) + "\0" + context.toGuestPath(outputFolder) + "\0" + String.join("\0", modules) + "\0\0";
     if (context.isHost()) {
       return workers.get().run(batch);
     }
     try {
       return context.run(
-                  compilerProcess(batch), List.of(ExecutionContext.Shown.readOnly(folder), ExecutionContext.Shown.writable(outputFolder)))
+                  compilerProcess(batch), List.of(ExecutionContext.Mount.readOnly(folder), ExecutionContext.Mount.writable(outputFolder)))
               .exitCode()
           == 0;
     } catch (TimeoutException _) {
@@ -60,6 +60,6 @@ final class BytecodeCompiler {
             Resource.text("engine/environment/compile.py"));
     return new ChildProcess(
             command, interpreter.libraryPath().addTo(ENVIRONMENT), Path.of("/"), input, TIMEOUT)
-        .limited();
+        .withResourceLimits();
   }
 }

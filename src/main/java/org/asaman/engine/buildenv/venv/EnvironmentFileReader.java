@@ -42,7 +42,7 @@ final class EnvironmentFileReader implements AutoCloseable {
   void copyTo(BuildEnvironment.Entry.File file, Path target) throws IOException {
     if (!readFromWheels(file, in -> copyIfDigestMatches(in, file.content(), target))) {
       restoreIfMissing(file);
-      Files.copy(store.path(file.content()), target);
+      Files.copy(store.verifiedPath(file.content()), target);
     }
   }
 
@@ -65,7 +65,7 @@ final class EnvironmentFileReader implements AutoCloseable {
             restoreIfMissing(file);
           }
         } catch (IOException e) {
-          throw store.failed(e);
+          throw store.ioError(e);
         }
       }
     }
@@ -108,7 +108,7 @@ final class EnvironmentFileReader implements AutoCloseable {
   }
 
   private OpenWheel openWheel(BuildToolWheel tool) {
-    ZipArchive archive = ZipArchive.open(store.path(tool.digest()), BuildToolInstaller.WHEEL_LIMITS);
+    ZipArchive archive = ZipArchive.open(store.verifiedPath(tool.digest()), BuildToolInstaller.WHEEL_LIMITS);
     return new OpenWheel(
         archive,
         archive.members().stream()

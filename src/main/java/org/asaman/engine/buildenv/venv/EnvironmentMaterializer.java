@@ -88,7 +88,7 @@ final class EnvironmentMaterializer {
                     "checked tools 1",
                     subset.digest().toString(),
                     interpreter.fingerprint(),
-                    interpreter.site().identity(),
+                    interpreter.site().fingerprint(),
                     String.join("\0", mountPoints)))
             .hash();
     return folders.get(
@@ -102,7 +102,7 @@ final class EnvironmentMaterializer {
 
   /// Writes the entries to a temporary folder, and then atomically moves it into the cache.
   private Path writeFolder(String key, BuildEnvironment subset, Set<String> mountPoints, EnvironmentFileReader reader) {
-    AppendOnlyDirectory staging = new AppendOnlyDirectory(store.temporaryFolder("tree"));
+    AppendOnlyDirectory staging = new AppendOnlyDirectory(store.createTempFolder("tree"));
     try {
       for (BuildEnvironment.Entry entry : subset.entries()) {
         writeEntry(entry, staging, reader);
@@ -111,9 +111,9 @@ final class EnvironmentMaterializer {
         staging.createFolder(mountPoint);
       }
       bytecodeCache.writeBytecode(subset, staging);
-      FilePermissions.enterable(staging.path());
+      FilePermissions.makeTraversable(staging.path());
       for (Path subfolder : staging.folders()) {
-        FileTimeNormalizer.level(subfolder);
+        FileTimeNormalizer.setFixedMtime(subfolder);
       }
       Path folder = directoryCache(key).keep(staging.path(), key, subset.fileDigests(staging.path()));
       bytecodeCache.registerForReuse(subset, folder);
@@ -137,7 +137,7 @@ final class EnvironmentMaterializer {
           Path path = folder.prepareFile(file.path());
           reader.copyTo(file, path);
           FilePermissions.set(path, file.executable() ? "rwxr-xr-x" : "rw-r--r--");
-          FileTimeNormalizer.level(path);
+          FileTimeNormalizer.setFixedMtime(path);
         }
       }
     }

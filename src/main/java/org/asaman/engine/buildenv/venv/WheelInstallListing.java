@@ -57,7 +57,7 @@ record WheelInstallListing(CacheStore store, Interpreter interpreter) {
   /// Returns the files that the wheel installs, or empty if the wheel is invalid or unsupported and
   /// must be passed to uv.
   Optional<List<BuildEnvironment.Entry>> listEntries(BuildToolWheel tool) {
-    Path file = store.path(tool.digest());
+    Path file = store.verifiedPath(tool.digest());
     try (ValidatedWheel wheel = ValidatedWheel.open(file, WheelName.parse(tool.fileName()), BuildToolInstaller.WHEEL_LIMITS)) {
       return isSupported(wheel)
           ? generateScripts(wheel).map(scripts -> listEntries(wheel, scripts))

@@ -117,7 +117,7 @@ public record MerkleTreeStore(CacheStore store) {
   /// Plain files are hard links into the store where the file system has them: what is made here is
   /// to be read, never written.
   public void write(Digest folder, Path target) throws IOException {
-    write(folder, target, store::place);
+    write(folder, target, store::materialize);
   }
 
   /// Puts a file of the store at a path.
@@ -127,7 +127,7 @@ public record MerkleTreeStore(CacheStore store) {
 
   /// The same, with another way to place files.
   public void write(Digest folder, Path target, Placer files) throws IOException {
-    FilePermissions.folder(target);
+    FilePermissions.createPublicFolder(target);
     for (var node : read(folder).entrySet()) {
       Path path = target.resolve(node.getKey());
       switch (node.getValue()) {

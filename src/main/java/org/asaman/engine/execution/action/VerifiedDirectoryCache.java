@@ -32,7 +32,7 @@ public record VerifiedDirectoryCache(CacheStore store, String part, FileDigestCa
         find(
             name,
             /* withFolders= */ true,
-            tree -> tree.hash().equals(name) || store.cached(sealKey(name, tree)).isPresent());
+            tree -> tree.hash().equals(name) || store.findValue(sealKey(name, tree)).isPresent());
     digests.save();
     return folder;
   }
@@ -45,7 +45,7 @@ public record VerifiedDirectoryCache(CacheStore store, String part, FileDigestCa
 
   private Optional<Path> find(String name, boolean withFolders, Predicate<Digest> isExpected) {
     return store
-        .folder(part, name)
+        .findFolder(part, name)
         .filter(folder -> {
           Optional<Long> inode = inode(folder);
           try {
@@ -56,7 +56,7 @@ public record VerifiedDirectoryCache(CacheStore store, String part, FileDigestCa
             // This is damage too. Other errors, such as too many open files, say nothing of the
             // folder.
           } catch (IOException e) {
-            throw store.failed(e);
+            throw store.ioError(e);
           }
           // Another run may have replaced the folder meanwhile, and be building in the new one.
           if (inode.equals(inode(folder))) {
@@ -70,10 +70,10 @@ public record VerifiedDirectoryCache(CacheStore store, String part, FileDigestCa
   ///
   /// @param contents the digests that the caller knows; other files are hashed
   public Path keep(Path folder, String name, Map<Path, Digest> contents) throws IOException {
-    store.cache(
+    store.putValue(
         sealKey(name, new Scan(digests, contents, /* withFolders= */ true).digest(folder)), "");
     Optional<Path> existing = find(name);
-    return existing.isPresent() ? existing.get() : store.keepFolder(folder, part, name);
+    return existing.isPresent() ? existing.get() : store.commitFolder(folder, part, name);
   }
 
   /// The tree is part of the key, because concurrent runs may compile different bytecode.
@@ -105,7 +105,7 @@ public record VerifiedDirectoryCache(CacheStore store, String part, FileDigestCa
         for (Path entry : entries) {
           String name = String.valueOf(entry.getFileName());
           FileStatus status = FileStatus.of(entry);
-          if (status.isLink()) {
+          if (status.isSymlink()) {
             nodes.put(name, new MerkleDirectory.Node.Link(Files.readSymbolicLink(entry).toString()));
           } else if (status.isDirectory()) {
             SortedMap<String, MerkleDirectory.Node> children = nodes(entry, status);
@@ -134,7 +134,7 @@ public record VerifiedDirectoryCache(CacheStore store, String part, FileDigestCa
     private Digest content(Path file, FileStatus status) throws IOException {
       Digest content = contents.get(file);
       if (content == null) {
-        return digests.of(file, status);
+        return digests.digest(file, status);
       }
       digests.put(status, content);
       return content;

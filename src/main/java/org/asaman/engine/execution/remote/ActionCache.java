@@ -26,14 +26,14 @@ public record ActionCache(CacheStore store, Optional<RemoteActionCache> shared) 
     // Every action of ours leaves something; a result without anything is nobody's.
     Optional<ActionResult> others =
         shared.get().get(action).filter(result -> !result.outputs().isEmpty());
-    others.ifPresent(result -> store.cache(elsewhere(action), result.toMessage().toByteArray()));
+    others.ifPresent(result -> store.putValue(elsewhere(action), result.toMessage().toByteArray()));
     return others;
   }
 
   public void put(Action action, ActionResult result) throws InterruptedException {
     boolean here = !result.worker().equals(ActionResult.ELSEWHERE);
     Digest key = here ? action.digest() : elsewhere(action);
-    store.cache(key, result.toMessage().toByteArray());
+    store.putValue(key, result.toMessage().toByteArray());
     if (shared.isPresent()) {
       shared.get().put(action, result);
     }
@@ -45,7 +45,7 @@ public record ActionCache(CacheStore store, Optional<RemoteActionCache> shared) 
 
   private Optional<ActionResult> remembered(Digest key) {
     return store
-        .cached(key)
+        .findValue(key)
         .flatMap(ActionCache::parse)
         .filter(result -> store.has(result.log()))
         .filter(result -> result.outputs().stream().allMatch(file -> store.has(file.digest())));

@@ -80,7 +80,7 @@ record ByteStreamClient(GrpcConnection connection, RemoteCapabilities facts, Cac
   /// No call may last longer than a small answer does. One that brought enough by then is followed
   /// by the next, and any other has failed: so a server that sends next to nothing is left soon.
   void fetch(Digest digest) throws InterruptedException {
-    try (ScratchFolder folder = store.scratchFolder("download")) {
+    try (ScratchFolder folder = store.createScratchFolder("download")) {
       Path file = folder.resolve("content");
       boolean compressed = facts.zstdStreams();
       for (int failures = 0; ; ) {

@@ -31,6 +31,6 @@ record RetryPolicy(
 
   /// Waits after a failure; `failures` counts from 1.
   void pause(int failures) throws InterruptedException {
-    Thread.sleep(new Backoff(first, longest).after(Math.max(0, failures - 1)));
+    Thread.sleep(new Backoff(first, longest).delay(Math.max(0, failures - 1)));
   }
 }

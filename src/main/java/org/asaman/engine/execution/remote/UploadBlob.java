@@ -17,7 +17,7 @@ record UploadBlob(Digest digest, IOSupplier<InputStream> content) {
 
   /// Content of the store, which is checked each time.
   static UploadBlob of(Digest digest, CacheStore store) {
-    return new UploadBlob(digest, () -> Files.newInputStream(store.path(digest)));
+    return new UploadBlob(digest, () -> Files.newInputStream(store.verifiedPath(digest)));
   }
 
   static UploadBlob of(Digest digest, Path file) {

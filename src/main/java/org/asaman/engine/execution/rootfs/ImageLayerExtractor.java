@@ -55,7 +55,7 @@ final class ImageLayerExtractor implements ArchiveMemberSink {
     }
     Path there = root.folder().resolve(place);
     if (!directory || !Files.isDirectory(there, LinkOption.NOFOLLOW_LINKS)) {
-      Uncheck.run(() -> RecursiveDeleter.of(there));
+      Uncheck.run(() -> RecursiveDeleter.delete(there));
     }
     return place;
   }
@@ -104,7 +104,7 @@ final class ImageLayerExtractor implements ArchiveMemberSink {
 
   private void delete(String path) throws IOException {
     if (!own.contains(path)) {
-      RecursiveDeleter.of(root.folder().resolve(path));
+      RecursiveDeleter.delete(root.folder().resolve(path));
     } else if (Files.isDirectory(root.folder().resolve(path), LinkOption.NOFOLLOW_LINKS)) {
       clear(path);
     }

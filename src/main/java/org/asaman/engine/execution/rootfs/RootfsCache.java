@@ -92,15 +92,15 @@ public record RootfsCache(CacheStore store) {
     if (remembered.isPresent()) {
       return remembered.get();
     }
-    try (ScratchFolder folder = store.scratchFolder("image")) {
+    try (ScratchFolder folder = store.createScratchFolder("image")) {
       RootfsDirectory root = making.in(folder.path());
-      store.cache(key, root.digest());
+      store.putValue(key, root.digest());
       return root;
     }
   }
 
   private Optional<RootfsDirectory> remembered(Digest key) {
-    return store.cachedDigest(key).flatMap(this::there);
+    return store.findDigest(key).flatMap(this::there);
   }
 
   /// The root of a folder is read each time; what is in the store already is not copied again.
@@ -130,18 +130,18 @@ public record RootfsCache(CacheStore store) {
     }
     RootfsDirectory root = layOut(path);
     if (key.isPresent() && key.equals(key(path))) {
-      store.cache(key.get(), root.digest());
+      store.putValue(key.get(), root.digest());
     }
     return root;
   }
 
   private static Optional<Digest> key(Path tar) throws IOException {
-    return HostFileCache.identity(tar).map(identity -> Digest.ofUtf8("root of " + identity));
+    return HostFileCache.fingerprint(tar).map(identity -> Digest.ofUtf8("root of " + identity));
   }
 
   /// Copies what a folder or a tar holds to its place; a tar may hold an image instead of a root.
   private RootfsDirectory layOut(Path path) throws IOException {
-    Path temporary = store.temporaryFolder("root");
+    Path temporary = store.createTempFolder("root");
     try {
       RootfsTreeBuilder tree = new RootfsTreeBuilder(Optional.of(temporary));
       if (Files.isDirectory(path)) {
@@ -153,7 +153,7 @@ public record RootfsCache(CacheStore store) {
         }
       }
       Digest digest = tree.digest();
-      FileTimeNormalizer.fix(temporary);
+      FileTimeNormalizer.normalizeTree(temporary);
       return new RootfsDirectory(
           checked(digest).keep(temporary, digest.hash(), tree.contents(temporary)), digest);
     } finally {

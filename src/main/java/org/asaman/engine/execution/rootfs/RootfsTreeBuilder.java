@@ -31,7 +31,7 @@ final class RootfsTreeBuilder implements ArchiveMemberSink {
   RootfsTreeBuilder(Optional<Path> copy) throws IOException {
     this.copy = copy.map(folder -> new ArchiveExtractor(new ConfinedDirectory(folder)));
     if (copy.isPresent()) {
-      FilePermissions.enterable(copy.get());
+      FilePermissions.makeTraversable(copy.get());
     }
   }
 

@@ -17,7 +17,7 @@ public record ArchiveExtractor(ConfinedDirectory folder) implements ArchiveMembe
 
   @Override
   public void directory(String path) {
-    Uncheck.run(() -> folder.folder(path));
+    Uncheck.run(() -> folder.createFolders(path));
   }
 
   @Override
@@ -29,7 +29,7 @@ public record ArchiveExtractor(ConfinedDirectory folder) implements ArchiveMembe
   }
 
   public OutputStream newFile(String path, boolean executable) throws IOException {
-    Path file = folder.place(path);
+    Path file = folder.prepareFile(path);
     OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW);
     FilePermissions.set(file, executable ? "rwxr-xr-x" : "rw-r--r--");
     return out;
@@ -37,11 +37,11 @@ public record ArchiveExtractor(ConfinedDirectory folder) implements ArchiveMembe
 
   @Override
   public void symlink(String path, String target) {
-    Uncheck.run(() -> Files.createSymbolicLink(folder.place(path), Path.of(target)));
+    Uncheck.run(() -> Files.createSymbolicLink(folder.prepareFile(path), Path.of(target)));
   }
 
   @Override
   public void hardLink(String path, String existing) {
-    Uncheck.run(() -> Files.createLink(folder.place(path), folder.path().resolve(existing)));
+    Uncheck.run(() -> Files.createLink(folder.prepareFile(path), folder.path().resolve(existing)));
   }
 }

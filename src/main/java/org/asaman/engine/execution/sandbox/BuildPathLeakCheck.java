@@ -51,7 +51,7 @@ final class BuildPathLeakCheck {
   }
 
   private static Map<String, Long> checksums(OutputFile wheel, CacheStore store) throws IOException {
-    try (ZipArchive archive = ZipArchive.open(store.path(wheel.digest()), ArchiveLimits.DEFAULT)) {
+    try (ZipArchive archive = ZipArchive.open(store.verifiedPath(wheel.digest()), ArchiveLimits.DEFAULT)) {
       Map<String, Long> checksums = new TreeMap<>();
       archive.members().forEach(member -> checksums.put(member.name(), member.crc()));
       return checksums;

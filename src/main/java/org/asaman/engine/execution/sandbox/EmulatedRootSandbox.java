@@ -38,9 +38,9 @@ record EmulatedRootSandbox(LandlockSandbox landlock) implements Sandbox {
   public List<String> commandLine(
       HostMounts system, SandboxSpec box, Path scratch, UnaryOperator<Path> reached) {
     try {
-      Path folder = FilePermissions.folder(scratch.resolve("files")).toRealPath();
-      FilePermissions.set(FilePermissions.folder(folder.resolve("programs")), "rwxrwxrwx");
-      Path root = FilePermissions.folder(folder.resolve("root"));
+      Path folder = FilePermissions.createPublicFolder(scratch.resolve("files")).toRealPath();
+      FilePermissions.set(FilePermissions.createPublicFolder(folder.resolve("programs")), "rwxrwxrwx");
+      Path root = FilePermissions.createPublicFolder(folder.resolve("root"));
       Path work = at(root, box.workingDirectory());
       for (Path writable : List.of(root.resolve("tmp"), work)) {
         FilePermissions.set(folders(writable), "rwxrwxrwx");
@@ -98,7 +98,7 @@ record EmulatedRootSandbox(LandlockSandbox landlock) implements Sandbox {
       return folder;
     }
     folders(Objects.requireNonNull(folder.getParent()));
-    return FilePermissions.folder(folder);
+    return FilePermissions.createPublicFolder(folder);
   }
 
   private static Path at(Path root, String path) {

@@ -116,8 +116,8 @@ record HostBuildDirectory(String place, Path folder, Semaphore turn, FileChannel
       throw e;
     }
     try {
-      RecursiveDeleter.of(folder); // what a killed run left
-      NoexecMountCheck.refuse(FilePermissions.privateFolder(folder), "/tmp", MOUNT);
+      RecursiveDeleter.delete(folder); // what a killed run left
+      NoexecMountCheck.refuse(FilePermissions.createPrivateFolder(folder), "/tmp", MOUNT);
       return entered;
     } catch (IOException | AsamanException e) {
       entered.close();
@@ -137,7 +137,7 @@ record HostBuildDirectory(String place, Path folder, Semaphore turn, FileChannel
                 file,
                 Set.of(
                     StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS),
-                FilePermissions.privacy(file, "rw-------"));
+                FilePermissions.modeAttributes(file, "rw-------"));
         boolean held = false;
         try {
           held = locks(lock, file);
@@ -159,7 +159,7 @@ record HostBuildDirectory(String place, Path folder, Semaphore turn, FileChannel
   /// size, which becomes a random one: numbers of files are used again, and to open it once more
   /// would end the lock.
   static boolean locks(FileChannel open, Path file) throws IOException, InterruptedException {
-    var _ = FileLocks.await(open);
+    var _ = FileLocks.acquire(open);
     requirePrivate(parent(file)); // it may have been deleted meanwhile, and made by somebody else
     int size = ThreadLocalRandom.current().nextInt(1, 1 << 17);
     int _ = open.truncate(0).write(ByteBuffer.allocate(1), size - 1L);
@@ -211,7 +211,7 @@ record HostBuildDirectory(String place, Path folder, Semaphore turn, FileChannel
           .find(command.getFirst())
           .ifPresent(program -> command.set(0, program.toString()));
     }
-    return OperatingSystem.current().process(command, box.environment()).directory(folder.toFile());
+    return OperatingSystem.current().newProcessBuilder(command, box.environment()).directory(folder.toFile());
   }
 
   /// The text with the real folder in place of the action's.
@@ -249,7 +249,7 @@ record HostBuildDirectory(String place, Path folder, Semaphore turn, FileChannel
   @Override
   public void close() throws IOException {
     try (lock) {
-      RecursiveDeleter.of(folder);
+      RecursiveDeleter.delete(folder);
       // On Windows the parent is the user's own, and cannot be deleted while another build uses it.
       if (!OperatingSystem.isWindows()) {
         Files.deleteIfExists(lockFile(folder));
@@ -287,7 +287,7 @@ record HostBuildDirectory(String place, Path folder, Semaphore turn, FileChannel
   /// Takes the folder of all builds, or finds it taken by this very user before.
   private static void claim(Path parent) throws IOException {
     try {
-      FilePermissions.set(FilePermissions.privateFolder(parent), PASSABLE);
+      FilePermissions.set(FilePermissions.createPrivateFolder(parent), PASSABLE);
     } catch (FileAlreadyExistsException _) {
       requirePrivate(parent);
     }
@@ -300,7 +300,7 @@ record HostBuildDirectory(String place, Path folder, Semaphore turn, FileChannel
     PosixFileAttributes there =
         Files.readAttributes(parent, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
     if (!there.isDirectory()
-        || !there.owner().equals(FilePermissions.user())
+        || !there.owner().equals(FilePermissions.currentUser())
         || !PosixFilePermissions.fromString(PASSABLE).containsAll(there.permissions())) {
       throw AsamanException.badFile(
           parent,

@@ -58,7 +58,7 @@ final class HostInputCopier {
     for (var input : new MerkleTreeStore(store).read(inputs).entrySet()) {
       Path target = folder.resolve(input.getKey());
       switch (input.getValue()) {
-        case Node.File(Digest content, boolean _) -> WindowsFileRetry.copy(store.path(content), target);
+        case Node.File(Digest content, boolean _) -> WindowsFileRetry.copy(store.verifiedPath(content), target);
         case Node.Folder(Digest directory) ->
             write(directory, Optional.ofNullable(offered.get(directory)), target);
         case Node.Link _ -> {}
@@ -73,7 +73,7 @@ final class HostInputCopier {
 
   private void write(Digest directory, Optional<LazyInputDirectory> input, Path target)
       throws IOException {
-    Members members = new Members(new ArchiveExtractor(new ConfinedDirectory(FilePermissions.folder(target))));
+    Members members = new Members(new ArchiveExtractor(new ConfinedDirectory(FilePermissions.createPublicFolder(target))));
     switch (input.flatMap(LazyInputDirectory::here).orElse(null)) {
       case LazyInputDirectory.OnDisk(Path source, SortedMap<String, Path> mounts) -> {
         copy(source, target);
@@ -82,7 +82,7 @@ final class HostInputCopier {
         }
       }
       case LazyInputDirectory.Packed(Digest tar) -> {
-        try (InputStream archive = new BufferedInputStream(Files.newInputStream(store.path(tar)))) {
+        try (InputStream archive = new BufferedInputStream(Files.newInputStream(store.verifiedPath(tar)))) {
           RootfsArchiveReader.readTarStream(archive, "the source", LIMITS, members);
         }
       }
@@ -99,7 +99,7 @@ final class HostInputCopier {
       String path = above + node.getKey();
       switch (node.getValue()) {
         case Node.File(Digest content, boolean executable) -> {
-          try (InputStream in = Files.newInputStream(store.path(content))) {
+          try (InputStream in = Files.newInputStream(store.verifiedPath(content))) {
             sink.file(path, executable, in);
           }
         }
@@ -139,7 +139,7 @@ final class HostInputCopier {
       Path copy = target.resolve(source.relativize(file));
       if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
         if (!Files.isDirectory(copy, LinkOption.NOFOLLOW_LINKS)) {
-          Path _ = FilePermissions.folder(copy);
+          Path _ = FilePermissions.createPublicFolder(copy);
         }
       } else {
         WindowsFileRetry.copy(file, copy);
@@ -179,7 +179,7 @@ final class HostInputCopier {
         return;
       }
       try {
-        Path link = writer.folder().place(path);
+        Path link = writer.folder().prepareFile(path);
         links.put(link, link.resolveSibling(target).normalize());
       } catch (InvalidPathException _) {
         // No file has that name here.

@@ -92,7 +92,7 @@ record HostMounts(
   ///
   /// @param etc a folder that is made for the `/etc` of the boxes
   static HostMounts ofRoot(Path etc, RootfsDirectory root) throws IOException {
-    copyEtc(root.folder().resolve("etc"), FilePermissions.folder(etc));
+    copyEtc(root.folder().resolve("etc"), FilePermissions.createPublicFolder(etc));
     return of(
         entries(root.folder(), "*")
             .filter(entry -> !entry.endsWith("etc"))
@@ -116,14 +116,14 @@ record HostMounts(
       }
     }
     for (String name : OWN_ETC) {
-      FilePermissions.readable(Files.createFile(folder.resolve(name)));
+      FilePermissions.makeWorldReadable(Files.createFile(folder.resolve(name)));
     }
   }
 
   private static void copy(Path from, Path to) throws IOException {
     Path _ =
         Files.isDirectory(from, LinkOption.NOFOLLOW_LINKS)
-            ? FilePermissions.folder(to)
+            ? FilePermissions.createPublicFolder(to)
             : Files.copy(from, to, LinkOption.NOFOLLOW_LINKS, StandardCopyOption.COPY_ATTRIBUTES);
   }
 

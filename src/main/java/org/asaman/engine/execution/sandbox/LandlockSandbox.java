@@ -184,8 +184,8 @@ record LandlockSandbox(
     }
     if (Files.notExists(folder.resolve("env/lib"), LinkOption.NOFOLLOW_LINKS)) {
       for (Path python : HostMounts.entries(programs, "python3.*").toList()) {
-        Path library = FilePermissions.folder(folder.resolve("env/lib")).resolve(python.getFileName());
-        Path _ = FilePermissions.folder(FilePermissions.folder(library).resolve("site-packages"));
+        Path library = FilePermissions.createPublicFolder(folder.resolve("env/lib")).resolve(python.getFileName());
+        Path _ = FilePermissions.createPublicFolder(FilePermissions.createPublicFolder(library).resolve("site-packages"));
       }
     }
     for (Path library : HostMounts.entries(folder.resolve("env/lib"), "*").toList()) {
@@ -202,7 +202,7 @@ record LandlockSandbox(
   /// A build tool may have brought a link of that name.
   private static void write(Path file, String text) throws IOException {
     Files.deleteIfExists(file);
-    FilePermissions.readable(Files.writeString(file, text, StandardOpenOption.CREATE_NEW));
+    FilePermissions.makeWorldReadable(Files.writeString(file, text, StandardOpenOption.CREATE_NEW));
   }
 
   @Override

@@ -129,7 +129,7 @@ public final class LocalExecutor implements ActionExecutor {
 
   private ActionResult execute(Action action, String input, Observer observer)
       throws InterruptedException {
-    Path folder = store.temporaryFolder("action");
+    Path folder = store.createTempFolder("action");
     try {
       Reapi.Command command = Reapi.Command.parseFrom(store.read(action.command()));
       SortedMap<String, String> environment = new TreeMap<>();
@@ -151,7 +151,7 @@ public final class LocalExecutor implements ActionExecutor {
         return onHost(step, "/" + place, folder);
       }
       SandboxInputs inputs =
-          new SandboxInputs(store, offered, FilePermissions.folder(folder.resolve("inputs")));
+          new SandboxInputs(store, offered, FilePermissions.createPublicFolder(folder.resolve("inputs")));
       inputs.add(files, place);
       SandboxSpec box =
           new SandboxSpec(
@@ -203,7 +203,7 @@ public final class LocalExecutor implements ActionExecutor {
       return result;
     }
     try (HostBuildDirectory other = HostBuildDirectory.enterPrivate(place)) {
-      ActionResult again = run(step, other, FilePermissions.folder(scratch.resolve("again")));
+      ActionResult again = run(step, other, FilePermissions.createPublicFolder(scratch.resolve("again")));
       BuildPathLeakCheck.requireSameWheel(result, again, store);
       return again;
     }
@@ -272,7 +272,7 @@ public final class LocalExecutor implements ActionExecutor {
       Process process, SandboxOutput sent, String input, Action action, Observer observer, Outputs made)
       throws IOException, InterruptedException {
     long began = System.nanoTime();
-    ChildProcess.feed(process, input);
+    ChildProcess.writeStdin(process, input);
     int exitCode = await(process, sent, action.limit(), observer);
     long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began);
     Optional<List<OutputFile>> outputs = exitCode == 0 ? made.read() : Optional.of(List.of());
@@ -301,10 +301,10 @@ public final class LocalExecutor implements ActionExecutor {
           return TOO_MUCH_USE;
         }
       }
-      ChildProcess.awaitInterruption(process.exitValue());
+      ChildProcess.awaitInterruptIfSigint(process.exitValue());
       return sent.isTooMuch() ? TOO_MUCH_OUTPUT : process.exitValue();
     } finally {
-      ChildProcess.end(process);
+      ChildProcess.killTree(process);
     }
   }
 }

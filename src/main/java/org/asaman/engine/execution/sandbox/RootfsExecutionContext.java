@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import org.asaman.engine.execution.sandbox.SandboxSpec.Bind;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ExecutionContext;
-import org.asaman.engine.host.process.ExecutionContext.Shown;
+import org.asaman.engine.host.process.ExecutionContext.Mount;
 import org.asaman.engine.host.files.ConfinedDirectory;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.cache.ScratchFolder;
@@ -118,7 +118,7 @@ public record RootfsExecutionContext(CacheStore store, RootfsDirectory root, Unp
   }
 
   private static HostMounts shown(CacheStore store, RootfsDirectory root) {
-    Path folder = store.temporaryFolder("etc");
+    Path folder = store.createTempFolder("etc");
     try {
       return HostMounts.ofRoot(folder.resolve("etc"), root);
     } catch (IOException e) {
@@ -145,13 +145,13 @@ public record RootfsExecutionContext(CacheStore store, RootfsDirectory root, Unp
       return missing;
     }
     try {
-      ChildProcess.Ended ended =
+      ChildProcess.ProcessResult ended =
           run(
               new ChildProcess(List.of("date", "+%s"), Map.of(), Path.of("/"), "", LIMIT),
               List.of(),
               ExecutionProperties.USUAL.with(ExecutionProperties.CLOCK, "+400d"));
       String later = "" + Instant.now().plus(Duration.ofDays(399)).getEpochSecond();
-      String told = ended.output().strip();
+      String told = ended.stdout().strip();
       boolean works = told.length() == later.length() && told.compareTo(later) > 0;
       return works
           ? Optional.empty()
@@ -162,19 +162,19 @@ public record RootfsExecutionContext(CacheStore store, RootfsDirectory root, Unp
   }
 
   @Override
-  public ChildProcess.Ended run(ChildProcess process, List<Shown> shown)
+  public ChildProcess.ProcessResult run(ChildProcess process, List<Mount> shown)
       throws IOException, TimeoutException {
     return run(process, shown, ExecutionProperties.USUAL);
   }
 
-  private ChildProcess.Ended run(ChildProcess process, List<Shown> shown, ExecutionProperties conditions)
+  private ChildProcess.ProcessResult run(ChildProcess process, List<Mount> shown, ExecutionProperties conditions)
       throws IOException, TimeoutException {
-    List<Path> writable = shown.stream().filter(Shown::writable).map(Shown::path).toList();
-    try (ScratchFolder folder = store.scratchFolder("box")) {
+    List<Path> writable = shown.stream().filter(Mount::writable).map(Mount::path).toList();
+    try (ScratchFolder folder = store.createScratchFolder("box")) {
       List<Bind> binds = new ArrayList<>();
-      for (Shown one : shown) {
+      for (Mount one : shown) {
         if (Files.isDirectory(one.path())) {
-          FilePermissions.enterable(one.path()); // the user of a box is another where root starts it
+          FilePermissions.makeTraversable(one.path()); // the user of a box is another where root starts it
         }
         binds.add(new Bind(one.path(), (one.writable() ? GIVEN : SHOWN) + name(one.path())));
       }
@@ -186,13 +186,13 @@ public record RootfsExecutionContext(CacheStore store, RootfsDirectory root, Unp
                   conditions)
               .withSystem(binds);
       ChildProcess sandboxed =
-          sandbox.process(box, folder.path(), process.input(), process.limit());
+          sandbox.process(box, folder.path(), process.input(), process.timeout());
       Predicate<Process> usesTooMuch = sandbox.limits()::areExceededBy;
       if (writable.isEmpty()) {
-        return sandboxed.run(ChildProcess::text, usesTooMuch);
+        return sandboxed.run(ChildProcess::readTruncated, usesTooMuch);
       }
-      Path changed = FilePermissions.folder(folder.resolve("changed"));
-      ChildProcess.Ended ended = sandboxed.run(archive -> unpack(archive, changed), usesTooMuch);
+      Path changed = FilePermissions.createPublicFolder(folder.resolve("changed"));
+      ChildProcess.ProcessResult ended = sandboxed.run(archive -> unpack(archive, changed), usesTooMuch);
       for (Path path : writable) {
         Path sent = changed.resolve(name(path));
         if (Files.isDirectory(sent, LinkOption.NOFOLLOW_LINKS)) { // else it stays as it was
@@ -224,12 +224,12 @@ public record RootfsExecutionContext(CacheStore store, RootfsDirectory root, Unp
     RootfsArchiveReader.readTarStream(sent, "what a program of the root made", RootfsArchiveReader.LIMITS, writer);
     try (InputStream printed =
         Files.newInputStream(folder.resolve(PRINTED), LinkOption.NOFOLLOW_LINKS)) {
-      return ChildProcess.text(printed);
+      return ChildProcess.readTruncated(printed);
     }
   }
 
   @Override
-  public Path inside(Path shown) {
+  public Path toGuestPath(Path shown) {
     return Path.of(SHOWN + name(shown));
   }
 
@@ -238,7 +238,7 @@ public record RootfsExecutionContext(CacheStore store, RootfsDirectory root, Unp
   }
 
   @Override
-  public Path outside(Path seen) {
+  public Path toHostPath(Path seen) {
     return root.at(seen.toString());
   }
 
@@ -251,7 +251,7 @@ public record RootfsExecutionContext(CacheStore store, RootfsDirectory root, Unp
   }
 
   @Override
-  public String identity() {
+  public String fingerprint() {
     return "root " + root.digest();
   }
 }

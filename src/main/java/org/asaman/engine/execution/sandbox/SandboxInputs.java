@@ -38,7 +38,7 @@ final class SandboxInputs {
       String target = "/" + path + "/" + input.getKey();
       switch (input.getValue()) {
         case Node.File(Digest content, boolean _) ->
-            binds.add(new Bind(store.path(content), target));
+            binds.add(new Bind(store.verifiedPath(content), target));
         case Node.Folder(Digest directory) -> addFolder(directory, input.getKey(), target);
         case Node.Link _ -> {}
       }
@@ -53,7 +53,7 @@ final class SandboxInputs {
         mounts.forEach((below, source) -> binds.add(new Bind(source, target + "/" + below)));
       }
       case LazyInputDirectory.Packed(Digest tar) ->
-          archives.add(new Bind(store.path(tar), SandboxSpec.ARCHIVES + name));
+          archives.add(new Bind(store.verifiedPath(tar), SandboxSpec.ARCHIVES + name));
       case null -> {
         input.ifPresent(LazyInputDirectory::storeFiles);
         new MerkleTreeStore(store).write(directory, scratch.resolve(name));

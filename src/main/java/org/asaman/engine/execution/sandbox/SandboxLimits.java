@@ -31,9 +31,9 @@ record SandboxLimits(long memory, long fileSize, int processes, long output, lon
     OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
     long memory = Math.max(4L << 30, system.getTotalMemorySize());
     return new SandboxLimits(
-        HardResourceLimit.ADDRESS_SPACE.within(memory),
-        HardResourceLimit.FILE_SIZE.within(4L << 30),
-        (int) HardResourceLimit.PROCESSES.within(4096),
+        HardResourceLimit.ADDRESS_SPACE.clamp(memory),
+        HardResourceLimit.FILE_SIZE.clamp(4L << 30),
+        (int) HardResourceLimit.PROCESSES.clamp(4096),
         4L << 30,
         1L << 30);
   }

@@ -57,9 +57,9 @@ final class SandboxOutput {
     this.store = store;
     this.logged = new Metered(printed, limits.log());
     this.archived = new Metered(archive, limits.output());
-    this.log = ChildProcess.beside(() -> readLog(process));
+    this.log = ChildProcess.runInBackground(() -> readLog(process));
     this.outputs =
-        ChildProcess.beside(() -> {
+        ChildProcess.runInBackground(() -> {
           try {
             return Files.read(archived, folder, store);
           } finally {

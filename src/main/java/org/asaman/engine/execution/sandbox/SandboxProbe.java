@@ -52,7 +52,7 @@ record SandboxProbe(
               "pass --sandbox none to build without protection, or build on Linux"));
     }
     List<Sandbox> forms =
-        choice.sandboxes(environment, limits, store.temporaryFolder("sandbox")).stream()
+        choice.sandboxes(environment, limits, store.createTempFolder("sandbox")).stream()
             .map(adapted)
             .filter(form -> trusted || !form.trustsSystem())
             .toList();
@@ -100,7 +100,7 @@ record SandboxProbe(
   private static Optional<String> oldVersion(BubblewrapSandbox bubblewrap) {
     List<String> command = List.of(bubblewrap.program().toString(), "--version");
     try {
-      String version = new ChildProcess(command, Map.of(), Path.of("/"), "", LIMIT).run().output();
+      String version = new ChildProcess(command, Map.of(), Path.of("/"), "", LIMIT).run().stdout();
       return Optional.of(version.strip()).filter(TOO_OLD.asMatchPredicate());
     } catch (IOException | TimeoutException _) {
       return Optional.empty();
@@ -112,7 +112,7 @@ record SandboxProbe(
     if (sandbox.cannotEndBuilds()) {
       return Optional.of(NO_KILL);
     }
-    try (ScratchFolder folder = store.scratchFolder("probe");
+    try (ScratchFolder folder = store.createScratchFolder("probe");
         HostBuildDirectory host = sandbox.sandbox().hasMounts() ? null : HostBuildDirectory.enterPrivate(PLACE)) {
       SandboxSpec box =
           SandboxSpec.of(
@@ -125,7 +125,7 @@ record SandboxProbe(
                       ? "command -v tar > /dev/null || { echo there is no tar >&2; exit 1; }"
                       : ": > file && chmod +x file"),
               ExecutionProperties.USUAL);
-      ChildProcess.Ended ended = sandbox.process(box, folder.path(), "", LIMIT).run();
+      ChildProcess.ProcessResult ended = sandbox.process(box, folder.path(), "", LIMIT).run();
       // Where namespaces fail, Landlock comes next, and copies the tools out of the cache.
       if (host == null && (ended.exitCode() == 0 || !sandbox.sandbox().hasNamespaces())) {
         NoexecMountCheck.refuse(folder.path(), "the cache", "choose another folder with --cache-dir");
@@ -133,7 +133,7 @@ record SandboxProbe(
       if (ended.exitCode() == 0) {
         return Optional.empty();
       }
-      List<String> lines = ended.errors().lines().toList();
+      List<String> lines = ended.stderr().lines().toList();
       return Optional.of(lines.isEmpty() ? "exit code " + ended.exitCode() : lines.getLast());
     } catch (IOException | TimeoutException e) {
       return Optional.of(String.valueOf(e.getMessage()));

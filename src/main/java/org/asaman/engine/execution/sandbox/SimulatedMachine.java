@@ -44,7 +44,7 @@ record SimulatedMachine(ExecutionProperties conditions) {
     }
     for (var file : files.entrySet()) {
       Path path = folder.resolve("" + binds.size());
-      FilePermissions.readable(Files.writeString(path, file.getValue()));
+      FilePermissions.makeWorldReadable(Files.writeString(path, file.getValue()));
       binds.add(new Bind(path, file.getKey()));
     }
     return binds;

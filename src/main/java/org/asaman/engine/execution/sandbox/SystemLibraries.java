@@ -62,7 +62,7 @@ public record SystemLibraries(ExecutionContext site) {
   /// A file's names on a system whose `/lib` may be a link to `/usr/lib`: databases know one.
   private Stream<String> names(String path) {
     String other = path.startsWith("/usr/") ? path.substring("/usr".length()) : "/usr" + path;
-    String real = "/" + site.outside(Path.of("/")).relativize(real(at(path)));
+    String real = "/" + site.toHostPath(Path.of("/")).relativize(real(at(path)));
     return Stream.of(path, other, real).distinct();
   }
 
@@ -71,7 +71,7 @@ public record SystemLibraries(ExecutionContext site) {
   }
 
   private Path at(String path) {
-    return site.outside(Path.of(path));
+    return site.toHostPath(Path.of(path));
   }
 
   /// All links followed; in a root they are already.
@@ -163,10 +163,10 @@ public record SystemLibraries(ExecutionContext site) {
     Map<String, String> environment =
         Map.of("PATH", "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL", "C.UTF-8");
     try {
-      ChildProcess.Ended ended =
+      ChildProcess.ProcessResult ended =
           site.run(
               new ChildProcess(List.of(command), environment, Path.of("/"), "", LIMIT), List.of());
-      return ended.exitCode() == 0 ? Optional.of(ended.output()) : Optional.empty();
+      return ended.exitCode() == 0 ? Optional.of(ended.stdout()) : Optional.empty();
     } catch (IOException | TimeoutException _) {
       return Optional.empty();
     }

@@ -101,14 +101,14 @@ public record SystemToolchain(Optional<Path> rust, String fingerprint) {
     Path rustup = Path.of(environment.getOrDefault("RUSTUP_HOME", home + "/.rustup"));
     String toolchain = environment.getOrDefault("RUSTUP_TOOLCHAIN", "");
     String told =
-        files.answer(
+        files.getOrRun(
             String.join("\n", "toolchains", rustc.toString(), rustup.toString(), toolchain),
             () -> {
               SystemToolchain found = ask(environment);
               String root = found.rust.map(Path::toString).orElse("");
               String programs = root.isEmpty() ? "" : root + "/bin";
               boolean failed = rustc.isPresent() && root.isEmpty(); // next time it may answer
-              return new HostFileCache.Answer(
+              return new HostFileCache.ProgramOutput(
                   String.join("\0", root, programs, found.fingerprint),
                   failed ? Optional.empty() : Optional.of(decisive(found, rustc, rustup)));
             });
@@ -177,10 +177,10 @@ public record SystemToolchain(Optional<Path> rust, String fingerprint) {
     variables.put("LC_ALL", "C.UTF-8");
     ChildProcess process = new ChildProcess(commandLine, variables, Path.of("/"), "", LIMIT);
     try {
-      ChildProcess.Ended ended = process.run();
+      ChildProcess.ProcessResult ended = process.run();
       boolean answered = ended.exitCode() == 0 || commandLine.contains("dpkg-query");
       // dpkg also lists what is not installed, without a version.
-      return Optional.of(ended.output().replaceAll("(?m)^\\S+  $\\n?", ""))
+      return Optional.of(ended.stdout().replaceAll("(?m)^\\S+  $\\n?", ""))
           .filter(text -> answered && !text.isBlank());
     } catch (IOException | TimeoutException _) {
       return Optional.empty();

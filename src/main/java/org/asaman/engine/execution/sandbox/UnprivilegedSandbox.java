@@ -110,8 +110,8 @@ record UnprivilegedSandbox(HostMounts host, Sandbox sandbox, SandboxLimits limit
 
   /// The command line that starts a box.
   List<String> commandLine(SandboxSpec box, Path folder) throws IOException {
-    Path scratch = FilePermissions.folder(folder.resolve("root"));
-    HostMounts shown = host.shownTo(box, FilePermissions.folder(folder.resolve("system")));
+    Path scratch = FilePermissions.createPublicFolder(folder.resolve("root"));
+    HostMounts shown = host.shownTo(box, FilePermissions.createPublicFolder(folder.resolve("system")));
     Path filter = Files.write(folder.resolve("system-calls"), SeccompFilter.filter());
     List<String> line = new ArrayList<>(List.of("setsid", "setpriv", "--pdeathsig=KILL", "--"));
     line.addAll(limits.outside());

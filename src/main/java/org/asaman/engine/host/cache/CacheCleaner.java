@@ -18,57 +18,57 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.host.cache.CacheUsageTracker.Facts;
+import org.asaman.engine.host.cache.CacheUsageTracker.EntryAttributes;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.project.FolderListing;
 
-/// Measures a store, removes what was not used for longest, and what is damaged. Others may work
-/// with the store meanwhile: what they use stays.
+/// Measures the cache, evicts its least recently used entries, and removes corrupt ones. Other
+/// processes may use the cache meanwhile: entries that they are using are not evicted.
 public final class CacheCleaner {
-  /// In bytes, until another limit is set.
-  private static final long USUAL_LIMIT = 20_000_000_000L;
+  private static final long DEFAULT_MAX_BYTES = 20_000_000_000L;
 
-  private static final long BLOCK = 4096;
+  private static final long BLOCK_BYTES = 4096;
 
-  /// So many things are moved before others may go on.
-  private static final int AT_ONCE = 500;
+  /// The number of entries to remove before the cache lock is released, so that other processes can
+  /// continue.
+  private static final int REMOVAL_BATCH_SIZE = 500;
 
-  /// So often a run looks whether the store has outgrown its limit.
-  private static final Duration BETWEEN = Duration.ofDays(1);
+  private static final Duration SIZE_CHECK_INTERVAL = Duration.ofDays(1);
 
-  /// For this long, the daily check neither counts nor removes a copy of [CacheStore#saveCopy].
-  private static final Duration SAVED_COPY_LIFETIME = Duration.ofDays(30);
+  /// The daily size check neither counts nor evicts a [CacheStore#backUp] file younger than this.
+  private static final Duration BACKUP_LIFETIME = Duration.ofDays(30);
 
-  /// The parts, and how deep in them the things lie that can go alone. What uv keeps is small, and
-  /// its own.
-  private static final Map<String, Integer> PARTS = new LinkedHashMap<>();
+  /// For each section (top-level folder) of the cache, the depth of its entries: 2 for
+  /// `cas/ab/HASH`. The `uv` section is omitted, because it is small and uv manages it.
+  private static final Map<String, Integer> ENTRY_DEPTH_BY_SECTION = new LinkedHashMap<>();
 
   static {
-    PARTS.put("cas", 2);
-    PARTS.put("ac", 2);
-    PARTS.put("logs", 1);
-    PARTS.put("trees", 1);
-    PARTS.put("roots", 1);
-    PARTS.put("git", 1);
-    PARTS.put(CacheStore.SAVED, 1);
+    ENTRY_DEPTH_BY_SECTION.put("cas", 2);
+    ENTRY_DEPTH_BY_SECTION.put("ac", 2);
+    ENTRY_DEPTH_BY_SECTION.put("logs", 1);
+    ENTRY_DEPTH_BY_SECTION.put("trees", 1);
+    ENTRY_DEPTH_BY_SECTION.put("roots", 1);
+    ENTRY_DEPTH_BY_SECTION.put("git", 1);
+    ENTRY_DEPTH_BY_SECTION.put(CacheStore.BACKUP_FOLDER, 1);
   }
 
   private final Path root;
   private final Path limitFile;
-  private final RunTempDirectory workspace;
-  private final CacheUsageTracker usage;
+  private final RunTempDirectory tempDirectory;
+  private final CacheUsageTracker usageTracker;
   private final boolean idle;
 
-  /// @param idle whether the run of this workspace does not use the store now
-  CacheCleaner(Path root, RunTempDirectory workspace, CacheUsageTracker usage, boolean idle) {
+  /// @param idle true if the current run is not using the cache, so that the entries it used
+  ///   earlier may be evicted
+  CacheCleaner(Path root, RunTempDirectory tempDirectory, CacheUsageTracker usageTracker, boolean idle) {
     this.root = root;
     this.limitFile = root.resolve("limit");
-    this.workspace = workspace;
-    this.usage = usage;
+    this.tempDirectory = tempDirectory;
+    this.usageTracker = usageTracker;
     this.idle = idle;
   }
 
-  /// How many files, or folders that go as a whole, and how much they take.
+  /// A number of cache entries and their total disk usage. A cached folder counts as one entry.
   public record Size(long count, long bytes) {
     static final Size NONE = new Size(0, 0);
 
@@ -77,139 +77,147 @@ public final class CacheCleaner {
     }
   }
 
-  /// What a repair found: damaged files, and folders that are left as they are, since running
-  /// commands use them.
-  public record Repaired(int damaged, int inUse) {}
+  /// The result of [CacheCleaner#repair].
+  ///
+  /// @param corruptFiles the number of corrupt files that were deleted
+  /// @param foldersInUse the number of folders that were kept because running commands use them
+  public record RepairResult(int corruptFiles, int foldersInUse) {}
 
-  /// A file or folder that can go alone.
-  private record Thing(Path path, long bytes, Instant used) {}
+  /// A file or folder that is evicted as a unit.
+  private record CacheEntry(Path path, long bytes, Instant lastUsed) {}
 
-  /// The size of each part, by the name of its folder.
-  public Map<String, Size> sizes() throws IOException {
+  /// Returns the size of each top-level folder of the cache, by folder name.
+  public Map<String, Size> sizesBySection() throws IOException {
     Map<String, Size> sizes = new LinkedHashMap<>();
-    for (String part : PARTS.keySet()) {
-      sizes.put(part, sum(things(part)));
+    for (String section : ENTRY_DEPTH_BY_SECTION.keySet()) {
+      sizes.put(section, totalSize(listEntries(section)));
     }
     return sizes;
   }
 
-  private static Size sum(List<Thing> things) {
-    return things.stream().map(thing -> new Size(1, thing.bytes())).reduce(Size.NONE, Size::plus);
+  private static Size totalSize(List<CacheEntry> entries) {
+    return entries.stream().map(entry -> new Size(1, entry.bytes())).reduce(Size.NONE, Size::plus);
   }
 
-  /// How many bytes the store may take.
-  public long limit() throws IOException {
+  /// Returns the maximum size of the cache in bytes.
+  public long readSizeLimit() throws IOException {
     try {
       return Long.parseLong(Files.readString(limitFile).strip());
     } catch (NoSuchFileException | NumberFormatException _) {
-      return USUAL_LIMIT;
+      return DEFAULT_MAX_BYTES;
     }
   }
 
-  public void limit(long bytes) throws IOException {
+  public void writeSizeLimit(long bytes) throws IOException {
     AtomicFile.write(limitFile, out -> out.write((bytes + "\n").getBytes(US_ASCII)));
   }
 
-  /// Keeps the limit, if nobody has looked at it for a day.
-  void keepLimit() throws IOException {
+  /// Prunes the cache to its size limit, at most once a day. The mtime of the limit file records
+  /// the last check.
+  void enforceSizeLimit() throws IOException {
     if (!Files.exists(limitFile)) {
-      limit(USUAL_LIMIT);
+      writeSizeLimit(DEFAULT_MAX_BYTES);
       return;
     }
     Instant now = Instant.now();
-    Instant looked = Files.getLastModifiedTime(limitFile).toInstant();
-    if (looked.isBefore(now.minus(BETWEEN)) || looked.isAfter(now)) {
-      Files.setLastModifiedTime(limitFile, FileTime.from(now)); // the others need not look today
-      var _ = prune(Duration.between(Instant.EPOCH, now), limit(), now.minus(SAVED_COPY_LIFETIME));
+    Instant lastChecked = Files.getLastModifiedTime(limitFile).toInstant();
+    if (lastChecked.isBefore(now.minus(SIZE_CHECK_INTERVAL)) || lastChecked.isAfter(now)) {
+      // Record the check first, so that other runs skip theirs today.
+      Files.setLastModifiedTime(limitFile, FileTime.from(now));
+      var _ = prune(Duration.between(Instant.EPOCH, now), readSizeLimit(), now.minus(BACKUP_LIFETIME));
     }
   }
 
-  /// Removes what was not used for so long, and then what was used longest ago until no more than
-  /// `most` bytes are left.
-  public Size prune(Duration unused, long most) throws IOException {
-    return prune(unused, most, Instant.MAX);
+  /// Evicts the entries that have been unused for longer than `maxAge`, and then the least recently
+  /// used ones until at most `maxBytes` remain. Returns the amount removed.
+  public Size prune(Duration maxAge, long maxBytes) throws IOException {
+    return prune(maxAge, maxBytes, Instant.MAX);
   }
 
-  /// @param savedCutoff the copies that were saved after this time stay
-  private Size prune(Duration unused, long most, Instant savedCutoff) throws IOException {
-    Instant old = Instant.now().minus(unused);
-    List<Thing> things = oldestFirst(savedCutoff);
-    long before = sum(things).bytes();
-    long count = 0;
-    // A removed hard link leaves its share to the others, so the store is measured again.
+  /// @param backupCutoff backups made after this time are neither counted nor evicted
+  private Size prune(Duration maxAge, long maxBytes, Instant backupCutoff) throws IOException {
+    Instant ageCutoff = Instant.now().minus(maxAge);
+    List<CacheEntry> entries = listOldestFirst(backupCutoff);
+    long initialBytes = totalSize(entries).bytes();
+    long removedCount = 0;
+    // Removing a hard link frees no space while other links remain, so measure again after each
+    // pass.
     while (true) {
-      long taken = sum(things).bytes();
-      List<Thing> removed =
-          remove(things, (thing, freed) -> thing.used().isBefore(old) || taken - freed > most);
-      if (removed.isEmpty()) {
-        return new Size(count, Math.max(0, before - taken));
+      long currentBytes = totalSize(entries).bytes();
+      List<CacheEntry> removedEntries =
+          removeWhile(entries, (entry, freedBytes) -> entry.lastUsed().isBefore(ageCutoff) || currentBytes - freedBytes > maxBytes);
+      if (removedEntries.isEmpty()) {
+        return new Size(removedCount, Math.max(0, initialBytes - currentBytes));
       }
-      count += removed.size();
-      things = oldestFirst(savedCutoff);
+      removedCount += removedEntries.size();
+      entries = listOldestFirst(backupCutoff);
     }
   }
 
-  private List<Thing> oldestFirst(Instant savedCutoff) throws IOException {
-    List<Thing> all = new ArrayList<>();
-    for (String part : PARTS.keySet()) {
-      all.addAll(things(part));
+  private List<CacheEntry> listOldestFirst(Instant backupCutoff) throws IOException {
+    List<CacheEntry> entries = new ArrayList<>();
+    for (String section : ENTRY_DEPTH_BY_SECTION.keySet()) {
+      entries.addAll(listEntries(section));
     }
-    Path saved = root.resolve(CacheStore.SAVED);
-    all.removeIf(thing -> thing.path().startsWith(saved) && thing.used().isAfter(savedCutoff));
-    all.sort(Comparator.comparing(Thing::used));
-    return all;
+    Path backupFolder = root.resolve(CacheStore.BACKUP_FOLDER);
+    entries.removeIf(entry -> entry.path().startsWith(backupFolder) && entry.lastUsed().isAfter(backupCutoff));
+    entries.sort(Comparator.comparing(CacheEntry::lastUsed));
+    return entries;
   }
 
-  /// Whether something is to go, after so many bytes of others went.
-  private interface Choice {
-    boolean goes(Thing thing, long freed);
+  /// Decides whether to remove an entry, given the number of bytes freed so far.
+  private interface RemovalCondition {
+    boolean shouldRemove(CacheEntry entry, long freedBytes);
   }
 
-  /// Removes one after the other until the first that is to stay. What is in use stays as well.
+  /// Removes entries in order while `condition` holds, skipping those in use, and returns the
+  /// removed ones.
   ///
-  /// Things are moved aside, a few at a time, and deleted when nobody has to wait for that.
-  private List<Thing> remove(List<Thing> things, Choice choice) throws IOException {
-    List<Thing> removed = new ArrayList<>();
-    Path aside = workspace.newFolder("removed");
-    Iterator<Thing> rest = things.iterator();
-    long[] freed = new long[1];
+  /// Entries are moved to a trash folder in batches under the cache lock. The slow deletion happens
+  /// afterwards, so that it blocks no other process.
+  private List<CacheEntry> removeWhile(List<CacheEntry> entries, RemovalCondition condition) throws IOException {
+    List<CacheEntry> removedEntries = new ArrayList<>();
+    Path trashFolder = tempDirectory.createFolder("removed");
+    Iterator<CacheEntry> iterator = entries.iterator();
+    long[] freedBytes = new long[1];
     try {
-      while (rest.hasNext()) {
-        usage.alone(() -> {
-          Instant inUse = inUse();
-          for (int i = 0; i < AT_ONCE && rest.hasNext(); i++) {
-            Thing thing = rest.next();
-            if (!choice.goes(thing, freed[0])) {
-              rest.forEachRemaining(_ -> {});
-            } else if (moved(thing.path(), inUse, aside)) {
-              removed.add(thing);
-              freed[0] += thing.bytes();
+      while (iterator.hasNext()) {
+        usageTracker.runLocked(() -> {
+          Instant inUseCutoff = inUseCutoff();
+          for (int i = 0; i < REMOVAL_BATCH_SIZE && iterator.hasNext(); i++) {
+            CacheEntry entry = iterator.next();
+            if (!condition.shouldRemove(entry, freedBytes[0])) {
+              iterator.forEachRemaining(_ -> {});
+            } else if (tryMoveToTrash(entry.path(), inUseCutoff, trashFolder)) {
+              removedEntries.add(entry);
+              freedBytes[0] += entry.bytes();
             }
           }
         });
       }
-      return removed;
+      return removedEntries;
     } finally {
-      workspace.delete(aside);
+      tempDirectory.delete(trashFolder);
     }
   }
 
-  /// What was used since then may be in use: other runs are alive.
-  private Instant inUse() throws IOException {
-    Optional<Instant> oldest = workspace.oldest(idle);
-    if (oldest.isEmpty()) {
+  /// Returns a cutoff time: entries last used after it may still be needed by an active run.
+  private Instant inUseCutoff() throws IOException {
+    Optional<Instant> oldestRunStart = tempDirectory.oldestRunStart(idle);
+    if (oldestRunStart.isEmpty()) {
       return Instant.MAX;
     }
-    // A run that begins later than now tells of a clock that was set: nothing is sure then.
-    Instant began = oldest.get().isAfter(Instant.now()) ? Instant.EPOCH : oldest.get();
-    return began.minus(CacheUsageTracker.NOTED);
+    // A start time in the future means that the clock was changed, so treat every entry as in use.
+    Instant startTime = oldestRunStart.get().isAfter(Instant.now()) ? Instant.EPOCH : oldestRunStart.get();
+    return startTime.minus(CacheUsageTracker.UPDATE_INTERVAL);
   }
 
-  /// What resists stays, and keeps nothing else from going.
-  private boolean moved(Path path, Instant inUse, Path aside) {
+  /// Moves an entry to the trash unless it is in use, and returns true on success. I/O errors are
+  /// ignored, so that one bad entry does not stop the cleanup.
+  private boolean tryMoveToTrash(Path path, Instant inUseCutoff, Path trashFolder) {
     try {
-      if (Facts.of(path).used().isBefore(inUse)) {
-        Files.move(path, aside.resolve(workspace.newFile().getFileName()));
+      if (EntryAttributes.read(path).lastUsed().isBefore(inUseCutoff)) {
+        Files.move(path, trashFolder.resolve(tempDirectory.newFilePath().getFileName()));
         return true;
       }
       return false;
@@ -218,69 +226,70 @@ public final class CacheCleaner {
     }
   }
 
-  /// Removes all content that is not what its name says, and all folders that were laid out: they
-  /// have no hash to check. Later runs make what they need again.
-  public Repaired repair() throws IOException {
-    int damaged = 0;
-    for (Thing thing : things("cas")) {
-      if (isDamaged(thing.path())) {
-        Files.deleteIfExists(thing.path());
-        damaged++;
+  /// Deletes every blob whose hash does not match its file name. Also deletes all extracted folders
+  /// that are not in use, because they have no hash to check. Later runs recreate what they need.
+  public RepairResult repair() throws IOException {
+    int corruptFiles = 0;
+    for (CacheEntry entry : listEntries("cas")) {
+      if (isCorrupt(entry.path())) {
+        Files.deleteIfExists(entry.path());
+        corruptFiles++;
       }
     }
-    List<Thing> folders = new ArrayList<>(things("trees"));
-    folders.addAll(things("roots"));
-    folders.addAll(things("git"));
-    return new Repaired(damaged, folders.size() - remove(folders, (_, _) -> true).size());
+    List<CacheEntry> folders = new ArrayList<>(listEntries("trees"));
+    folders.addAll(listEntries("roots"));
+    folders.addAll(listEntries("git"));
+    return new RepairResult(corruptFiles, folders.size() - removeWhile(folders, (_, _) -> true).size());
   }
 
-  private static boolean isDamaged(Path file) {
+  private static boolean isCorrupt(Path file) {
     try {
       return !Digest.ofFile(file).hash().equals(String.valueOf(file.getFileName()));
     } catch (NoSuchFileException _) {
-      return false; // another one removed it
+      return false; // Another process removed the file.
     } catch (IOException _) {
       return true;
     }
   }
 
-  private List<Thing> things(String part) throws IOException {
-    List<Thing> things = new ArrayList<>();
-    collect(root.resolve(part), PARTS.getOrDefault(part, 1), things);
-    return things;
+  private List<CacheEntry> listEntries(String section) throws IOException {
+    List<CacheEntry> entries = new ArrayList<>();
+    collectEntries(root.resolve(section), ENTRY_DEPTH_BY_SECTION.getOrDefault(section, 1), entries);
+    return entries;
   }
 
-  private static void collect(Path folder, int depth, List<Thing> things) throws IOException {
-    for (Path entry : FolderListing.globUntracked(folder, "*")) {
+  private static void collectEntries(Path folder, int depth, List<CacheEntry> entries) throws IOException {
+    for (Path child : FolderListing.globUntracked(folder, "*")) {
       try {
         if (depth > 1) {
-          collect(entry, depth - 1, things);
+          collectEntries(child, depth - 1, entries);
         } else {
-          Facts facts = Facts.of(entry);
-          boolean isFolder = Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS);
-          long size = isFolder ? size(entry) : onDisk(facts);
-          things.add(new Thing(entry, size, facts.used()));
+          EntryAttributes attributes = EntryAttributes.read(child);
+          boolean isFolder = Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS);
+          long size = isFolder ? folderBytes(child) : bytesOnDisk(attributes);
+          entries.add(new CacheEntry(child, size, attributes.lastUsed()));
         }
       } catch (IOException _) {
-        // Another one removed it, or it is none of ours.
+        // Another process removed the entry, or it is a stray file such as `.DS_Store`.
       }
     }
   }
 
-  private static long size(Path folder) throws IOException {
+  private static long folderBytes(Path folder) throws IOException {
     long size = 0;
-    for (Path entry : FolderListing.globUntracked(folder, "*")) {
-      if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
-        size += size(entry);
+    for (Path child : FolderListing.globUntracked(folder, "*")) {
+      if (Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS)) {
+        size += folderBytes(child);
       } else {
-        size += onDisk(Facts.of(entry));
+        size += bytesOnDisk(EntryAttributes.read(child));
       }
     }
     return size;
   }
 
-  /// Most file systems give a file whole blocks. Each of its hard links counts an equal part.
-  private static long onDisk(Facts facts) {
-    return (facts.size() + BLOCK - 1) / BLOCK * BLOCK / Math.max(1, facts.links());
+  /// Estimates a file's disk usage: its size rounded up to whole blocks, divided equally among its
+  /// hard links.
+  private static long bytesOnDisk(EntryAttributes attributes) {
+    return (attributes.size() + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES / Math.max(1, attributes.linkCount());
   }
 }

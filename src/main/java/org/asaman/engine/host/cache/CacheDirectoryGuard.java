@@ -15,112 +15,119 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 
-/// The folder of a store: marked, so that no other is taken for one, and its user's alone, as
-/// whoever can write there decides what builds give.
+/// Creates and validates the cache directory. It must have asaman's tag file, so that an unrelated
+/// folder is never mistaken for a cache. It must also be private to the current user, because
+/// anyone who can write to it controls build results.
 ///
-/// @param root where it is, without links
-/// @param exposed for a new store the folder, if any, in which others can put another in its place
-record CacheDirectoryGuard(Path root, Optional<Path> exposed) {
-  /// As <https://bford.info/cachedir/> has it, and backups know.
-  private static final String TAG = "CACHEDIR.TAG";
+/// @param root the cache directory, with symlinks resolved
+/// @param unsafeAncestor a folder above `root` in which other users could replace the cache; only
+///   set if the cache was just created
+record CacheDirectoryGuard(Path root, Optional<Path> unsafeAncestor) {
+  /// The standard marker that tells backup tools to skip a directory. See
+  /// <https://bford.info/cachedir/>.
+  private static final String TAG_FILE_NAME = "CACHEDIR.TAG";
 
-  private static final String MARK =
+  private static final String TAG_CONTENT =
       """
       Signature: 8a477f597d28d172789f06886806bc55
       # This folder is a store of asaman. Delete it as a whole, when no asaman runs.
       """;
 
-  /// The store inside an unmarked cache of the first version. Builds and other users could write to
-  /// that cache, and it may share its folder with other files: nothing of it is used or deleted.
-  private static final String INSIDE_OLD = "v2";
+  /// The subfolder that holds the cache if the directory already contains an untagged legacy (v1)
+  /// cache. The legacy content is never used, because builds and other users could write to it. It
+  /// is never deleted, because it may be mixed with unrelated files.
+  private static final String NESTED_CACHE_NAME = "v2";
 
-  private static final Set<String> NOTHING = Set.of("lost+found", ".gitkeep");
+  private static final Set<String> IGNORED_NAMES = Set.of("lost+found", ".gitkeep");
 
-  private static final List<String> PARTS =
-      List.of("ac", "cas", "git", "logs", "roots", CacheStore.SAVED, "tmp", "trees", "uv");
+  private static final List<String> SECTIONS =
+      List.of("ac", "cas", "git", "logs", "roots", CacheStore.BACKUP_FOLDER, "tmp", "trees", "uv");
 
-  /// Makes a store of a folder that is empty or not there; any other must be one.
-  static CacheDirectoryGuard open(Path named) throws IOException {
-    String another = "choose a new folder with --cache-dir or XDG_CACHE_HOME";
+  /// Validates an existing cache directory, or initializes a missing or empty one. Throws for any
+  /// other folder.
+  static CacheDirectoryGuard open(Path requestedPath) throws IOException {
+    String hint = "choose a new folder with --cache-dir or XDG_CACHE_HOME";
     require(
-        !Files.isSymbolicLink(named) || FileOwnership.isTrusted(named),
-        named,
+        !Files.isSymbolicLink(requestedPath) || FileOwnership.hasTrustedOwner(requestedPath),
+        requestedPath,
         "it is another user's link",
-        another);
-    Path root = FilePermissions.privateFolders(named).toRealPath();
-    require(FileOwnership.isOwn(root), named, "it belongs to another user", another);
+        hint);
+    Path root = FilePermissions.createPrivateFolders(requestedPath).toRealPath();
+    require(FileOwnership.isOwnedByCurrentUser(root), requestedPath, "it belongs to another user", hint);
     boolean isNew = isEmpty(root);
     if (isNew) {
-      FilePermissions.set(root, FilePermissions.PRIVATE);
+      FilePermissions.set(root, FilePermissions.OWNER_ONLY);
     }
-    if (isNew && isEmpty(root)) { // nobody else can have put anything there since
-      AtomicFile.write(root.resolve(TAG), out -> out.write(MARK.getBytes(StandardCharsets.UTF_8)));
+    // Check again now that the folder is private and no other user can add files.
+    if (isNew && isEmpty(root)) {
+      AtomicFile.write(root.resolve(TAG_FILE_NAME), out -> out.write(TAG_CONTENT.getBytes(StandardCharsets.UTF_8)));
     }
-    if (!isMarked(root) && isOld(root)) {
-      if (holdsOnly(root, PARTS::contains)) {
-        FilePermissions.set(root, FilePermissions.PRIVATE);
+    if (!hasTagFile(root) && isLegacyCache(root)) {
+      if (containsOnly(root, SECTIONS::contains)) {
+        FilePermissions.set(root, FilePermissions.OWNER_ONLY);
       }
-      return open(root.resolve(INSIDE_OLD));
+      return open(root.resolve(NESTED_CACHE_NAME));
     }
-    require(isMarked(root), named, "it is not empty, and asaman did not make it", another);
+    require(hasTagFile(root), requestedPath, "it is not empty, and asaman did not make it", hint);
     require(
-        !FileOwnership.othersMayWrite(root),
-        named,
+        !FileOwnership.isWritableByOthers(root),
+        requestedPath,
         "other users can write to it",
-        "if you trust them, run chmod go-w " + root + "; else " + another);
-    FilePermissions.set(root, FilePermissions.PRIVATE);
-    for (String part : PARTS) {
-      Path folder = FilePermissions.privateFolders(root.resolve(part));
+        "if you trust them, run chmod go-w " + root + "; else " + hint);
+    FilePermissions.set(root, FilePermissions.OWNER_ONLY);
+    for (String section : SECTIONS) {
+      Path folder = FilePermissions.createPrivateFolders(root.resolve(section));
       require(
           Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS),
-          named,
-          part + " in it is a link",
-          another);
+          requestedPath,
+          section + " in it is a link",
+          hint);
     }
-    return new CacheDirectoryGuard(root, isNew ? exposed(root) : Optional.empty());
+    return new CacheDirectoryGuard(root, isNew ? findUnsafeAncestor(root) : Optional.empty());
   }
 
-  /// What another run has only begun to write does not count, nor what disks and checkouts have in
-  /// folders that are meant to be empty.
+  /// Returns true if the folder is empty, ignoring `lost+found`, `.gitkeep` and the temporary files
+  /// of concurrent runs.
   private static boolean isEmpty(Path root) throws IOException {
-    return holdsOnly(root, name -> name.startsWith(AtomicFile.TEMPORARY));
+    return containsOnly(root, name -> name.startsWith(AtomicFile.TEMP_PREFIX));
   }
 
-  private static boolean holdsOnly(Path root, Predicate<String> names) throws IOException {
+  private static boolean containsOnly(Path root, Predicate<String> isAllowedName) throws IOException {
     try (Stream<Path> entries = Files.list(root)) {
       return entries
           .map(entry -> String.valueOf(entry.getFileName()))
-          .allMatch(names.or(NOTHING::contains));
+          .allMatch(isAllowedName.or(IGNORED_NAMES::contains));
     }
   }
 
-  /// Whether it is or was a cache of the first version, which made each part when it needed it.
-  private static boolean isOld(Path root) throws IOException {
+  /// Returns true if the folder is or was a legacy (v1) cache. That version created its subfolders
+  /// on demand, so some may be missing.
+  private static boolean isLegacyCache(Path root) throws IOException {
     Path tmp = root.resolve("tmp");
     return Stream.of("ac", "cas", "tmp").map(root::resolve).filter(Files::isDirectory).count() > 1
         || (Files.isDirectory(tmp)
             && isEmpty(tmp)
-            && holdsOnly(root, Set.of("tmp", INSIDE_OLD)::contains))
-        || isMarked(root.resolve(INSIDE_OLD));
+            && containsOnly(root, Set.of("tmp", NESTED_CACHE_NAME)::contains))
+        || hasTagFile(root.resolve(NESTED_CACHE_NAME));
   }
 
-  private static boolean isMarked(Path root) throws IOException {
-    Path tag = root.resolve(TAG);
-    return Files.isRegularFile(tag) && Files.readString(tag).equals(MARK);
+  private static boolean hasTagFile(Path root) throws IOException {
+    Path tagFile = root.resolve(TAG_FILE_NAME);
+    return Files.isRegularFile(tagFile) && Files.readString(tagFile).equals(TAG_CONTENT);
   }
 
-  private static Optional<Path> exposed(Path root) throws IOException {
-    for (Path above = root.getParent(); above != null; above = above.getParent()) {
-      if (FileOwnership.othersMayRenameIn(above)) {
-        return Optional.of(above);
+  private static Optional<Path> findUnsafeAncestor(Path root) throws IOException {
+    for (Path ancestor = root.getParent(); ancestor != null; ancestor = ancestor.getParent()) {
+      if (FileOwnership.canOthersReplaceEntries(ancestor)) {
+        return Optional.of(ancestor);
       }
     }
     return Optional.empty();
   }
 
-  private static void require(boolean safe, Path named, String otherwise, String hint) {
-    if (!safe) {
-      throw AsamanException.badFile(named, "cannot be used as the cache (" + otherwise + ")", hint);
+  private static void require(boolean condition, Path requestedPath, String reason, String hint) {
+    if (!condition) {
+      throw AsamanException.badFile(requestedPath, "cannot be used as the cache (" + reason + ")", hint);
     }
   }
 }

@@ -1,6 +1,6 @@
 package org.asaman.engine.host.cache;
 
-/// Whether an operation may return a cached result.
+/// Controls whether an operation may return a cached result.
 public enum CachePolicy {
   /// Returns the cached result, if there is one.
   USE,

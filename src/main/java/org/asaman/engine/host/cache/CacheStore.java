@@ -27,48 +27,49 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// All that is remembered between runs: content-addressed storage and an action cache in one
-/// folder.
+/// The on-disk cache: content-addressed storage and an action cache in one folder.
 ///
-/// The layout is that of Bazel's disk cache: `cas/ab/abcd…` holds content under its SHA-256,
-/// `ac/ab/abcd…` holds small values under the SHA-256 of what they answer. Every file is written
-/// beside and renamed, so that several processes may share a store and none sees a half-written
-/// file; content is checked against its digest when it is read. Folders that a run needs lie in
-/// `tmp/` and go with it, or with the next run after it was killed.
+/// The layout follows Bazel's disk cache: `cas/ab/abcd…` holds blobs by their SHA-256, and
+/// `ac/ab/abcd…` holds small values by the SHA-256 of their key. Every file is written to a
+/// temporary path and then renamed, so processes can share the cache without seeing partial files.
+/// Blobs are verified against their digest when read.
+///
+/// A run's temporary folders are in `tmp/`. They are deleted when the run ends, or by the next run
+/// if it was killed.
 public final class CacheStore implements AutoCloseable {
-  /// Files up to this size are read before they are written: most are in the store already.
-  private static final int SMALL = 1 << 20;
+  /// Files up to this size are hashed in memory first. Most are already cached, so this avoids a
+  /// write.
+  private static final int MAX_BUFFERED_FILE_BYTES = 1 << 20;
 
-  /// The folder of [#saveCopy].
-  static final String SAVED = "saved";
+  static final String BACKUP_FOLDER = "saved";
 
-  /// Bytes of a SHA-256.
-  private static final int HASH = 32;
+  private static final int SHA256_BYTES = 32;
 
-  private static final String HINT =
+  private static final String IO_ERROR_HINT =
       "choose a new folder with --cache-dir, or correct its permissions";
 
   private final Path root;
-  private final Optional<Path> exposed;
-  private final RunTempDirectory workspace;
-  private final CacheUsageTracker usage;
+  private final Optional<Path> unsafeAncestor;
+  private final RunTempDirectory tempDirectory;
+  private final CacheUsageTracker usageTracker;
 
-  private CacheStore(CacheDirectoryGuard access, RunTempDirectory workspace) {
-    this.root = access.root();
-    this.exposed = access.exposed();
-    this.workspace = workspace;
-    this.usage = new CacheUsageTracker(root.resolve("lock"));
+  private CacheStore(CacheDirectoryGuard directory, RunTempDirectory tempDirectory) {
+    this.root = directory.root();
+    this.unsafeAncestor = directory.unsafeAncestor();
+    this.tempDirectory = tempDirectory;
+    this.usageTracker = new CacheUsageTracker(root.resolve("lock"));
   }
 
-  /// Opens the store at `root`, making it where nothing or an empty folder is.
+  /// Opens the cache at `root`, creating it if the folder is missing or empty.
   public static CacheStore open(Path root) {
     try {
-      CacheDirectoryGuard access = CacheDirectoryGuard.open(root.toAbsolutePath().normalize());
-      CacheStore store = new CacheStore(access, RunTempDirectory.open(access.root().resolve("tmp")));
-      store.usage.alone(() -> {}); // who cleans the store has seen this run, or is done
+      CacheDirectoryGuard directory = CacheDirectoryGuard.open(root.toAbsolutePath().normalize());
+      CacheStore store = new CacheStore(directory, RunTempDirectory.open(directory.root().resolve("tmp")));
+      // Wait for any cleanup batch in progress. Later batches will see this run as active.
+      store.usageTracker.runLocked(() -> {});
       return store;
     } catch (IOException e) {
-      throw AsamanException.badFile(root, "cannot be used as the cache", e, HINT);
+      throw AsamanException.badFile(root, "cannot be used as the cache", e, IO_ERROR_HINT);
     }
   }
 
@@ -76,51 +77,51 @@ public final class CacheStore implements AutoCloseable {
     return root;
   }
 
-  /// Where the store was made just now: the folder above it, if any, in which others can put
-  /// another in its place.
-  public Optional<Path> exposed() {
-    return exposed;
+  /// Returns a folder above the cache in which other users could replace it, if any. This is only
+  /// checked for a newly created cache.
+  public Optional<Path> unsafeAncestor() {
+    return unsafeAncestor;
   }
 
-  /// A new empty folder on the file system of the store; it goes when this store is closed, or
-  /// earlier.
-  public Path temporaryFolder(String prefix) {
+  /// Creates an empty folder on the cache's file system. It is deleted by [#discard], or at the
+  /// latest by [#close].
+  public Path createTempFolder(String prefix) {
     try {
-      return workspace.newFolder(prefix);
+      return tempDirectory.createFolder(prefix);
     } catch (IOException e) {
-      throw failed(e);
+      throw ioError(e);
     }
   }
 
-  /// A [#temporaryFolder] for one `try` statement.
-  public ScratchFolder scratchFolder(String prefix) {
-    return new ScratchFolder(this, temporaryFolder(prefix));
+  /// Like [#createTempFolder], but for use with try-with-resources.
+  public ScratchFolder createScratchFolder(String prefix) {
+    return new ScratchFolder(this, createTempFolder(prefix));
   }
 
-  /// Removes a temporary folder with all that is in it.
+  /// Deletes a temporary folder recursively.
   public void discard(Path temporaryFolder) {
-    workspace.delete(temporaryFolder);
+    tempDirectory.delete(temporaryFolder);
   }
 
-  /// The same on another thread, for a large folder. [#close] waits for it.
-  public void discardLater(Path temporaryFolder) {
-    workspace.deleteLater(temporaryFolder);
+  /// Deletes a large temporary folder on a background thread. [#close] waits for the deletion.
+  public void discardAsync(Path temporaryFolder) {
+    tempDirectory.deleteAsync(temporaryFolder);
   }
 
-  /// Waits until the folders of [#discardLater] are gone.
+  /// Waits until all deletions started by [#discardAsync] have finished.
   public void awaitDiscards() {
-    workspace.awaitDeletions();
+    tempDirectory.awaitDeletions();
   }
 
   public Digest put(byte[] content) {
     Digest digest = Digest.of(content);
     if (!has(digest)) {
-      Path temporary = workspace.newFile();
+      Path tempFile = tempDirectory.newFilePath();
       try {
-        keep(Files.write(temporary, content), digest);
+        commitBlob(Files.write(tempFile, content), digest);
       } catch (IOException e) {
-        workspace.delete(temporary);
-        throw failed(e);
+        tempDirectory.delete(tempFile);
+        throw ioError(e);
       }
     }
     return digest;
@@ -130,158 +131,162 @@ public final class CacheStore implements AutoCloseable {
     return put(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /// Stores what the stream gives, read to its end.
+  /// Reads the stream to its end, and stores its content as a blob.
   public Digest put(InputStream content) {
     return write(content::transferTo);
   }
 
-  /// Stores what a writer produces.
-  public Digest write(AtomicFile.Content content) {
-    Path temporary = workspace.newFile();
+  /// Stores the output of `writer` as a blob.
+  public Digest write(AtomicFile.ContentWriter writer) {
+    Path tempFile = tempDirectory.newFilePath();
     try {
       MessageDigest sha256 = Digest.sha256();
-      try (OutputStream out = new DigestOutputStream(Files.newOutputStream(temporary), sha256)) {
-        content.writeTo(out);
+      try (OutputStream out = new DigestOutputStream(Files.newOutputStream(tempFile), sha256)) {
+        writer.writeTo(out);
       }
-      Digest digest = Digest.of(sha256, Files.size(temporary));
+      Digest digest = Digest.of(sha256, Files.size(tempFile));
       if (!has(digest)) {
-        keep(temporary, digest);
+        commitBlob(tempFile, digest);
       }
       return digest;
     } catch (IOException e) {
-      throw failed(e);
+      throw ioError(e);
     } finally {
-      workspace.delete(temporary);
+      tempDirectory.delete(tempFile);
     }
   }
 
-  /// Takes a file out of a [#temporaryFolder] that only this process has written.
+  /// Moves a file from a temporary folder into the cache, unless the blob already exists. The
+  /// digest is not verified, so only this process may have written the file.
   public void moveIn(Path file, Digest digest) {
     try {
       if (!has(digest)) {
-        keep(file, digest);
+        commitBlob(file, digest);
       }
     } catch (IOException e) {
-      throw failed(e);
+      throw ioError(e);
     }
   }
 
-  private void keep(Path temporary, Digest digest) throws IOException {
-    FilePermissions.readOnly(temporary, /* executable= */ false);
+  private void commitBlob(Path tempFile, Digest digest) throws IOException {
+    FilePermissions.makeReadOnly(tempFile, /* executable= */ false);
     try {
-      move(temporary, file("cas", digest));
+      move(tempFile, entryPath("cas", digest));
     } catch (FileSystemException e) {
-      // On Windows, another thread or run was faster and now reads it.
+      // On Windows the move fails if another thread or process stored the blob first and has it
+      // open.
       if (!has(digest)) {
         throw e;
       }
     }
   }
 
-  /// Stores a copy of a regular file; anything else is refused, also a symbolic link.
+  /// Stores a copy of a regular file. Throws for any other file type, including a symlink.
   public Digest putFile(Path file) {
     if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)
         && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
       throw AsamanException.badFile(file, "is not a regular file", "name a file");
     }
     try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
-      byte[] start = in.readNBytes(SMALL + 1);
-      return start.length <= SMALL
-          ? put(start)
-          : put(new SequenceInputStream(new ByteArrayInputStream(start), in));
+      byte[] prefix = in.readNBytes(MAX_BUFFERED_FILE_BYTES + 1);
+      return prefix.length <= MAX_BUFFERED_FILE_BYTES
+          ? put(prefix)
+          : put(new SequenceInputStream(new ByteArrayInputStream(prefix), in));
     } catch (IOException e) {
-      throw failed(e);
+      throw ioError(e);
     }
   }
 
-  /// Backs up a file of the user as `saved/SHA256`, and returns that path. It always writes a new
-  /// copy, as an existing one could be damaged or be a hard link to the original.
-  public Path saveCopy(Path file) {
-    Path temporary = workspace.newFile();
+  /// Backs up a user's file as `saved/SHA256`, and returns that path. Always writes a new copy,
+  /// because an existing one could be corrupt or be a hard link to the original.
+  public Path backUp(Path file) {
+    Path tempFile = tempDirectory.newFilePath();
     try {
-      Files.copy(file, temporary);
-      Path copy = root.resolve(SAVED, Digest.ofFile(temporary).hash());
-      move(temporary, copy);
+      Files.copy(file, tempFile);
+      Path copy = root.resolve(BACKUP_FOLDER, Digest.ofFile(tempFile).hash());
+      move(tempFile, copy);
       return copy;
     } catch (IOException e) {
-      throw AsamanException.badFile(file, "cannot be saved in the cache", e, HINT);
+      throw AsamanException.badFile(file, "cannot be saved in the cache", e, IO_ERROR_HINT);
     } finally {
-      workspace.delete(temporary);
+      tempDirectory.delete(tempFile);
     }
   }
 
-  /// Places content at a path, readable by everyone, after its bytes were checked.
+  /// Verifies a blob and creates a world-readable file with its content at `target`.
   ///
-  /// Where that can be it is a further name of the file in the store: to be read, never written.
-  public void place(Digest digest, Path target, boolean executable) throws IOException {
-    link(path(digest), target, executable);
+  /// The file is a hard link into the cache where possible, so it must never be modified.
+  public void materialize(Digest digest, Path target, boolean executable) throws IOException {
+    linkOrCopy(verifiedPath(digest), target, executable);
   }
 
-  /// Places content as a read-only file that is not executable.
-  public void place(Digest digest, Path target) throws IOException {
-    place(digest, target, /* executable= */ false);
+  /// Materializes a blob as a read-only, non-executable file.
+  public void materialize(Digest digest, Path target) throws IOException {
+    materialize(digest, target, /* executable= */ false);
   }
 
-  /// Gives a read-only file a further name, or copies it if it has another mode.
-  public static void link(Path content, Path target, boolean executable) throws IOException {
-    FileStatus status = FileStatus.of(content);
+  /// Hard-links a read-only file to `target`. Copies it instead if `target` needs different
+  /// permissions or if linking fails.
+  public static void linkOrCopy(Path source, Path target, boolean executable) throws IOException {
+    FileStatus status = FileStatus.of(source);
     if (status.hasStandardMode() && status.isExecutable() == executable) {
       try {
-        Files.createLink(target, content);
+        Files.createLink(target, source);
         return;
       } catch (FileAlreadyExistsException e) {
         throw e;
       } catch (FileSystemException | UnsupportedOperationException _) {
-        // There are no links here, this file has too many, or it was just replaced.
+        // Fall back to copying: hard links are unsupported, the file has too many, or it was just
+        // replaced.
       }
     }
-    Files.copy(content, target);
-    FilePermissions.readOnly(target, executable);
+    Files.copy(source, target);
+    FilePermissions.makeReadOnly(target, executable);
   }
 
   public boolean has(Digest digest) {
     try {
-      return usage.note(file("cas", digest)) == digest.size();
+      return usageTracker.markUsed(entryPath("cas", digest)) == digest.size();
     } catch (IOException _) {
       return false;
     }
   }
 
-  /// The read-only file that holds the content, after its bytes were checked.
+  /// Verifies a blob's hash and returns the path of its read-only file.
   ///
-  /// Content that was altered is removed and reported, so that the next run makes it anew.
-  public Path path(Digest digest) {
-    Path path = file("cas", digest);
+  /// If the blob is corrupt, deletes it and throws, so that the next run recreates it.
+  public Path verifiedPath(Digest digest) {
+    Path path = entryPath("cas", digest);
     try {
-      long _ = usage.note(path);
+      long _ = usageTracker.markUsed(path);
       if (Digest.ofFile(path).hash().equals(digest.hash())) {
         return path;
       }
       Files.deleteIfExists(path);
     } catch (IOException e) {
-      throw failed(e);
+      throw ioError(e);
     }
-    throw changed(path);
+    throw corruptionError(path);
   }
 
-  /// The error for a damaged file of the cache, which the caller has removed.
-  public static AsamanException changed(Path file) {
+  /// Returns the exception to throw after the caller has deleted a corrupt cache file.
+  public static AsamanException corruptionError(Path file) {
     return AsamanException.badFile(
         file, "was changed in the cache and is removed", "run the same command again");
   }
 
   public byte[] read(Digest digest) {
     try {
-      Path file = file("cas", digest);
-      long _ = usage.note(file);
+      Path file = entryPath("cas", digest);
+      long _ = usageTracker.markUsed(file);
       byte[] content = Files.readAllBytes(file);
       if (Digest.of(content).equals(digest)) {
         return content;
       }
-      Path _ = path(digest);
+      Path _ = verifiedPath(digest);
       throw new IllegalStateException("content and size disagree: " + digest);
     } catch (IOException e) {
-      throw failed(e);
+      throw ioError(e);
     }
   }
 
@@ -289,169 +294,173 @@ public final class CacheStore implements AutoCloseable {
     return new String(read(digest), StandardCharsets.UTF_8);
   }
 
-  /// The folder of that name in a part of the store, such as `trees`, if it is there.
-  public Optional<Path> folder(String part, String name) {
-    Path folder = root.resolve(part).resolve(name);
-    return ExceptionTranslator.orEmpty(() -> usage.note(folder)).map(_ -> folder);
+  /// Returns the cached folder `section/name`, such as `trees/NAME`, if it exists, and marks it as
+  /// used.
+  public Optional<Path> findFolder(String section, String name) {
+    Path folder = root.resolve(section).resolve(name);
+    return ExceptionTranslator.orEmpty(() -> usageTracker.markUsed(folder)).map(_ -> folder);
   }
 
-  /// Moves a folder that was made in a temporary one to its place, unless another process was
-  /// faster with the same content.
-  public Path keepFolder(Path made, String part, String name) throws IOException {
-    Path place = root.resolve(part).resolve(name);
+  /// Moves a finished temporary folder to `section/name`, and returns that path. If another process
+  /// has already stored the folder, its copy is kept.
+  public Path commitFolder(Path source, String section, String name) throws IOException {
+    Path target = root.resolve(section).resolve(name);
     try {
-      WindowsFileRetry.move(made, place);
+      WindowsFileRetry.move(source, target);
     } catch (FileSystemException e) {
-      if (!Files.isDirectory(place)) {
+      if (!Files.isDirectory(target)) {
         throw e;
       }
     }
-    return place;
+    return target;
   }
 
-  /// The value that was remembered under a key, if any. One that was damaged since is none.
-  public Optional<byte[]> cached(Digest key) {
+  /// Returns the value cached under `key`, or empty if it is missing or corrupt.
+  public Optional<byte[]> findValue(Digest key) {
     try {
-      Path file = file("ac", key);
-      long _ = usage.note(file);
-      byte[] stored = Files.readAllBytes(file);
-      byte[] value = Arrays.copyOfRange(stored, Math.min(HASH, stored.length), stored.length);
-      return Arrays.equals(stored, hashed(value)) ? Optional.of(value) : Optional.empty();
+      Path file = entryPath("ac", key);
+      long _ = usageTracker.markUsed(file);
+      byte[] entryBytes = Files.readAllBytes(file);
+      byte[] value = Arrays.copyOfRange(entryBytes, Math.min(SHA256_BYTES, entryBytes.length), entryBytes.length);
+      return Arrays.equals(entryBytes, prependChecksum(value)) ? Optional.of(value) : Optional.empty();
     } catch (NoSuchFileException _) {
       return Optional.empty();
     } catch (IOException e) {
-      throw failed(e);
+      throw ioError(e);
     }
   }
 
-  public Optional<String> cachedText(Digest key) {
-    return cached(key).map(value -> new String(value, StandardCharsets.UTF_8));
+  public Optional<String> findText(Digest key) {
+    return findValue(key).map(value -> new String(value, StandardCharsets.UTF_8));
   }
 
-  /// The digest that was remembered under a key, if any; what it names need not be there.
-  public Optional<Digest> cachedDigest(Digest key) {
-    return cachedText(key).flatMap(Digest::tryParse);
+  /// Returns the digest cached under `key`, if any. The blob with that digest may not be in the
+  /// cache.
+  public Optional<Digest> findDigest(Digest key) {
+    return findText(key).flatMap(Digest::tryParse);
   }
 
-  /// Has content be found by its SHA-256 alone: what was fetched, not what came about here.
-  public void makeFindable(Digest content) {
-    cache(nameKey(content.hash()), content);
+  /// Lets [#findBySha256] find a blob without knowing its size. Blobs are not indexed by default;
+  /// this is mainly for downloaded files.
+  public void indexBySha256(Digest digest) {
+    putValue(sha256IndexKey(digest.hash()), digest);
   }
 
-  /// The content of a SHA-256, if it was [made so][#makeFindable] and is still there.
-  public Optional<Digest> named(String sha256) {
-    return cachedDigest(nameKey(sha256))
-        .filter(content -> content.hash().equals(sha256))
+  /// Returns the digest of the blob with this hash, if it was passed to [#indexBySha256] and is
+  /// still cached.
+  public Optional<Digest> findBySha256(String sha256) {
+    return findDigest(sha256IndexKey(sha256))
+        .filter(digest -> digest.hash().equals(sha256))
         .filter(this::has);
   }
 
-  private static Digest nameKey(String sha256) {
+  private static Digest sha256IndexKey(String sha256) {
     return Digest.ofUtf8("file 1\n" + sha256);
   }
 
-  /// Remembers a digest under a key, in place of an earlier one.
-  public void cache(Digest key, Digest value) {
-    cache(key, value.toString());
+  /// Caches a digest under `key`, replacing any previous value.
+  public void putValue(Digest key, Digest value) {
+    putValue(key, value.toString());
   }
 
-  public void cache(Digest key, String text) {
-    cache(key, text.getBytes(StandardCharsets.UTF_8));
+  public void putValue(Digest key, String text) {
+    putValue(key, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /// Remembers a value under a key, in place of an earlier one.
-  public void cache(Digest key, byte[] value) {
-    Path temporary = workspace.newFile();
+  /// Caches a value under `key`, replacing any previous value.
+  public void putValue(Digest key, byte[] value) {
+    Path tempFile = tempDirectory.newFilePath();
     try {
-      Files.write(temporary, hashed(value));
-      move(temporary, file("ac", key));
+      Files.write(tempFile, prependChecksum(value));
+      move(tempFile, entryPath("ac", key));
     } catch (IOException e) {
-      throw failed(e);
+      throw ioError(e);
     } finally {
-      workspace.delete(temporary);
+      tempDirectory.delete(tempFile);
     }
   }
 
-  /// The value after its hash, by which damage shows.
-  private static byte[] hashed(byte[] value) {
-    return ByteBuffer.allocate(HASH + value.length)
+  /// Prefixes the value with its SHA-256, so that corruption is detected on reading.
+  private static byte[] prependChecksum(byte[] value) {
+    return ByteBuffer.allocate(SHA256_BYTES + value.length)
         .put(HexFormat.of().parseHex(Digest.of(value).hash()))
         .put(value)
         .array();
   }
 
-  /// Measures and cleans the store, while this run does not use it.
-  public CacheCleaner cleaning() {
-    return new CacheCleaner(root, workspace, usage, /* idle= */ true);
+  /// Returns a cleaner for this cache. It assumes that the current run is not using any entries.
+  public CacheCleaner cleaner() {
+    return new CacheCleaner(root, tempDirectory, usageTracker, /* idle= */ true);
   }
 
-  /// Removes what was used longest ago, where the store has outgrown its limit. Keeps everything
-  /// that this run may still be using.
-  public void keepLimitWhileInUse() {
-    keepLimit(/* idle= */ false);
+  /// Evicts the least recently used entries if the cache exceeds its size limit. Keeps everything
+  /// that the current run may still be using.
+  public void enforceSizeLimitWhileInUse() {
+    enforceSizeLimit(/* idle= */ false);
   }
 
-  /// Trims the store to its size limit.
+  /// Prunes the cache to its size limit, at most once a day.
   ///
-  /// @param idle whether this run no longer uses the store
-  void keepLimit(boolean idle) {
+  /// @param idle true if the current run no longer uses the cache
+  void enforceSizeLimit(boolean idle) {
     try {
-      new CacheCleaner(root, workspace, usage, idle).keepLimit();
+      new CacheCleaner(root, tempDirectory, usageTracker, idle).enforceSizeLimit();
     } catch (IOException | CancellationException _) {
-      // The next one will, or tells what is wrong with the store.
+      // A later run will prune the cache, or report what is wrong with it.
     }
   }
 
-  /// For a run that lives for long: it no longer needs what it used before, but for what stores
-  /// that it opened since have used.
-  public void forget() {
-    // If this fails, more is kept than is needed.
-    ExceptionTranslator.quietly(workspace::renew);
+  /// Allows the entries that this instance has used so far to be evicted, which a long-running
+  /// server needs. Entries used by other open instances stay protected.
+  public void releaseUsedEntries() {
+    // A failure is harmless: entries just stay cached longer than necessary.
+    ExceptionTranslator.quietly(tempDirectory::resetStartTime);
   }
 
-  /// Removes a folder that is not whole.
+  /// Removes a corrupt or incomplete folder from the cache.
   public void removeFolder(Path folder) {
-    Path aside = workspace.newFile();
-    // This fails if another run was faster.
-    ExceptionTranslator.quietly(() -> Files.move(folder, aside));
-    workspace.delete(aside);
+    Path trashPath = tempDirectory.newFilePath();
+    // The move fails if another run has already removed the folder.
+    ExceptionTranslator.quietly(() -> Files.move(folder, trashPath));
+    tempDirectory.delete(trashPath);
   }
 
   @Override
   public void close() {
-    keepLimit(/* idle= */ true);
-    workspace.close();
+    enforceSizeLimit(/* idle= */ true);
+    tempDirectory.close();
   }
 
-  private static void move(Path from, Path to) throws IOException {
+  private static void move(Path source, Path target) throws IOException {
     try {
-      WindowsFileRetry.move(from, to);
+      WindowsFileRetry.move(source, target);
     } catch (NoSuchFileException _) {
-      Path folder = to.getParent();
+      Path folder = target.getParent();
       if (folder != null) {
         Files.createDirectories(
-            folder); // it may be there by now, made by another thread or process
+            folder); // It may have been created concurrently.
       }
-      WindowsFileRetry.move(from, to);
+      WindowsFileRetry.move(source, target);
     }
   }
 
-  private Path file(String part, Digest digest) {
-    return root.resolve(part).resolve(digest.hash().substring(0, 2)).resolve(digest.hash());
+  private Path entryPath(String section, Digest digest) {
+    return root.resolve(section).resolve(digest.hash().substring(0, 2)).resolve(digest.hash());
   }
 
-  /// The error for a cache that cannot be read or written.
-  public AsamanException failed(IOException e) {
-    return AsamanException.badFile(root, "the cache cannot be read or written", e, HINT);
+  /// Wraps an I/O error of the cache in a user-facing exception.
+  public AsamanException ioError(IOException e) {
+    return AsamanException.badFile(root, "the cache cannot be read or written", e, IO_ERROR_HINT);
   }
 
-  /// Gives content a file name, in a temporary folder that lasts as long as the run.
-  public Path withName(Digest content, String fileName) {
-    Path file = temporaryFolder("named").resolve(fileName);
+  /// Materializes a blob as `fileName` in a new temporary folder, which lasts until [#close].
+  public Path materializeTempFile(Digest digest, String fileName) {
+    Path file = createTempFolder("named").resolve(fileName);
     try {
-      place(content, file);
+      materialize(digest, file);
       return file;
     } catch (IOException e) {
-      throw failed(e);
+      throw ioError(e);
     }
   }
 }

@@ -19,77 +19,76 @@ import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import org.apache.commons.io.function.IORunnable;
 
-/// When the files and folders of a store were used last.
+/// Records when each cache entry was last used, for LRU eviction.
 ///
-/// On Unix, that is the time at which the system says that an entry itself was changed. Setting the
-/// permissions that it has sets this time, and nothing that a build could read. On Windows builds
-/// get copies, so the time of modification serves.
+/// On Unix the last use is the entry's ctime. Reapplying the current permissions updates the ctime,
+/// and leaves the mtime and mode that builds see unchanged. On Windows builds get copies, so the
+/// mtime is used.
 record CacheUsageTracker(Path lockFile) {
-  /// Uses are noted so often at most: what was used later than that may look as old as this.
-  static final Duration NOTED = Duration.ofHours(1);
+  /// An entry's last-use time is updated at most this often, so it may lag by this much.
+  static final Duration UPDATE_INTERVAL = Duration.ofHours(1);
 
-  private static final String FACTS = "unix:size,ctime,mode,nlink";
+  private static final String UNIX_ATTRIBUTES = "unix:size,ctime,mode,nlink";
 
-  /// What is known of an entry.
-  record Facts(long size, Instant used, int mode, int links) {
-    static Facts of(Path path) throws IOException {
+  record EntryAttributes(long size, Instant lastUsed, int mode, int linkCount) {
+    static EntryAttributes read(Path path) throws IOException {
       if (!isUnix(path)) {
-        BasicFileAttributes facts = Files.readAttributes(path, BasicFileAttributes.class);
-        return new Facts(
-            facts.size(),
-            Collections.max(List.of(facts.creationTime(), facts.lastModifiedTime())).toInstant(),
+        BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
+        return new EntryAttributes(
+            attributes.size(),
+            Collections.max(List.of(attributes.creationTime(), attributes.lastModifiedTime())).toInstant(),
             0,
             1);
       }
-      Map<String, Object> facts = Files.readAttributes(path, FACTS, LinkOption.NOFOLLOW_LINKS);
-      return new Facts(
-          fact(facts, "size", Long.class),
-          fact(facts, "ctime", FileTime.class).toInstant(),
-          fact(facts, "mode", Integer.class),
-          fact(facts, "nlink", Integer.class));
+      Map<String, Object> attributes = Files.readAttributes(path, UNIX_ATTRIBUTES, LinkOption.NOFOLLOW_LINKS);
+      return new EntryAttributes(
+          attribute(attributes, "size", Long.class),
+          attribute(attributes, "ctime", FileTime.class).toInstant(),
+          attribute(attributes, "mode", Integer.class),
+          attribute(attributes, "nlink", Integer.class));
     }
 
-    private static <T> T fact(Map<String, Object> facts, String name, Class<T> type) {
-      return type.cast(Objects.requireNonNull(facts.get(name)));
+    private static <T> T attribute(Map<String, Object> attributes, String name, Class<T> type) {
+      return type.cast(Objects.requireNonNull(attributes.get(name)));
     }
   }
 
-  /// Notes that an entry is in use from now on, and gives its size.
+  /// Marks an entry as used now, and returns its size in bytes.
   ///
-  /// @throws java.nio.file.NoSuchFileException if it is not there, or was removed just now
-  long note(Path path) throws IOException {
-    Facts facts = Facts.of(path);
-    if (facts.used().isBefore(Instant.now().minus(NOTED))) {
-      alone(() -> {
+  /// @throws java.nio.file.NoSuchFileException if the entry does not exist or was just evicted
+  long markUsed(Path path) throws IOException {
+    EntryAttributes attributes = EntryAttributes.read(path);
+    if (attributes.lastUsed().isBefore(Instant.now().minus(UPDATE_INTERVAL))) {
+      runLocked(() -> {
         if (isUnix(path)) {
-          Files.setAttribute(path, "unix:mode", Facts.of(path).mode(), LinkOption.NOFOLLOW_LINKS);
+          Files.setAttribute(path, "unix:mode", EntryAttributes.read(path).mode(), LinkOption.NOFOLLOW_LINKS);
         } else {
           Files.setLastModifiedTime(path, FileTime.from(Instant.now()));
         }
       });
     }
-    return facts.size();
+    return attributes.size();
   }
 
   private static boolean isUnix(Path path) {
     return path.getFileSystem().supportedFileAttributeViews().contains("unix");
   }
 
-  /// Does a short step while nobody, in no process, notes a use, takes something away or begins a
-  /// run.
-  void alone(IORunnable step) throws IOException {
+  /// Runs a short action under the cache-wide lock. Meanwhile no other thread or process can update
+  /// a last-use time, evict an entry or finish opening the cache.
+  void runLocked(IORunnable action) throws IOException {
     synchronized (CacheUsageTracker.class) {
       try (FileChannel channel =
               FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-          FileLock _ = locked(channel)) {
-        step.run();
+          FileLock _ = acquireLock(channel)) {
+        action.run();
       }
     }
   }
 
-  private static FileLock locked(FileChannel channel) throws IOException {
+  private static FileLock acquireLock(FileChannel channel) throws IOException {
     try {
-      return FileLocks.await(channel);
+      return FileLocks.acquire(channel);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new CancellationException("interrupted while another process cleans the cache");

@@ -12,12 +12,12 @@ import java.util.Optional;
 import java.util.Set;
 import org.asaman.formats.digest.Digest;
 
-/// Caches the digests of many unpacked files in one entry of the store, as git's index does.
+/// Caches the digests of many extracted files in a single cache entry, like git's index.
 ///
-/// A file is hashed again if its size, mtime or ctime has changed. Entries are by inode, because a
-/// new hard link changes the ctime for every folder that shares the file.
+/// A file is hashed again if its size, mtime or ctime has changed. Digests are keyed by inode,
+/// because a new hard link changes the ctime for every folder that shares the file.
 public final class FileDigestCache {
-  /// Beyond this number, the entries that this run has not used are dropped.
+  /// When there are more entries than this, [#save] drops those that the current run has not used.
   private static final int MAX_ENTRIES = 100_000;
 
   private static final int HASH_CHARS = 64;
@@ -30,23 +30,24 @@ public final class FileDigestCache {
   private boolean loaded;
   private boolean modified;
 
-  private record Entry(long mtime, long ctime, Digest content) {}
+  private record Entry(long mtime, long ctime, Digest digest) {}
 
-  /// @param name the same for all folders that share files
+  /// @param name identifies the cache entry; folders that share hard-linked files must use the same
+  ///   name
   public FileDigestCache(CacheStore store, String name) {
     this.store = store;
     this.key = Digest.ofLines("file digests 1", name);
   }
 
   /// Returns the digest of a file, and reads it only if it may have changed.
-  public Digest of(Path file, FileStatus status) throws IOException {
-    Optional<Digest> cached = find(status);
-    if (cached.isPresent()) {
-      return cached.get();
+  public Digest digest(Path file, FileStatus status) throws IOException {
+    Optional<Digest> cachedDigest = find(status);
+    if (cachedDigest.isPresent()) {
+      return cachedDigest.get();
     }
-    Digest content = Digest.ofFile(file);
-    put(status, content);
-    return content;
+    Digest digest = Digest.ofFile(file);
+    put(status, digest);
+    return digest;
   }
 
   private synchronized Optional<Digest> find(FileStatus status) {
@@ -56,17 +57,17 @@ public final class FileDigestCache {
     return entry != null
             && entry.ctime() == status.ctime()
             && entry.mtime() == status.mtime()
-            && entry.content().size() == status.size()
-        ? Optional.of(entry.content())
+            && entry.digest().size() == status.size()
+        ? Optional.of(entry.digest())
         : Optional.empty();
   }
 
   /// Records the digest of a file that the caller has just written or linked.
-  public synchronized void put(FileStatus status, Digest content) {
-    if (status.revealsChanges()) {
+  public synchronized void put(FileStatus status, Digest digest) {
+    if (status.hasReliableCtime()) {
       load();
       usedInodes.add(status.inode());
-      entries.put(status.inode(), new Entry(status.mtime(), status.ctime(), content));
+      entries.put(status.inode(), new Entry(status.mtime(), status.ctime(), digest));
       modified = true;
     }
   }
@@ -76,16 +77,17 @@ public final class FileDigestCache {
       return;
     }
     loaded = true;
-    ByteBuffer bytes = ByteBuffer.wrap(store.cached(key).orElse(new byte[0]));
+    ByteBuffer buffer = ByteBuffer.wrap(store.findValue(key).orElse(new byte[0]));
     byte[] hash = new byte[HASH_CHARS];
-    while (bytes.remaining() >= ENTRY_BYTES) {
-      bytes.get(hash);
-      Digest content = new Digest(new String(hash, StandardCharsets.US_ASCII), bytes.getLong());
-      entries.put(bytes.getLong(), new Entry(bytes.getLong(), bytes.getLong(), content));
+    while (buffer.remaining() >= ENTRY_BYTES) {
+      buffer.get(hash);
+      Digest digest = new Digest(new String(hash, StandardCharsets.US_ASCII), buffer.getLong());
+      entries.put(buffer.getLong(), new Entry(buffer.getLong(), buffer.getLong(), digest));
     }
   }
 
-  /// Writes the digests to the store. If another run overwrites them, files are only hashed again.
+  /// Writes the digests to disk. A concurrent run may overwrite them, which only causes files to be
+  /// hashed again.
   public synchronized void save() {
     if (!modified) {
       return;
@@ -93,15 +95,15 @@ public final class FileDigestCache {
     if (entries.size() > MAX_ENTRIES) {
       entries.keySet().retainAll(usedInodes);
     }
-    ByteBuffer bytes = ByteBuffer.allocate(entries.size() * ENTRY_BYTES);
+    ByteBuffer buffer = ByteBuffer.allocate(entries.size() * ENTRY_BYTES);
     entries.forEach((inode, entry) ->
-        bytes
-            .put(entry.content().hash().getBytes(StandardCharsets.US_ASCII))
-            .putLong(entry.content().size())
+        buffer
+            .put(entry.digest().hash().getBytes(StandardCharsets.US_ASCII))
+            .putLong(entry.digest().size())
             .putLong(inode)
             .putLong(entry.mtime())
             .putLong(entry.ctime()));
-    store.cache(key, bytes.array());
+    store.putValue(key, buffer.array());
     modified = false;
   }
 }

@@ -21,48 +21,51 @@ import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
-/// Files that are no part of the store, such as an interpreter's library: their digests, and what
-/// programs answered that depend on them.
+/// Caches the digests of host files, such as a Python interpreter's library, and the output of
+/// programs that depend on such files. An entry is valid while the files' `stat` metadata is
+/// unchanged.
 ///
-/// @param memory where both are kept for as long as the files stay as they are, by what the system
-///   says of them; without it every file is read, and every program asked, each time
-public record HostFileCache(Optional<CacheStore> memory) {
-  /// What tells that a file is another one; no program can set the last three.
-  private static final String FACTS = "unix:size,lastModifiedTime,ctime,ino,dev";
+/// @param cacheStore empty to disable caching, so that every call reads the file or runs the
+///   program
+public record HostFileCache(Optional<CacheStore> cacheStore) {
+  /// The attributes that reveal a modified or replaced file. Programs cannot set ctime, inode or
+  /// device.
+  private static final String FINGERPRINT_ATTRIBUTES = "unix:size,lastModifiedTime,ctime,ino,dev";
 
-  /// What a program answered.
+  /// A program's output, and the files that determine it.
   ///
-  /// @param files that decide it, whether they are there or not; empty if others may too
-  public record Answer(String text, Optional<List<Path>> files) {}
+  /// @param inputFiles may include files that do not exist; empty if the full list is unknown,
+  ///   which prevents caching
+  public record ProgramOutput(String text, Optional<List<Path>> inputFiles) {}
 
-  public static HostFileCache read() {
+  public static HostFileCache disabled() {
     return new HostFileCache(Optional.empty());
   }
 
-  public static HostFileCache remembered(CacheStore store) {
+  public static HostFileCache backedBy(CacheStore store) {
     return new HostFileCache(Optional.of(store));
   }
 
   public Digest digest(Path file) throws IOException {
-    if (memory.isEmpty()) {
+    if (cacheStore.isEmpty()) {
       return Digest.ofFile(file);
     }
-    Optional<Digest> key = identity(file);
-    Optional<Digest> known = key.flatMap(memory.get()::cachedDigest);
-    if (known.isPresent()) {
-      return known.get();
+    Optional<Digest> key = fingerprint(file);
+    Optional<Digest> cachedDigest = key.flatMap(cacheStore.get()::findDigest);
+    if (cachedDigest.isPresent()) {
+      return cachedDigest.get();
     }
     Digest digest = Digest.ofFile(file);
-    key.ifPresent(identity -> memory.get().cache(identity, digest));
+    key.ifPresent(fingerprint -> cacheStore.get().putValue(fingerprint, digest));
     return digest;
   }
 
-  /// Stores a copy of a regular file. If [#digest] knows the file and the store has it, it is not
-  /// read.
+  /// Stores a copy of a regular file. Skips reading the file if both its digest and its content are
+  /// already cached.
   public static Digest put(Path file, CacheStore store) {
     try {
-      Optional<Digest> key = Files.isSymbolicLink(file) ? Optional.empty() : identity(file);
-      return key.flatMap(store::cachedDigest)
+      Optional<Digest> key = Files.isSymbolicLink(file) ? Optional.empty() : fingerprint(file);
+      return key.flatMap(store::findDigest)
           .filter(store::has)
           .orElseGet(() -> store.putFile(file));
     } catch (IOException e) {
@@ -70,41 +73,43 @@ public record HostFileCache(Optional<CacheStore> memory) {
     }
   }
 
-  /// What a program answers to a question; it need not be asked where that is known.
+  /// Returns the cached output for `query` if its input files are unchanged, and otherwise runs the
+  /// program.
   ///
-  /// An answer is kept in three parts, each ended by a NUL but the last: the state of the files
-  /// that decide it, their names, the answer.
-  public String answer(String question, Supplier<Answer> program) {
-    if (memory.isEmpty()) {
+  /// A cache entry has three NUL-separated fields: the fingerprint of the input files, their paths,
+  /// and the output.
+  public String getOrRun(String query, Supplier<ProgramOutput> program) {
+    if (cacheStore.isEmpty()) {
       return program.get().text();
     }
-    Digest key = Digest.ofUtf8("answer 1\n" + question);
-    String[] known = memory.get().cachedText(key).orElse("").split("\0", 3);
-    if (known.length == 3
-        && state(known[1].lines().map(Path::of).toList()).filter(known[0]::equals).isPresent()) {
-      return known[2];
+    Digest key = Digest.ofUtf8("answer 1\n" + query);
+    String[] fields = cacheStore.get().findText(key).orElse("").split("\0", 3);
+    if (fields.length == 3
+        && fingerprintAll(fields[1].lines().map(Path::of).toList()).filter(fields[0]::equals).isPresent()) {
+      return fields[2];
     }
-    Answer answer = program.get();
-    List<Path> files = answer.files().orElse(List.of());
-    state(files)
-        .ifPresent(state -> {
-          String names = files.stream().map(Path::toString).collect(Collectors.joining("\n"));
-          memory.get().cache(key, String.join("\0", state, names, answer.text()));
+    ProgramOutput output = program.get();
+    List<Path> files = output.inputFiles().orElse(List.of());
+    fingerprintAll(files)
+        .ifPresent(fingerprint -> {
+          String paths = files.stream().map(Path::toString).collect(Collectors.joining("\n"));
+          cacheStore.get().putValue(key, String.join("\0", fingerprint, paths, output.text()));
         });
-    return answer.text();
+    return output.text();
   }
 
-  /// What tells whether any of the files changed; empty where that cannot be told.
-  private static Optional<String> state(List<Path> files) {
-    List<Optional<Digest>> states = files.stream().map(HostFileCache::state).toList();
-    return states.isEmpty() || states.contains(Optional.<Digest>empty())
+  /// Returns a hash that changes when any of the files changes, or empty if a change could go
+  /// unnoticed.
+  private static Optional<String> fingerprintAll(List<Path> files) {
+    List<Optional<Digest>> fingerprints = files.stream().map(HostFileCache::fingerprintAllowingMissing).toList();
+    return fingerprints.isEmpty() || fingerprints.contains(Optional.<Digest>empty())
         ? Optional.empty()
-        : Optional.of(Digest.ofUtf8(states.toString()).hash());
+        : Optional.of(Digest.ofUtf8(fingerprints.toString()).hash());
   }
 
-  private static Optional<Digest> state(Path file) {
+  private static Optional<Digest> fingerprintAllowingMissing(Path file) {
     try {
-      return identity(file);
+      return fingerprint(file);
     } catch (NoSuchFileException _) {
       return Optional.of(Digest.ofUtf8("not there"));
     } catch (IOException _) {
@@ -112,38 +117,40 @@ public record HostFileCache(Optional<CacheStore> memory) {
     }
   }
 
-  /// Changes when a file or anything below a folder does. No file is read. Empty where a change
-  /// could go unnoticed.
-  public static Optional<Digest> stateOfTree(Path top) {
-    if (!Files.exists(top)) {
-      return Optional.of(Digest.ofUtf8(Files.isSymbolicLink(top) ? "broken link" : "not there"));
+  /// Returns a digest that changes when `root` or anything below it changes, or empty if a change
+  /// could go unnoticed. Reads only metadata.
+  public static Optional<Digest> fingerprintTree(Path root) {
+    if (!Files.exists(root)) {
+      return Optional.of(Digest.ofUtf8(Files.isSymbolicLink(root) ? "broken link" : "not there"));
     }
-    MessageDigest state = Digest.sha256();
-    Instant recently = Instant.now().minus(FileStatus.TICK);
-    try (Stream<Path> files = Files.walk(top.toRealPath())) {
+    MessageDigest hasher = Digest.sha256();
+    Instant recentCutoff = Instant.now().minus(FileStatus.TIMESTAMP_GRANULARITY);
+    try (Stream<Path> files = Files.walk(root.toRealPath())) {
       for (Path file : files.toList()) {
-        Instant changed = ((FileTime) Files.getAttribute(file, "unix:ctime")).toInstant();
-        if (changed.getNano() == 0 && changed.isAfter(recently)) {
-          return Optional.empty(); // this file system counts whole seconds
+        Instant ctime = ((FileTime) Files.getAttribute(file, "unix:ctime")).toInstant();
+        if (ctime.getNano() == 0 && ctime.isAfter(recentCutoff)) {
+          // With whole-second timestamps, another change could get the same ctime.
+          return Optional.empty();
         }
-        state.update(
-            (file + "\0" + changed.getEpochSecond() + "." + changed.getNano()).getBytes(UTF_8));
+        hasher.update(
+            (file + "\0" + ctime.getEpochSecond() + "." + ctime.getNano()).getBytes(UTF_8));
       }
-      return Optional.of(Digest.of(state, 0));
+      return Optional.of(Digest.of(hasher, 0));
     } catch (IOException | UncheckedIOException | UnsupportedOperationException _) {
       return Optional.empty();
     }
   }
 
-  /// By what a file is known again without reading it; empty where that cannot be told yet.
-  public static Optional<Digest> identity(Path file) throws IOException {
+  /// Returns a digest of the file's path and `stat` metadata. Returns empty if the file system has
+  /// no ctime, or if the file changed so recently that another change could get the same timestamp.
+  public static Optional<Digest> fingerprint(Path file) throws IOException {
     if (!file.getFileSystem().supportedFileAttributeViews().contains("unix")) {
       return Optional.empty();
     }
-    Map<String, Object> facts = new TreeMap<>(Files.readAttributes(file, FACTS));
-    return facts.get("ctime") instanceof FileTime changed
-            && changed.toInstant().plus(FileStatus.TICK).isBefore(Instant.now())
-        ? Optional.of(Digest.ofUtf8("host file 2\n" + file.toAbsolutePath() + "\n" + facts))
+    Map<String, Object> attributes = new TreeMap<>(Files.readAttributes(file, FINGERPRINT_ATTRIBUTES));
+    return attributes.get("ctime") instanceof FileTime ctime
+            && ctime.toInstant().plus(FileStatus.TIMESTAMP_GRANULARITY).isBefore(Instant.now())
+        ? Optional.of(Digest.ofUtf8("host file 2\n" + file.toAbsolutePath() + "\n" + attributes))
         : Optional.empty();
   }
 }

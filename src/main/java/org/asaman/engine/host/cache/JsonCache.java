@@ -6,24 +6,24 @@ import org.asaman.formats.digest.Digest;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Small records in the cache.
+/// Stores small objects in the cache as JSON.
 public final class JsonCache {
   private JsonCache() {}
 
   public static <T> Optional<T> find(CacheStore store, Digest key, Class<T> type) {
     try {
-      return store.cached(key).map(bytes -> JsonMapper.shared().readValue(bytes, type));
+      return store.findValue(key).map(bytes -> JsonMapper.shared().readValue(bytes, type));
     } catch (JacksonException _) {
-      return Optional.empty(); // another version of asaman wrote it
+      return Optional.empty(); // Another version of asaman wrote the entry.
     }
   }
 
-  public static <T> T keep(CacheStore store, Digest key, T value) {
-    store.cache(key, JsonMapper.shared().writeValueAsBytes(value));
+  public static <T> T put(CacheStore store, Digest key, T value) {
+    store.putValue(key, JsonMapper.shared().writeValueAsBytes(value));
     return value;
   }
 
-  public static <T> T get(CacheStore store, Digest key, Class<T> type, Supplier<T> maker) {
-    return find(store, key, type).orElseGet(() -> keep(store, key, maker.get()));
+  public static <T> T getOrCompute(CacheStore store, Digest key, Class<T> type, Supplier<T> supplier) {
+    return find(store, key, type).orElseGet(() -> put(store, key, supplier.get()));
   }
 }

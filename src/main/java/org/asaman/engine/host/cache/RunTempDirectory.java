@@ -28,139 +28,139 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.FolderListing;
 
-/// The temporary folder of one run, with a file beside it that is locked while the run lives: so
-/// the next one knows what a killed run left.
+/// The temporary folder of one run. The run holds a lock on a sibling file, so later runs can
+/// recognize and delete the folder of a killed run.
 ///
-/// The system drops the locks that a process has on a file when the process closes any descriptor
-/// of that file. So a process must never open a lock file of its own again; it knows them by their
-/// names, which are unique.
+/// POSIX releases a process's locks on a file when it closes any descriptor of that file. A process
+/// must therefore never reopen its own lock files, and tracks them by their unique names.
 final class RunTempDirectory implements AutoCloseable {
-  private static final String LOCK = ".lock";
-  private static final String MACHINE = machine();
-  private static final Set<String> OWN = ConcurrentHashMap.newKeySet();
+  private static final String LOCK_SUFFIX = ".lock";
+  private static final String HOST_SUFFIX = readHostSuffix();
+  private static final Set<String> OWN_LOCK_NAMES = ConcurrentHashMap.newKeySet();
 
   private final Path folder;
-  private final FileChannel lock;
-  private final AtomicLong count = new AtomicLong();
-  private final Queue<CompletableFuture<Void>> deletions = new ConcurrentLinkedQueue<>();
+  private final FileChannel lockChannel;
+  private final AtomicLong nameCounter = new AtomicLong();
+  private final Queue<CompletableFuture<Void>> pendingDeletions = new ConcurrentLinkedQueue<>();
 
-  private RunTempDirectory(Path folder, FileChannel lock) {
+  private RunTempDirectory(Path folder, FileChannel lockChannel) {
     this.folder = folder;
-    this.lock = lock;
+    this.lockChannel = lockChannel;
   }
 
-  /// Makes a new workspace and removes those whose runs are no more.
+  /// Creates a temporary folder for this run, and deletes the folders of dead runs.
   ///
-  /// @param parent only this user may write to it
+  /// @param parent a folder that only the current user can write to
   static RunTempDirectory open(Path parent) throws IOException {
     while (true) {
-      Path folder = parent.resolve(UUID.randomUUID() + MACHINE);
-      Path file = lockFile(folder);
-      OWN.add(String.valueOf(file.getFileName()));
-      FileChannel lock =
-          FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-      FileLock _ = lock.lock();
-      if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-        Path _ = FilePermissions.privateFolder(folder);
-        sweep(parent);
-        return new RunTempDirectory(folder, lock);
+      Path folder = parent.resolve(UUID.randomUUID() + HOST_SUFFIX);
+      Path lockFile = lockFile(folder);
+      OWN_LOCK_NAMES.add(String.valueOf(lockFile.getFileName()));
+      FileChannel lockChannel =
+          FileChannel.open(lockFile, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+      FileLock _ = lockChannel.lock();
+      if (Files.exists(lockFile, LinkOption.NOFOLLOW_LINKS)) {
+        Path _ = FilePermissions.createPrivateFolder(folder);
+        deleteAbandoned(parent);
+        return new RunTempDirectory(folder, lockChannel);
       }
-      lock.close(); // another process locked it first, and took it for a dead one's
+      // Another process locked the new file first and deleted it as abandoned, so retry.
+      lockChannel.close();
     }
   }
 
   private static Path lockFile(Path folder) {
-    return folder.resolveSibling(folder.getFileName() + LOCK);
+    return folder.resolveSibling(folder.getFileName() + LOCK_SUFFIX);
   }
 
-  /// What resists stays: that is no reason not to work.
-  private static void sweep(Path parent) throws IOException {
+  /// Deletes the folders of dead runs. A failed deletion is ignored, because it should not stop
+  /// this run.
+  private static void deleteAbandoned(Path parent) throws IOException {
     Instant yesterday = Instant.now().minus(Duration.ofDays(1));
-    for (Path file : FolderListing.globUntracked(parent, "*" + LOCK)) {
-      String name = String.valueOf(file.getFileName());
-      boolean elsewhere = name.contains("@") && !name.endsWith(MACHINE + LOCK);
-      if (!OWN.contains(name)
-          && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
-          && (!elsewhere || Files.getLastModifiedTime(file).toInstant().isBefore(yesterday))) {
-        sweepDead(file);
+    for (Path lockFile : FolderListing.globUntracked(parent, "*" + LOCK_SUFFIX)) {
+      String name = String.valueOf(lockFile.getFileName());
+      boolean isFromOtherHost = name.contains("@") && !name.endsWith(HOST_SUFFIX + LOCK_SUFFIX);
+      if (!OWN_LOCK_NAMES.contains(name)
+          && Files.isRegularFile(lockFile, LinkOption.NOFOLLOW_LINKS)
+          && (!isFromOtherHost || Files.getLastModifiedTime(lockFile).toInstant().isBefore(yesterday))) {
+        deleteIfUnlocked(lockFile);
       }
     }
   }
 
-  /// Where several machines share a folder, the locks of one may not count on another.
-  private static String machine() {
+  /// Returns `@HOSTNAME`, or an empty string if unknown. Lock file names include the host because,
+  /// on a shared file system, one machine may not see another's locks.
+  private static String readHostSuffix() {
     return ExceptionTranslator.orEmpty(
             () -> "@" + Files.readString(Path.of("/proc/sys/kernel/hostname")).strip())
         .orElse("");
   }
 
-  private static void sweepDead(Path file) {
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
+  private static void deleteIfUnlocked(Path lockFile) {
+    try (FileChannel channel = FileChannel.open(lockFile, StandardOpenOption.WRITE);
         FileLock lock = channel.tryLock()) {
       if (lock != null) {
-        String name = String.valueOf(file.getFileName());
-        RecursiveDeleter.of(file.resolveSibling(name.substring(0, name.length() - LOCK.length())));
-        Files.deleteIfExists(file);
+        String name = String.valueOf(lockFile.getFileName());
+        RecursiveDeleter.delete(lockFile.resolveSibling(name.substring(0, name.length() - LOCK_SUFFIX.length())));
+        Files.deleteIfExists(lockFile);
       }
     } catch (IOException | OverlappingFileLockException _) {
-      // Someone else is sweeping it or has, or it resists.
+      // Another run is deleting the folder or has deleted it, or it cannot be deleted.
     }
   }
 
-  /// When the oldest run began that is still alive, if there is any.
-  ///
-  /// @param others whether this run does not count
-  Optional<Instant> oldest(boolean others) throws IOException {
-    List<Instant> began = new ArrayList<>();
-    for (Path file :
-        FolderListing.globUntracked(lockFile(folder).resolveSibling("."), "*" + LOCK)) {
+  /// Returns the start time of the oldest active run, if any.
+  Optional<Instant> oldestRunStart(boolean excludeSelf) throws IOException {
+    List<Instant> startTimes = new ArrayList<>();
+    for (Path lockFile :
+        FolderListing.globUntracked(lockFile(folder).resolveSibling("."), "*" + LOCK_SUFFIX)) {
       try {
-        if (!others || !file.getFileName().equals(lockFile(folder).getFileName())) {
-          began.add(Files.getLastModifiedTime(file).toInstant());
+        if (!excludeSelf || !lockFile.getFileName().equals(lockFile(folder).getFileName())) {
+          startTimes.add(Files.getLastModifiedTime(lockFile).toInstant());
         }
       } catch (NoSuchFileException _) {
-        // It ended just now.
+        // That run has just ended and deleted its lock file.
       }
     }
-    return began.stream().min(Comparator.naturalOrder());
+    return startTimes.stream().min(Comparator.naturalOrder());
   }
 
-  /// From now on this run counts as one that begins now.
-  void renew() throws IOException {
-    int _ = lock.write(ByteBuffer.wrap(new byte[1]), 0);
+  /// Resets this run's start time to now, by updating the mtime of its lock file.
+  void resetStartTime() throws IOException {
+    int _ = lockChannel.write(ByteBuffer.wrap(new byte[1]), 0);
   }
 
-  Path newFolder(String prefix) throws IOException {
-    return Files.createDirectory(folder.resolve(prefix + "-" + count.incrementAndGet()));
+  Path createFolder(String prefix) throws IOException {
+    return Files.createDirectory(folder.resolve(prefix + "-" + nameCounter.incrementAndGet()));
   }
 
-  Path newFile() {
-    return folder.resolve("file-" + count.incrementAndGet());
+  Path newFilePath() {
+    return folder.resolve("file-" + nameCounter.incrementAndGet());
   }
 
-  /// Deletes a file or a folder with all that is in it, if it is there; what resists is left to
-  /// [#close] and to the sweep of a later run.
+  /// Deletes a file or folder recursively, if it exists. Anything that cannot be deleted is left
+  /// for [#close] or a later run.
   void delete(Path path) {
-    // What stays is of no use to anyone, and in nobody's way.
-    ExceptionTranslator.quietly(() -> RecursiveDeleter.of(path));
+    // Ignore errors, because leftover temporary files are harmless.
+    ExceptionTranslator.quietly(() -> RecursiveDeleter.delete(path));
   }
 
-  void deleteLater(Path path) {
-    deletions.add(CompletableFuture.runAsync(() -> delete(path), Thread.ofPlatform()::start));
+  void deleteAsync(Path path) {
+    pendingDeletions.add(CompletableFuture.runAsync(() -> delete(path), Thread.ofPlatform()::start));
   }
 
   void awaitDeletions() {
-    deletions.forEach(CompletableFuture::join);
+    pendingDeletions.forEach(CompletableFuture::join);
   }
 
   @Override
   public void close() {
     awaitDeletions();
-    try (lock) {
-      RecursiveDeleter.of(folder);
+    try (lockChannel) {
+      RecursiveDeleter.delete(folder);
       Files.deleteIfExists(lockFile(folder));
     } catch (IOException _) {
-      // What could not be removed is swept by a later run.
+      // A later run cleans up the leftover files.
     }
   }
 }

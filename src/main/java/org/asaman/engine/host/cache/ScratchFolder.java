@@ -2,7 +2,7 @@ package org.asaman.engine.host.cache;
 
 import java.nio.file.Path;
 
-/// A temporary folder of the store, which is deleted when it is closed.
+/// A temporary folder inside the cache that is deleted on [#close].
 public record ScratchFolder(CacheStore store, Path path) implements AutoCloseable {
   public Path resolve(String name) {
     return path.resolve(name);

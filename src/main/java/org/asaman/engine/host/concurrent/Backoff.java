@@ -7,27 +7,28 @@ import java.time.format.DateTimeParseException;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// When to try again: the pause doubles from `first`, with jitter, and is never over `longest`.
-/// Indexes, code hosts, build servers and busy files all retry by it.
-public record Backoff(Duration first, Duration longest) {
-  public static final Backoff USUAL = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(60));
+/// Exponential backoff with jitter: the delay doubles from `initialDelay` up to `maxDelay`. It is
+/// used for retries on package indexes, git hosts, build servers and locked files.
+public record Backoff(Duration initialDelay, Duration maxDelay) {
+  public static final Backoff DEFAULT = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(60));
 
-  /// Between half and the whole of the doubled time, and at least what the server asked for.
-  Duration after(int failed, Optional<Duration> retryAfter, double jitter) {
-    Duration doubled = first.multipliedBy(1L << Math.min(failed, 10));
-    Duration own = Duration.ofNanos((long) (doubled.toNanos() * (0.5 + jitter / 2)));
-    Duration asked = retryAfter.orElse(Duration.ZERO);
-    Duration wait = own.compareTo(asked) > 0 ? own : asked;
-    return wait.compareTo(longest) > 0 ? longest : wait;
+  /// Returns 50% to 100% of the exponential delay, as `jitter` goes from 0 to 1. The result is
+  /// raised to the server's `Retry-After`, and then capped at `maxDelay`.
+  Duration delay(int retryCount, Optional<Duration> retryAfter, double jitter) {
+    Duration exponentialDelay = initialDelay.multipliedBy(1L << Math.min(retryCount, 10));
+    Duration jitteredDelay = Duration.ofNanos((long) (exponentialDelay.toNanos() * (0.5 + jitter / 2)));
+    Duration serverDelay = retryAfter.orElse(Duration.ZERO);
+    Duration delay = jitteredDelay.compareTo(serverDelay) > 0 ? jitteredDelay : serverDelay;
+    return delay.compareTo(maxDelay) > 0 ? maxDelay : delay;
   }
 
-  /// The pause that follows this many earlier ones.
-  public Duration after(int failed) {
-    return after(failed, Optional.empty(), ThreadLocalRandom.current().nextDouble());
+  /// Returns the delay before the next attempt, after `retryCount` earlier retries.
+  public Duration delay(int retryCount) {
+    return delay(retryCount, Optional.empty(), ThreadLocalRandom.current().nextDouble());
   }
 
-  /// Reads the header `Retry-After`: seconds or a date (RFC 9110, 10.2.3).
-  public static Optional<Duration> asked(String header) {
+  /// Parses a `Retry-After` header, which holds seconds or a date (RFC 9110, 10.2.3).
+  public static Optional<Duration> parseRetryAfter(String header) {
     try {
       return Optional.of(
           header.matches("\\d{1,18}")
@@ -40,18 +41,19 @@ public record Backoff(Duration first, Duration longest) {
     }
   }
 
-  /// Whether a request that got this HTTP status may succeed a little later.
-  public static boolean mayHelp(int status) {
+  /// Returns true if a request that got this HTTP status may succeed when retried.
+  public static boolean isRetryableStatus(int status) {
     return status >= 500 || status == 408 || status == 425 || status == 429;
   }
 
-  /// Waits for the next try. False, at once, if all `retries` have been used.
-  public boolean again(int used, int retries, Optional<Duration> retryAfter) {
-    if (used >= retries) {
+  /// Sleeps until the next attempt is due and returns true. Returns false immediately if no retries
+  /// are left.
+  public boolean awaitRetry(int retryCount, int maxRetries, Optional<Duration> retryAfter) {
+    if (retryCount >= maxRetries) {
       return false;
     }
     try {
-      Thread.sleep(after(used, retryAfter, ThreadLocalRandom.current().nextDouble()));
+      Thread.sleep(delay(retryCount, retryAfter, ThreadLocalRandom.current().nextDouble()));
       return true;
     } catch (InterruptedException _) {
       throw ParallelTasks.cancelled("interrupted between two tries");

@@ -4,11 +4,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// A lock for each key, so that threads wait only for those that work on the same thing.
+/// Provides one lock per key, so that threads working on different keys do not block each other.
 public final class KeyedLocks<K> {
   private final Map<K, ReentrantLock> locks = new ConcurrentHashMap<>();
 
-  public ReentrantLock of(K key) {
+  public ReentrantLock forKey(K key) {
     return locks.computeIfAbsent(key, _ -> new ReentrantLock());
   }
 }

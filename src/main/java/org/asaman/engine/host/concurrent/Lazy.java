@@ -4,36 +4,36 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A value made when it is first asked for; a failure is not remembered.
+/// A thread-safe value that is computed on first use. Failures are not cached.
 public final class Lazy<T> implements Supplier<T> {
-  private final Supplier<T> maker;
+  private final Supplier<T> supplier;
   private final ReentrantLock lock = new ReentrantLock();
   private @Nullable T value;
 
-  public Lazy(Supplier<T> maker) {
-    this.maker = maker;
+  public Lazy(Supplier<T> supplier) {
+    this.supplier = supplier;
   }
 
-  /// Begins to make the value, for someone who asks for it later; a failure is theirs.
-  public void begin() {
+  /// Starts computing the value in the background, for a later call to [#get].
+  public void prefetch() {
     Thread _ =
         Thread.startVirtualThread(() -> {
           try {
             T _ = get();
           } catch (RuntimeException _) {
-            // It is made anew, and fails again, where it is needed.
+            // The next call to get() repeats the computation and throws the error to its caller.
           }
         });
   }
 
   @Override
   public T get() {
-    return ParallelTasks.exclusively(lock, this::make);
+    return ParallelTasks.withLock(lock, this::computeIfAbsent);
   }
 
-  private T make() {
+  private T computeIfAbsent() {
     if (value == null) {
-      value = maker.get();
+      value = supplier.get();
     }
     return value;
   }

@@ -6,18 +6,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
-/// Work that is done once per key, however many threads want its result at once.
+/// Computes a value once per key, even if several threads request it concurrently.
 ///
-/// A failure is an answer too and stands for all who ask, but for an interrupted thread's: then the
-/// next one tries.
+/// Failures are cached too, and rethrown to every caller. But if the computing thread is
+/// interrupted, the next caller retries.
 public final class OnceMap<K, V> {
   private final ConcurrentHashMap<K, FutureTask<V>> tasks = new ConcurrentHashMap<>();
 
-  public V get(K key, Callable<V> work) {
+  public V get(K key, Callable<V> loader) {
     while (true) {
-      FutureTask<V> mine = new FutureTask<>(work);
-      FutureTask<V> earlier = tasks.putIfAbsent(key, mine);
-      FutureTask<V> task = earlier == null ? mine : earlier;
+      FutureTask<V> newTask = new FutureTask<>(loader);
+      FutureTask<V> existingTask = tasks.putIfAbsent(key, newTask);
+      FutureTask<V> task = existingTask == null ? newTask : existingTask;
       task.run();
       try {
         return task.get();
@@ -25,10 +25,10 @@ public final class OnceMap<K, V> {
         throw ParallelTasks.cancelled("interrupted while waiting for another thread's work");
       } catch (ExecutionException e) {
         switch (e.getCause()) {
-          case CancellationException cancelled -> {
+          case CancellationException cancellation -> {
             boolean _ = tasks.remove(key, task);
             if (Thread.currentThread().isInterrupted()) {
-              throw cancelled;
+              throw cancellation;
             }
           }
           case RuntimeException failure -> throw failure;

@@ -11,63 +11,63 @@ import java.util.concurrent.Future;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
-/// Works on many things side by side and gives the results in order; when the calling thread is
-/// interrupted, all that work are, and each ends what it started.
+/// Runs tasks concurrently and returns their results in input order. Interrupting the calling
+/// thread interrupts all tasks, and waits for them to clean up.
 public final class ParallelTasks {
-  public static final int FETCHES_AT_ONCE = 8;
+  public static final int MAX_CONCURRENT_FETCHES = 8;
 
   private ParallelTasks() {}
 
-  /// What is done with one of them.
-  public interface Work<T, R> {
-    R on(T one) throws InterruptedException;
+  public interface InterruptibleFunction<T, R> {
+    R apply(T item) throws InterruptedException;
   }
 
-  /// Work without a result.
-  public interface Part {
+  public interface InterruptibleRunnable {
     void run() throws InterruptedException;
   }
 
-  /// Runs each part on a thread of its own.
-  public static void together(Part... parts) throws InterruptedException {
-    List<Part> _ =
-        build(
-            parts.length,
-            List.of(parts),
-            part -> {
-              part.run();
-              return part;
+  /// Runs each task on its own thread, and waits for all of them.
+  public static void runAll(InterruptibleRunnable... tasks) throws InterruptedException {
+    List<InterruptibleRunnable> _ =
+        map(
+            tasks.length,
+            List.of(tasks),
+            task -> {
+              task.run();
+              return task;
             });
   }
 
-  /// For work that mostly waits for others.
-  public static <T, R> List<R> fetch(List<T> all, Work<T, R> work) throws InterruptedException {
-    return run(
-        Executors.newFixedThreadPool(FETCHES_AT_ONCE, Thread.ofVirtual().factory()), all, work);
+  /// Applies an I/O-bound function to each item, on up to [#MAX_CONCURRENT_FETCHES] virtual
+  /// threads.
+  public static <T, R> List<R> mapIo(List<T> items, InterruptibleFunction<T, R> function) throws InterruptedException {
+    return mapOnPool(
+        Executors.newFixedThreadPool(MAX_CONCURRENT_FETCHES, Thread.ofVirtual().factory()), items, function);
   }
 
-  /// The same for all at once.
-  public static <T, R> List<R> each(List<T> all, Work<T, R> work) throws InterruptedException {
-    return run(Executors.newVirtualThreadPerTaskExecutor(), all, work);
+  /// Applies a function to all items at once, with one virtual thread per item.
+  public static <T, R> List<R> mapUnbounded(List<T> items, InterruptibleFunction<T, R> function) throws InterruptedException {
+    return mapOnPool(Executors.newVirtualThreadPerTaskExecutor(), items, function);
   }
 
-  /// For work that starts programs, which end with the thread that started them.
-  public static <T, R> List<R> build(int jobs, List<T> all, Work<T, R> work)
+  /// Applies a function to each item, on up to `jobs` platform threads. Use this for tasks that
+  /// start processes, which can die with the OS thread that started them.
+  public static <T, R> List<R> map(int jobs, List<T> items, InterruptibleFunction<T, R> function)
       throws InterruptedException {
-    return run(Executors.newFixedThreadPool(jobs), all, work);
+    return mapOnPool(Executors.newFixedThreadPool(jobs), items, function);
   }
 
-  private static <T, R> List<R> run(ExecutorService pool, List<T> all, Work<T, R> work)
+  private static <T, R> List<R> mapOnPool(ExecutorService pool, List<T> items, InterruptibleFunction<T, R> function)
       throws InterruptedException {
     List<R> results = new ArrayList<>();
     try (pool) {
-      List<Callable<R>> tasks = all.stream().<Callable<R>>map(one -> () -> work.on(one)).toList();
+      List<Callable<R>> tasks = items.stream().<Callable<R>>map(item -> () -> function.apply(item)).toList();
       for (Future<R> future : pool.invokeAll(tasks)) {
         results.add(future.get());
       }
     } catch (ExecutionException e) {
       switch (e.getCause()) {
-        case RuntimeException bug -> throw bug;
+        case RuntimeException exception -> throw exception;
         case Error error -> throw error;
         case null, default -> throw new IllegalStateException(e);
       }
@@ -75,8 +75,9 @@ public final class ParallelTasks {
     return results;
   }
 
-  /// Does work while it holds a lock. Unlike with `synchronized`, an interrupt ends the wait.
-  public static <T> T exclusively(ReentrantLock lock, Supplier<T> work) {
+  /// Runs `action` while holding `lock`. Unlike with `synchronized`, waiting for the lock is
+  /// interruptible.
+  public static <T> T withLock(ReentrantLock lock, Supplier<T> action) {
     try {
       if (!lock.tryLock()) {
         lock.lockInterruptibly();
@@ -85,13 +86,14 @@ public final class ParallelTasks {
       throw cancelled("interrupted while waiting for another thread's work");
     }
     try {
-      return work.get();
+      return action.get();
     } finally {
       lock.unlock();
     }
   }
 
-  /// Restores the thread's interrupt after an [InterruptedException], and returns what to throw.
+  /// Restores the thread's interrupt flag after an [InterruptedException], and returns the
+  /// exception to throw.
   public static CancellationException cancelled(String message) {
     Thread.currentThread().interrupt();
     return new CancellationException(message);

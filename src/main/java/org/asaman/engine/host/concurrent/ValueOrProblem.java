@@ -7,17 +7,17 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// What one step of a run gave, or the problem that there is in its place.
+/// The result of a step that may fail: either its value or the [Problem] that occurred.
 public record ValueOrProblem<T>(Optional<T> value, Optional<Problem> problem) {
 
-  /// One step's work.
   public interface Step<T> {
     T run() throws InterruptedException;
   }
 
-  /// Runs a step of a subject; says that the subject failed if it does. A bug, or an interruption,
-  /// ends more than the step.
-  public static <T> ValueOrProblem<T> of(String subject, ProgressListener listener, Step<T> step)
+  /// Runs a step and returns its value or problem. A user-facing or out-of-memory error is also
+  /// reported to the listener as a failure of `subject`. Other exceptions, including interrupts,
+  /// propagate.
+  public static <T> ValueOrProblem<T> capture(String subject, ProgressListener listener, Step<T> step)
       throws InterruptedException {
     try {
       return new ValueOrProblem<>(Optional.of(step.run()), Optional.empty());
@@ -30,8 +30,8 @@ public record ValueOrProblem<T>(Optional<T> value, Optional<Problem> problem) {
     }
   }
 
-  /// Throws every problem at once, if there is any.
-  public static void requireAll(Stream<? extends ValueOrProblem<?>> results) {
+  /// Throws one exception that lists the problems of all failed results, if there are any.
+  public static void throwIfAnyFailed(Stream<? extends ValueOrProblem<?>> results) {
     AsamanException.throwIfAny(results.flatMap(result -> result.problem().stream()).toList());
   }
 }

@@ -22,132 +22,135 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// A file that is written as a whole or not at all: beside its place, then renamed.
+/// Writes files atomically, by writing a temporary file next to the target and renaming it.
 ///
-/// So the file is always the writer's own, whoever else may write in its folder: what was there is
-/// neither opened nor followed. Until it is whole it lies in a folder that nobody else can look
-/// into. Both folders are opened once, and what others put in their places is not looked at.
+/// This is safe even if other users can write to the target's folder. An existing file or symlink
+/// at the target is never opened or followed, and the incomplete file stays in a private subfolder.
+/// Both folders are opened once and then accessed by handle, so swapping them afterwards has no
+/// effect.
 public final class AtomicFile {
-  /// The prefix of temporary files.
-  public static final String TEMPORARY = ".asaman-";
+  public static final String TEMP_PREFIX = ".asaman-";
 
-  private static final Pattern TEMPORARY_NAME =
+  private static final Pattern TEMP_NAME_PATTERN =
       Pattern.compile(
-          Pattern.quote(TEMPORARY) + "\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+          Pattern.quote(TEMP_PREFIX) + "\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
   private AtomicFile() {}
 
-  /// Whether a name has the exact form of this class's temporary files.
+  /// Returns true if the file is named exactly like this class's temporary files: `.asaman-UUID`.
   public static boolean isTemporary(Path file) {
-    return TEMPORARY_NAME.matcher(String.valueOf(file.getFileName())).matches();
+    return TEMP_NAME_PATTERN.matcher(String.valueOf(file.getFileName())).matches();
   }
 
-  public interface Content {
+  public interface ContentWriter {
     void writeTo(OutputStream out) throws IOException;
   }
 
-  /// Puts the content at a path, in place of what is there; its mode is what the umask makes of it.
-  public static void write(Path target, Content content) throws IOException {
-    write(target, content, (_, _) -> {});
+  /// Creates or replaces `target`. The umask determines the new file's permissions.
+  public static void write(Path target, ContentWriter writer) throws IOException {
+    write(target, writer, (_, _) -> {});
   }
 
-  /// The same, and lets everyone read it, whatever the umask is.
-  public static void publish(Path target, Content content) throws IOException {
+  /// Creates or replaces `target` with permissions `rw-r--r--`, regardless of the umask.
+  public static void writeWorldReadable(Path target, ContentWriter writer) throws IOException {
     write(
         target,
-        content,
-        (_, made) -> made.setPermissions(PosixFilePermissions.fromString("rw-r--r--")));
+        writer,
+        (_, newFile) -> newFile.setPermissions(PosixFilePermissions.fromString("rw-r--r--")));
   }
 
-  /// Writes a file that the user edits too. A link stays a link.
-  public static void save(Path target, Content content) throws IOException {
+  /// Writes a file that the user also edits. Preserves its permissions, and writes through a
+  /// symlink instead of replacing it.
+  public static void writeFollowingSymlink(Path target, ContentWriter writer) throws IOException {
     if (Files.exists(target)) {
-      replace(target.toRealPath(), content);
+      replace(target.toRealPath(), writer);
     } else {
-      write(target, content);
+      write(target, writer);
     }
   }
 
-  /// Puts other content into a file that is there: its mode stays, and its owner where that can be.
-  public static void replace(Path target, Content content) throws IOException {
-    write(target, content, AtomicFile::copyModes);
+  /// Replaces the content of an existing file, preserving its permissions and, if possible, its
+  /// owner.
+  public static void replace(Path target, ContentWriter writer) throws IOException {
+    write(target, writer, AtomicFile::copyOwnerAndPermissions);
   }
 
-  /// What is done to the new file before it takes the place of what is there.
-  private interface Finish {
-    void apply(PosixFileAttributeView there, PosixFileAttributeView made) throws IOException;
+  /// Sets the new file's attributes just before it replaces the old file.
+  private interface AttributeSetter {
+    void apply(PosixFileAttributeView oldFile, PosixFileAttributeView newFile) throws IOException;
   }
 
-  private static void write(Path target, Content content, Finish finish) throws IOException {
-    Path absolute = target.toAbsolutePath();
-    Path made = absolute.resolveSibling(TEMPORARY + UUID.randomUUID());
-    try (DirectoryStream<Path> opened =
-        Files.newDirectoryStream(Objects.requireNonNull(absolute.getParent()))) {
-      if (opened instanceof SecureDirectoryStream<Path> folder) {
-        Path name = Objects.requireNonNull(absolute.getFileName());
-        write(folder, name, FilePermissions.privateFolder(made), content, finish);
+  private static void write(Path target, ContentWriter writer, AttributeSetter attributeSetter) throws IOException {
+    Path absoluteTarget = target.toAbsolutePath();
+    Path tempPath = absoluteTarget.resolveSibling(TEMP_PREFIX + UUID.randomUUID());
+    try (DirectoryStream<Path> parentStream =
+        Files.newDirectoryStream(Objects.requireNonNull(absoluteTarget.getParent()))) {
+      if (parentStream instanceof SecureDirectoryStream<Path> folder) {
+        Path name = Objects.requireNonNull(absoluteTarget.getFileName());
+        writeSecurely(folder, name, FilePermissions.createPrivateFolder(tempPath), writer, attributeSetter);
       } else {
-        write(made, absolute, content);
+        writeByPath(tempPath, absoluteTarget, writer);
       }
     }
   }
 
-  private static void write(Path made, Path target, Content content) throws IOException {
+  private static void writeByPath(Path tempPath, Path target, ContentWriter writer) throws IOException {
     try {
-      // Unwrapped, Java would copy files with a call that Wine lacks.
+      // Without the buffer, Java would copy files with a system call that Wine lacks.
       try (OutputStream out =
-          new BufferedOutputStream(Files.newOutputStream(made, CREATE_NEW, WRITE))) {
-        content.writeTo(out);
+          new BufferedOutputStream(Files.newOutputStream(tempPath, CREATE_NEW, WRITE))) {
+        writer.writeTo(out);
       }
-      WindowsFileRetry.move(made, target);
+      WindowsFileRetry.move(tempPath, target);
     } finally {
-      Files.deleteIfExists(made);
+      Files.deleteIfExists(tempPath);
     }
   }
 
-  private static void write(
-      SecureDirectoryStream<Path> folder, Path name, Path closed, Content content, Finish finish)
+  private static void writeSecurely(
+      SecureDirectoryStream<Path> folder, Path name, Path tempFolderPath, ContentWriter writer, AttributeSetter attributeSetter)
       throws IOException {
-    Path made = Objects.requireNonNull(closed.getFileName());
-    try (SecureDirectoryStream<Path> own = folder.newDirectoryStream(made, NOFOLLOW_LINKS)) {
+    Path tempName = Objects.requireNonNull(tempFolderPath.getFileName());
+    try (SecureDirectoryStream<Path> tempFolder = folder.newDirectoryStream(tempName, NOFOLLOW_LINKS)) {
       try {
         try (OutputStream out =
-            Channels.newOutputStream(own.newByteChannel(made, Set.of(CREATE_NEW, WRITE)))) {
-          content.writeTo(out);
+            Channels.newOutputStream(tempFolder.newByteChannel(tempName, Set.of(CREATE_NEW, WRITE)))) {
+          writer.writeTo(out);
         }
-        // Elsewhere somebody could exchange the file, or the file system knows no modes.
-        if (FilePermissions.isPrivate(
-            own.getFileAttributeView(PosixFileAttributeView.class).readAttributes())) {
-          finish.apply(view(folder, name), view(own, made));
+        // Set attributes only if the temporary folder is private. Otherwise another user could swap
+        // the file, or the file system does not support permissions.
+        if (FilePermissions.isPrivateFolder(
+            tempFolder.getFileAttributeView(PosixFileAttributeView.class).readAttributes())) {
+          attributeSetter.apply(attributeView(folder, name), attributeView(tempFolder, tempName));
         }
-        own.move(made, folder, name);
+        tempFolder.move(tempName, folder, name);
       } finally {
-        // This fails if it is gone, or is not what was made here.
-        ExceptionTranslator.quietly(() -> own.deleteFile(made));
+        // The deletion fails harmlessly if the temporary file was already renamed or was replaced.
+        ExceptionTranslator.quietly(() -> tempFolder.deleteFile(tempName));
       }
     } finally {
-      // Never remove more than one file or empty folder: others may have put a folder full of
-      // files there.
-      ExceptionTranslator.quietly(() -> folder.deleteDirectory(made));
+      // Never delete recursively: another user may have renamed a folder full of files to this
+      // name.
+      ExceptionTranslator.quietly(() -> folder.deleteDirectory(tempName));
     }
   }
 
-  private static PosixFileAttributeView view(SecureDirectoryStream<Path> folder, Path name) {
+  private static PosixFileAttributeView attributeView(SecureDirectoryStream<Path> folder, Path name) {
     return folder.getFileAttributeView(name, PosixFileAttributeView.class, NOFOLLOW_LINKS);
   }
 
-  private static void copyModes(PosixFileAttributeView from, PosixFileAttributeView to)
+  private static void copyOwnerAndPermissions(PosixFileAttributeView source, PosixFileAttributeView target)
       throws IOException {
-    PosixFileAttributes wanted = from.readAttributes();
-    if (!wanted.isRegularFile()) {
+    PosixFileAttributes attributes = source.readAttributes();
+    if (!attributes.isRegularFile()) {
       throw new FileSystemException(null, null, "something else was put in its place");
     }
     try {
-      to.setGroup(wanted.group());
-      to.setOwner(wanted.owner());
+      target.setGroup(attributes.group());
+      target.setOwner(attributes.owner());
     } catch (FileSystemException _) {
-      // Only root gives files away.
+      // Only root can change a file's owner.
     }
-    to.setPermissions(wanted.permissions());
+    target.setPermissions(attributes.permissions());
   }
 }

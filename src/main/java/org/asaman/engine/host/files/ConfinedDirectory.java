@@ -8,35 +8,36 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
 
-/// A folder that is filled by paths which others chose: whatever links are in it already, nothing
-/// is written outside.
+/// A directory in which files are created at untrusted relative paths. Symlinks that it already
+/// contains must not redirect a write to the outside.
 public record ConfinedDirectory(Path path) {
 
-  /// Refuses a path that is no plain file on this system, such as `nul` or `a:b` on Windows.
-  public static void requireName(String path) {
+  /// Throws if the path contains a name that this OS reserves or forbids, such as `nul` or `a:b` on
+  /// Windows.
+  public static void requireValidPath(String path) {
     OperatingSystem system = OperatingSystem.current();
-    if (!Stream.of(path.split("/")).allMatch(system::allowsName)) {
+    if (!Stream.of(path.split("/")).allMatch(system::isValidFileName)) {
       throw AsamanException.badFile(
           path, "cannot be the name of a file on " + system, "build this package on Linux");
     }
   }
 
-  /// Where a file or link is to be made; the folders above it are there.
-  public Path place(String file) throws IOException {
-    requireName(file);
-    int slash = file.lastIndexOf('/');
+  /// Creates the parent folders for a new file or symlink, and returns its full path.
+  public Path prepareFile(String relativePath) throws IOException {
+    requireValidPath(relativePath);
+    int slash = relativePath.lastIndexOf('/');
     if (slash > 0) {
-      folder(file.substring(0, slash));
+      createFolders(relativePath.substring(0, slash));
     }
-    return path.resolve(file);
+    return path.resolve(relativePath);
   }
 
-  /// Makes a folder that anyone may enter, and those above it, where they are not there yet.
-  public void folder(String folder) throws IOException {
-    requireName(folder);
-    Path made = path.resolve(folder);
-    if (!Files.isDirectory(made, LinkOption.NOFOLLOW_LINKS)) {
-      Path _ = FilePermissions.folder(place(folder));
+  /// Creates a folder and any missing parents, with permissions `rwxr-xr-x`.
+  public void createFolders(String relativePath) throws IOException {
+    requireValidPath(relativePath);
+    Path target = path.resolve(relativePath);
+    if (!Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {
+      Path _ = FilePermissions.createPublicFolder(prepareFile(relativePath));
     }
   }
 }

@@ -9,23 +9,22 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// Files that a command line names, by themselves or by their folder.
+/// Expands a folder given on the command line into the files it contains.
 public final class FileArguments {
   private FileArguments() {}
 
-  /// The files of a folder with such names. Those that a stranger may have put there are refused.
-  ///
-  /// @param none what is wrong with a folder without any
-  public static List<Path> inside(Path folder, Pattern name, String none) {
-    try (Stream<Path> all = Files.list(folder)) {
+  /// Returns the sorted files in `folder` whose paths match `pattern`. Throws if there are none, or
+  /// if an untrusted user may have planted one.
+  public static List<Path> listMatching(Path folder, Pattern pattern, String noMatchMessage) {
+    try (Stream<Path> entries = Files.list(folder)) {
       List<Path> files =
-          all.filter(file -> name.matcher(file.toString()).matches() && Files.isRegularFile(file))
+          entries.filter(file -> pattern.matcher(file.toString()).matches() && Files.isRegularFile(file))
               .sorted()
               .toList();
       if (files.isEmpty()) {
-        throw AsamanException.badFile(folder, none, "name a file in it, or another folder");
+        throw AsamanException.badFile(folder, noMatchMessage, "name a file in it, or another folder");
       }
-      files.forEach(file -> FileOwnership.require(file, folder));
+      files.forEach(file -> FileOwnership.requireTrusted(file, folder));
       return files;
     } catch (IOException e) {
       throw new AsamanException(

@@ -4,23 +4,23 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 
-/// Waits for locks that hold between processes.
+/// Acquires inter-process file locks by polling. A blocking lock call cannot be interrupted
+/// cleanly, and the OS may report a false deadlock when one process uses two locks.
 ///
-/// The system ends such a lock when its process closes any other handle of the file, so nobody may
-/// open that file again. It also takes two locks of one process for one that waits for itself, and
-/// a thread that waits for one cannot be interrupted well: so a lock is asked for again and again.
+/// The OS releases a lock when the process closes any handle of the file, so callers must not open
+/// a locked file again.
 public final class FileLocks {
-  private static final int NAP = 5;
+  private static final int POLL_INTERVAL_MILLIS = 5;
 
   private FileLocks() {}
 
-  public static FileLock await(FileChannel file) throws IOException, InterruptedException {
+  public static FileLock acquire(FileChannel channel) throws IOException, InterruptedException {
     while (true) {
-      FileLock lock = file.tryLock();
+      FileLock lock = channel.tryLock();
       if (lock != null) {
         return lock;
       }
-      Thread.sleep(NAP);
+      Thread.sleep(POLL_INTERVAL_MILLIS);
     }
   }
 }

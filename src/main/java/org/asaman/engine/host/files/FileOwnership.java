@@ -15,54 +15,56 @@ import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.problem.AsamanException;
 import org.jspecify.annotations.Nullable;
 
-/// Whose files are, and who else may write, where users share a machine. Where a file system knows
-/// no owners, everything is this user's alone.
+/// Checks file owners and write permissions, to guard against other users of a shared machine. On a
+/// file system without POSIX owners, every file counts as private to the current user.
 ///
-/// A link is judged by its own owner, not by that of what it leads to.
+/// For a symlink, the owner of the link is checked, not the owner of its target.
 public final class FileOwnership {
-  private static final int STICKY = 01000;
+  private static final int STICKY_BIT = 01000;
 
   private FileOwnership() {}
 
-  /// The settings beside a file that the user named, unless a stranger put them there.
-  public static Config settings(Path named) {
-    return ConfigReader.readForInput(named, found -> require(found, named));
+  /// Reads the settings next to a file that the user specified. Throws if an untrusted user may
+  /// have planted them.
+  public static Config readConfigBeside(Path userPath) {
+    return ConfigReader.readForInput(userPath, configFile -> requireTrusted(configFile, userPath));
   }
 
-  /// The settings in a project's folder.
-  public static Config settingsIn(Path folder) {
-    return ConfigReader.readFromFolder(folder, found -> require(found, folder));
+  /// Reads the settings in a project folder. Throws if an untrusted user may have planted them.
+  public static Config readConfigIn(Path folder) {
+    return ConfigReader.readFromFolder(folder, configFile -> requireTrusted(configFile, folder));
   }
 
-  /// The settings beside a file, with the findings that the project accepts.
-  public static Config settingsToVerify(Path named) {
-    Config config = settings(named);
-    Path file = AcceptedFindingsFile.pathFor(named);
+  /// Like [#readConfigBeside], but also reads the project's file of accepted findings.
+  public static Config readVerifyConfig(Path userPath) {
+    Config config = readConfigBeside(userPath);
+    Path file = AcceptedFindingsFile.pathFor(userPath);
     if (Files.exists(file)) {
-      require(file, named);
+      requireTrusted(file, userPath);
     }
     return config.withVerify(config.verify().withAcceptedFindings(AcceptedFindingsFile.read(file).findings()));
   }
 
-  /// Refuses a file that somebody put where this user looks for it, who is neither this user, root
-  /// nor the owner of what was named.
+  /// Throws if an automatically discovered file may have been planted by someone other than the
+  /// current user, root or the owner of `userPath`.
   ///
-  /// Owners are looked at only in folders such as `/tmp`, where others may write and the sticky bit
-  /// keeps them from exchanging what is there. In any other folder that they may write to, they
-  /// could exchange what was named too; and there people share their work.
+  /// Owners are checked only in shared folders with the sticky bit, such as `/tmp`. In any other
+  /// shared folder, users collaborate on purpose and could replace `userPath` itself anyway.
   ///
-  /// @param named what the user named: a file beside this one or elsewhere, or the folder of it
-  public static void require(Path file, Path named) {
-    Path start = file.toAbsolutePath().normalize();
-    Path end = named.toAbsolutePath().normalize();
+  /// @param userPath the file or folder that the user specified, through which `file` was
+  ///   discovered
+  public static void requireTrusted(Path file, Path userPath) {
+    Path absoluteFile = file.toAbsolutePath().normalize();
+    Path absoluteUserPath = userPath.toAbsolutePath().normalize();
     try {
-      for (Path each = start; each != null && !end.startsWith(each); each = each.getParent()) {
-        if (isSticky(each.getParent())) {
-          requireOwner(file, each, named);
+      for (Path path = absoluteFile; path != null && !absoluteUserPath.startsWith(path); path = path.getParent()) {
+        if (isSharedStickyFolder(path.getParent())) {
+          requireTrustedOwner(file, path, userPath);
         }
       }
-      if (isSticky(start.getParent()) && !Files.isSymbolicLink(start) && othersMayWrite(start)) {
-        // It may be a link to a file of its owner's, made by somebody else.
+      if (isSharedStickyFolder(absoluteFile.getParent()) && !Files.isSymbolicLink(absoluteFile) && isWritableByOthers(absoluteFile)) {
+        // The owner proves nothing here: anyone who can write to a file can hard-link it into this
+        // folder.
         throw AsamanException.badFile(
             file,
             "other users can write to it and to its folder",
@@ -73,38 +75,40 @@ public final class FileOwnership {
     }
   }
 
-  private static void requireOwner(Path file, Path each, Path named) throws IOException {
-    if (!isTrusted(each) && !owner(each).equals(owner(named))) {
-      String above =
-          each.equals(file.toAbsolutePath().normalize()) ? "" : "lies in " + each + ", which ";
+  private static void requireTrustedOwner(Path file, Path path, Path userPath) throws IOException {
+    if (!hasTrustedOwner(path) && !owner(path).equals(owner(userPath))) {
+      String messagePrefix =
+          path.equals(file.toAbsolutePath().normalize()) ? "" : "lies in " + path + ", which ";
       throw AsamanException.badFile(
           file,
-          above + "belongs to " + owner(each).getName() + ", not to you or the owner of " + named,
+          messagePrefix + "belongs to " + owner(path).getName() + ", not to you or the owner of " + userPath,
           "copy what you trust into a folder of your own");
     }
   }
 
-  /// Whether others may write to a folder, but not exchange what is in it.
-  private static boolean isSticky(@Nullable Path folder) throws IOException {
+  /// Returns true if other users can add files to the folder but cannot replace existing ones, as
+  /// in `/tmp`.
+  private static boolean isSharedStickyFolder(@Nullable Path folder) throws IOException {
     return folder != null
-        && othersMayWrite(folder)
-        && ((int) Files.getAttribute(folder, "unix:mode") & STICKY) != 0;
+        && isWritableByOthers(folder)
+        && ((int) Files.getAttribute(folder, "unix:mode") & STICKY_BIT) != 0;
   }
 
-  public static boolean isOwn(Path path) throws IOException {
-    return !areKnown(path) || owner(path).equals(FilePermissions.user());
+  public static boolean isOwnedByCurrentUser(Path path) throws IOException {
+    return !supportsOwners(path) || owner(path).equals(FilePermissions.currentUser());
   }
 
-  /// Whether it is this user's or root's. Root is who owns `/`: in a user namespace it has another
-  /// number.
-  public static boolean isTrusted(Path path) throws IOException {
-    return isOwn(path)
+  /// Returns true if the current user or root owns the path. Root is identified as the owner of
+  /// `/`, because its UID differs in a user namespace.
+  public static boolean hasTrustedOwner(Path path) throws IOException {
+    return isOwnedByCurrentUser(path)
         || owner(path).equals(owner(Objects.requireNonNull(path.toAbsolutePath().getRoot())));
   }
 
-  /// Whether somebody else may write to a folder. A group with its owner's name is nobody else.
-  public static boolean othersMayWrite(Path folder) throws IOException {
-    if (!areKnown(folder)) {
+  /// Returns true if users other than the owner have write permission. A group named after the
+  /// owner is assumed to have no other members.
+  public static boolean isWritableByOthers(Path folder) throws IOException {
+    if (!supportsOwners(folder)) {
       return false;
     }
     PosixFileAttributes attributes = Files.readAttributes(folder, PosixFileAttributes.class);
@@ -113,12 +117,12 @@ public final class FileOwnership {
             && !attributes.group().getName().equals(attributes.owner().getName()));
   }
 
-  /// Whether somebody else may put another thing in the place of what lies in a folder.
-  public static boolean othersMayRenameIn(Path folder) throws IOException {
-    return !isTrusted(folder) || (othersMayWrite(folder) && !isSticky(folder));
+  /// Returns true if another user can rename or replace entries of the folder.
+  public static boolean canOthersReplaceEntries(Path folder) throws IOException {
+    return !hasTrustedOwner(folder) || (isWritableByOthers(folder) && !isSharedStickyFolder(folder));
   }
 
-  private static boolean areKnown(Path path) {
+  private static boolean supportsOwners(Path path) {
     return path.getFileSystem().equals(FileSystems.getDefault())
         && path.getFileSystem().supportedFileAttributeViews().contains("posix");
   }

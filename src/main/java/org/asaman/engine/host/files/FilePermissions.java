@@ -10,28 +10,29 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 
-/// Modes of files and folders, whatever the caller's umask is; where a file system knows none, they
-/// stay as they are.
+/// Sets POSIX permissions regardless of the umask. Permissions are left unchanged on file systems
+/// that do not support them.
 public final class FilePermissions {
-  public static final String PRIVATE = "rwx------";
+  public static final String OWNER_ONLY = "rwx------";
 
   private FilePermissions() {}
 
-  /// Who runs this program; not every user has a name.
-  public static UserPrincipal user() throws IOException {
-    Path process = Path.of("/proc/self");
-    if (Files.exists(process)) {
-      return Files.getOwner(process);
+  /// Returns the user running this process. It is read from a file's owner, because not every UID
+  /// has a user name to look up.
+  public static UserPrincipal currentUser() throws IOException {
+    Path procSelf = Path.of("/proc/self");
+    if (Files.exists(procSelf)) {
+      return Files.getOwner(procSelf);
     }
-    Path made = Files.createTempFile("asaman-", "");
+    Path probeFile = Files.createTempFile("asaman-", "");
     try {
-      return Files.getOwner(made);
+      return Files.getOwner(probeFile);
     } finally {
-      Files.delete(made);
+      Files.delete(probeFile);
     }
   }
 
-  /// Gives a file or folder a mode such as `rw-r--r--`.
+  /// Sets the permissions of a file or folder from a string such as `rw-r--r--`.
   public static void set(Path path, String mode) throws IOException {
     PosixFileAttributeView view = Files.getFileAttributeView(path, PosixFileAttributeView.class);
     if (view != null) {
@@ -39,51 +40,55 @@ public final class FilePermissions {
     }
   }
 
-  /// Lets everyone read a file, and its owner write it.
-  public static void readable(Path file) throws IOException {
+  public static void makeWorldReadable(Path file) throws IOException {
     set(file, "rw-r--r--");
   }
 
-  /// Lets everyone read a file, and nobody write it.
-  public static void readOnly(Path file, boolean executable) throws IOException {
+  /// Makes a file readable by everyone and writable by nobody.
+  public static void makeReadOnly(Path file, boolean executable) throws IOException {
     set(file, executable ? "r-xr-xr-x" : "r--r--r--");
   }
 
-  /// Whether its owner may run it by its mode; root may run what anyone may.
+  /// Returns true if the owner's execute bit is set. An access check would differ for root, who can
+  /// run a file with any execute bit.
   public static boolean isExecutable(Path file) throws IOException {
     PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
     return view != null
         && view.readAttributes().permissions().contains(PosixFilePermission.OWNER_EXECUTE);
   }
 
-  public static void enterable(Path folder) throws IOException {
+  public static void makeTraversable(Path folder) throws IOException {
     set(folder, "rwxr-xr-x");
   }
 
-  /// Makes a folder that anyone may list and enter.
-  public static Path folder(Path folder) throws IOException {
+  /// Creates a folder that every user can list and enter.
+  public static Path createPublicFolder(Path folder) throws IOException {
     Files.createDirectory(folder);
-    enterable(folder);
+    makeTraversable(folder);
     return folder;
   }
 
-  /// Makes a folder that is its owner's alone from the first moment on.
-  public static Path privateFolder(Path folder) throws IOException {
-    return Files.createDirectory(folder, privacy(folder, PRIVATE));
+  /// Creates a folder with owner-only permissions in one step, so that other users never have
+  /// access.
+  public static Path createPrivateFolder(Path folder) throws IOException {
+    return Files.createDirectory(folder, modeAttributes(folder, OWNER_ONLY));
   }
 
-  /// The same, with those above it, where they are not there yet.
-  public static Path privateFolders(Path folder) throws IOException {
-    return Files.createDirectories(folder, privacy(folder, PRIVATE));
+  /// Creates a folder and any missing parents with owner-only permissions. Existing folders are
+  /// left unchanged.
+  public static Path createPrivateFolders(Path folder) throws IOException {
+    return Files.createDirectories(folder, modeAttributes(folder, OWNER_ONLY));
   }
 
-  /// Makes an empty file for its owner alone. On Windows it has the permissions of its folder.
-  public static void privateFile(Path file) throws IOException {
-    Files.createFile(file, privacy(file, "rw-------"));
+  /// Creates an empty file with owner-only permissions. On Windows the file inherits its folder's
+  /// permissions.
+  public static void createPrivateFile(Path file) throws IOException {
+    Files.createFile(file, modeAttributes(file, "rw-------"));
   }
 
-  /// What gives a new file a mode, where the file system has modes.
-  public static FileAttribute<?>[] privacy(Path path, String mode) {
+  /// Returns the attributes for creating a file with `mode`, or none if the file system lacks POSIX
+  /// permissions.
+  public static FileAttribute<?>[] modeAttributes(Path path, String mode) {
     return path.getFileSystem().supportedFileAttributeViews().contains("posix")
         ? new FileAttribute<?>[] {
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode))
@@ -91,10 +96,10 @@ public final class FilePermissions {
         : new FileAttribute<?>[0];
   }
 
-  /// Whether something is a folder that is this user's alone.
-  public static boolean isPrivate(PosixFileAttributes folder) throws IOException {
-    return folder.isDirectory()
-        && folder.owner().equals(user())
-        && PosixFilePermissions.toString(folder.permissions()).endsWith("------");
+  /// Returns true for a folder that the current user owns and no other user can access.
+  public static boolean isPrivateFolder(PosixFileAttributes attributes) throws IOException {
+    return attributes.isDirectory()
+        && attributes.owner().equals(currentUser())
+        && PosixFilePermissions.toString(attributes.permissions()).endsWith("------");
   }
 }

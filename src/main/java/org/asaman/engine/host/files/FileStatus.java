@@ -14,38 +14,39 @@ import java.util.concurrent.TimeUnit;
 
 /// The result of `lstat`, with times in nanoseconds. On Windows, the inode and times are 0.
 public record FileStatus(int mode, long inode, long size, long mtime, long ctime) {
-  /// A file that was changed just now could change again within the same tick of the clock.
-  public static final Duration TICK = Duration.ofSeconds(2);
+  /// On a file system with coarse timestamps, two changes within this interval may get the same
+  /// timestamp.
+  public static final Duration TIMESTAMP_GRANULARITY = Duration.ofSeconds(2);
 
-  private static final int TYPE = 0170000;
+  private static final int TYPE_MASK = 0170000;
   private static final int DIRECTORY = 0040000;
-  private static final int REGULAR = 0100000;
-  private static final int LINK = 0120000;
+  private static final int REGULAR_FILE = 0100000;
+  private static final int SYMLINK = 0120000;
   private static final int READ = 0444;
   private static final int READ_AND_EXECUTE = 0555;
 
   public static FileStatus of(Path path) throws IOException {
     if (!path.getFileSystem().supportedFileAttributeViews().contains("unix")) {
-      BasicFileAttributes basic =
+      BasicFileAttributes basicAttributes =
           Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
       int mode =
-          basic.isSymbolicLink()
-              ? LINK
-              : basic.isDirectory() ? DIRECTORY | READ_AND_EXECUTE : REGULAR | READ;
-      return new FileStatus(mode, 0, basic.size(), 0, 0);
+          basicAttributes.isSymbolicLink()
+              ? SYMLINK
+              : basicAttributes.isDirectory() ? DIRECTORY | READ_AND_EXECUTE : REGULAR_FILE | READ;
+      return new FileStatus(mode, 0, basicAttributes.size(), 0, 0);
     }
-    Map<String, Object> unix =
+    Map<String, Object> unixAttributes =
         Files.readAttributes(
             path, "unix:mode,ino,size,lastModifiedTime,ctime", LinkOption.NOFOLLOW_LINKS);
     return new FileStatus(
-        (int) number(unix, "mode"),
-        number(unix, "ino"),
-        number(unix, "size"),
-        number(unix, "lastModifiedTime"),
-        number(unix, "ctime"));
+        (int) longAttribute(unixAttributes, "mode"),
+        longAttribute(unixAttributes, "ino"),
+        longAttribute(unixAttributes, "size"),
+        longAttribute(unixAttributes, "lastModifiedTime"),
+        longAttribute(unixAttributes, "ctime"));
   }
 
-  private static long number(Map<String, Object> attributes, String name) {
+  private static long longAttribute(Map<String, Object> attributes, String name) {
     Object value = Objects.requireNonNull(attributes.get(name));
     return value instanceof FileTime time
         ? time.to(TimeUnit.NANOSECONDS)
@@ -53,29 +54,30 @@ public record FileStatus(int mode, long inode, long size, long mtime, long ctime
   }
 
   public boolean isDirectory() {
-    return (mode & TYPE) == DIRECTORY;
+    return (mode & TYPE_MASK) == DIRECTORY;
   }
 
   public boolean isRegularFile() {
-    return (mode & TYPE) == REGULAR;
+    return (mode & TYPE_MASK) == REGULAR_FILE;
   }
 
-  public boolean isLink() {
-    return (mode & TYPE) == LINK;
+  public boolean isSymlink() {
+    return (mode & TYPE_MASK) == SYMLINK;
   }
 
   public boolean isExecutable() {
     return (mode & 0100) != 0;
   }
 
-  /// Whether everyone may read it, and either everyone or nobody may run it.
+  /// Returns true if everyone can read the file, and either everyone or nobody can execute it.
   public boolean hasStandardMode() {
     return (mode & READ_AND_EXECUTE) == (isDirectory() || isExecutable() ? READ_AND_EXECUTE : READ);
   }
 
-  /// Whether a later change gives another ctime. Some file systems count only whole seconds.
-  public boolean revealsChanges() {
-    Instant changed = Instant.EPOCH.plusNanos(ctime);
-    return ctime != 0 && (ctime % 1_000_000_000 != 0 || changed.plus(TICK).isBefore(Instant.now()));
+  /// Returns true if a later change to the file will produce a different ctime. That is not so for
+  /// a recently changed file on a file system with whole-second timestamps.
+  public boolean hasReliableCtime() {
+    Instant changeTime = Instant.EPOCH.plusNanos(ctime);
+    return ctime != 0 && (ctime % 1_000_000_000 != 0 || changeTime.plus(TIMESTAMP_GRANULARITY).isBefore(Instant.now()));
   }
 }

@@ -16,60 +16,63 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Gives all that is in a folder the times that follow from its contents: one and the same, but for
-/// Python's modules that of their bytecode, which else would not be used.
+/// Makes the mtimes in a folder deterministic. Every file gets one fixed mtime, except that a
+/// Python module gets the mtime recorded in its `.pyc` file. Python would otherwise ignore the
+/// bytecode as stale.
 public final class FileTimeNormalizer {
-  /// The default SOURCE_DATE_EPOCH: what a backend copies from its environment is no newer.
-  private static final FileTime TIME = FileTime.from(Instant.ofEpochSecond(1_309_379_017));
+  /// The default `SOURCE_DATE_EPOCH`, so that files which a build backend copies from its
+  /// environment are no newer than that.
+  private static final FileTime FIXED_MTIME = FileTime.from(Instant.ofEpochSecond(1_309_379_017));
 
-  /// `__pycache__/module.cpython-311.pyc` of `module.py`.
-  private static final Pattern BYTECODE = Pattern.compile("(.+)\\.[^.]+\\.pyc");
+  /// Matches a name such as `module.cpython-311.pyc`, and captures the module name.
+  private static final Pattern BYTECODE_NAME_PATTERN = Pattern.compile("(.+)\\.[^.]+\\.pyc");
 
   private FileTimeNormalizer() {}
 
-  public static void fix(Path root) throws IOException {
-    Map<Path, FileTime> modules = new HashMap<>();
-    try (Stream<Path> all = Files.walk(root)) {
-      for (Path file : (Iterable<Path>) all.filter(each -> !Files.isSymbolicLink(each))::iterator) {
-        Files.setLastModifiedTime(file, TIME);
-        Matcher name = BYTECODE.matcher(String.valueOf(file.getFileName()));
+  public static void normalizeTree(Path root) throws IOException {
+    Map<Path, FileTime> moduleMtimes = new HashMap<>();
+    try (Stream<Path> paths = Files.walk(root)) {
+      for (Path file : (Iterable<Path>) paths.filter(path -> !Files.isSymbolicLink(path))::iterator) {
+        Files.setLastModifiedTime(file, FIXED_MTIME);
+        Matcher matcher = BYTECODE_NAME_PATTERN.matcher(String.valueOf(file.getFileName()));
         Path folder = file.getParent();
-        if (name.matches()
+        if (matcher.matches()
             && folder != null
             && folder.endsWith("__pycache__")
             && Files.isRegularFile(file)) {
-          Path module = folder.resolveSibling(name.group(1) + ".py");
-          time(file).ifPresent(time -> modules.merge(module, time, FileTimeNormalizer::later));
+          Path module = folder.resolveSibling(matcher.group(1) + ".py");
+          readSourceMtime(file).ifPresent(time -> moduleMtimes.merge(module, time, FileTimeNormalizer::later));
         }
       }
     }
-    for (var module : modules.entrySet()) {
+    for (var module : moduleMtimes.entrySet()) {
       if (Files.isRegularFile(module.getKey(), LinkOption.NOFOLLOW_LINKS)) {
         Files.setLastModifiedTime(module.getKey(), module.getValue());
       }
     }
   }
 
-  /// The header's second word is 0 where the third holds the module's time.
-  private static Optional<FileTime> time(Path bytecode) throws IOException {
-    try (InputStream in = Files.newInputStream(bytecode)) {
+  /// Returns the source mtime from a `.pyc` header, or empty for hash-based bytecode. The mtime is
+  /// at offset 8 if the flags at offset 4 are zero.
+  private static Optional<FileTime> readSourceMtime(Path bytecodeFile) throws IOException {
+    try (InputStream in = Files.newInputStream(bytecodeFile)) {
       byte[] header = in.readNBytes(16);
-      ByteBuffer words = ByteBuffer.wrap(header).order(ByteOrder.LITTLE_ENDIAN);
-      return header.length == 16 && words.getInt(4) == 0
+      ByteBuffer buffer = ByteBuffer.wrap(header).order(ByteOrder.LITTLE_ENDIAN);
+      return header.length == 16 && buffer.getInt(4) == 0
           ? Optional.of(
-              FileTime.from(Instant.ofEpochSecond(Integer.toUnsignedLong(words.getInt(8)))))
+              FileTime.from(Instant.ofEpochSecond(Integer.toUnsignedLong(buffer.getInt(8)))))
           : Optional.empty();
     }
   }
 
-  private static FileTime later(FileTime one, FileTime other) {
-    return one.compareTo(other) < 0 ? other : one;
+  private static FileTime later(FileTime first, FileTime second) {
+    return first.compareTo(second) < 0 ? second : first;
   }
 
-  /// Gives one file or folder the common time. It is for folders whose bytecode does not depend on
-  /// times.
-  public static void level(Path file) throws IOException {
-    if (!file.toFile().setLastModified(TIME.toMillis())) {
+  /// Sets the fixed mtime on a single file or folder. Use this only where no timestamp-based `.pyc`
+  /// file depends on the mtime.
+  public static void setFixedMtime(Path file) throws IOException {
+    if (!file.toFile().setLastModified(FIXED_MTIME.toMillis())) {
       throw new IOException("cannot set the time of " + file);
     }
   }

@@ -12,69 +12,72 @@ import java.util.Optional;
 import org.apache.commons.io.IOUtils;
 import org.asaman.formats.problem.AsamanException;
 
-/// Lets one process at a time work in a folder, whichever cache each uses. It leaves no file there.
+/// Lets only one process at a time work in a folder, even if the processes use different caches.
+/// The lock file is deleted on release.
 public final class FolderLock implements AutoCloseable {
-  private static final String FILE = AtomicFile.TEMPORARY + "running";
+  private static final String LOCK_FILE_NAME = AtomicFile.TEMP_PREFIX + "running";
 
-  private final Path file;
-  private final Optional<FileChannel> held;
+  private final Path lockFile;
+  private final Optional<FileChannel> lockedChannel;
 
-  private FolderLock(Path file, Optional<FileChannel> held) {
-    this.file = file;
-    this.held = held;
+  private FolderLock(Path lockFile, Optional<FileChannel> lockedChannel) {
+    this.lockFile = lockFile;
+    this.lockedChannel = lockedChannel;
   }
 
-  /// Whether a run is working in this folder, or was killed there.
+  /// Returns true if a run holds the lock on this folder, or was killed while holding it.
   public static boolean hasUnfinishedRun(Path folder) {
-    return Files.exists(folder.resolve(FILE), LinkOption.NOFOLLOW_LINKS);
+    return Files.exists(folder.resolve(LOCK_FILE_NAME), LinkOption.NOFOLLOW_LINKS);
   }
 
-  /// Takes no lock on a folder that this user cannot change.
-  public static FolderLock await(Path folder, Runnable beforeWaiting) throws InterruptedException {
-    Path file = folder.resolve(FILE);
+  /// Locks the folder, waiting if another process holds the lock. Returns a no-op lock if the
+  /// folder is not writable.
+  public static FolderLock acquire(Path folder, Runnable beforeWaiting) throws InterruptedException {
+    Path lockFile = folder.resolve(LOCK_FILE_NAME);
     while (Files.isWritable(folder.toAbsolutePath())) {
       FileChannel channel = null;
       try {
-        if (file.toFile().length() > 0) {
-          throw new FileAlreadyExistsException(file.toString());
+        if (lockFile.toFile().length() > 0) {
+          throw new FileAlreadyExistsException(lockFile.toString());
         }
         channel =
             FileChannel.open(
-                file,
+                lockFile,
                 StandardOpenOption.CREATE,
                 StandardOpenOption.READ,
                 StandardOpenOption.WRITE,
                 LinkOption.NOFOLLOW_LINKS);
         if (channel.tryLock() == null) {
           beforeWaiting.run();
-          var _ = FileLocks.await(channel);
+          var _ = FileLocks.acquire(channel);
         }
         if (channel.size() == 0) {
-          FolderLock lock = new FolderLock(file, Optional.of(channel));
+          FolderLock lock = new FolderLock(lockFile, Optional.of(channel));
           channel = null;
           return lock;
         }
       } catch (IOException e) {
         throw AsamanException.badFile(
-            file, "cannot be locked", e, "delete it if no other asaman runs here");
+            lockFile, "cannot be locked", e, "delete it if no other asaman runs here");
       } finally {
         IOUtils.closeQuietly(channel);
       }
     }
-    return new FolderLock(file, Optional.empty());
+    return new FolderLock(lockFile, Optional.empty());
   }
 
-  /// A byte in the deleted file tells those who wait for it to open a new one.
+  /// Releases the lock. Deletes the lock file and then writes a byte to it, which tells processes
+  /// waiting on the deleted file to open a new one.
   @Override
   public void close() {
     boolean interrupted = Thread.interrupted();
-    try (FileChannel channel = held.orElse(null)) {
+    try (FileChannel channel = lockedChannel.orElse(null)) {
       if (channel != null) {
-        Files.deleteIfExists(file);
+        Files.deleteIfExists(lockFile);
         channel.write(ByteBuffer.allocate(1));
       }
     } catch (IOException _) {
-      // The next run takes the file over.
+      // The next run reuses the leftover lock file.
     }
     if (interrupted) {
       Thread.currentThread().interrupt();

@@ -20,44 +20,46 @@ import java.util.UUID;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.FolderListing;
 
-/// Deletes folders with all that is in them, whoever may write there meanwhile.
+/// Deletes folders recursively, and stays safe while another process modifies them.
 ///
-/// Everything is named relative to an open folder, and no link is followed: what others put in the
-/// place of a folder is not looked at. Only the mode of an unreadable folder of this user's is set
-/// by path.
+/// Operations are relative to an open directory handle and never follow symlinks, so swapping a
+/// folder for a symlink cannot redirect the deletion. The one exception is `chmod` on an unreadable
+/// folder of the current user, which needs a path.
 public final class RecursiveDeleter {
   private RecursiveDeleter() {}
 
-  /// Deletes a file or folder, if it is there.
-  public static void of(Path path) throws IOException {
-    if (isDeleted(path)) {
+  /// Deletes a file or folder recursively, if it exists.
+  public static void delete(Path path) throws IOException {
+    if (tryDelete(path)) {
       return;
     }
-    Path absolute = path.toAbsolutePath();
-    try (DirectoryStream<Path> opened =
-        Files.newDirectoryStream(Objects.requireNonNull(absolute.getParent()))) {
-      if (opened instanceof SecureDirectoryStream<Path> parent) {
-        Path name = Objects.requireNonNull(absolute.getFileName());
-        if (!isDeleted(parent, absolute)) {
+    Path absolutePath = path.toAbsolutePath();
+    try (DirectoryStream<Path> stream =
+        Files.newDirectoryStream(Objects.requireNonNull(absolutePath.getParent()))) {
+      if (stream instanceof SecureDirectoryStream<Path> parent) {
+        Path name = Objects.requireNonNull(absolutePath.getFileName());
+        if (!unlinkOrMakeWritable(parent, absolutePath)) {
           try (SecureDirectoryStream<Path> folder = open(parent, name)) {
-            empty(folder, absolute);
+            deleteContents(folder, absolutePath);
           }
-          deleteEmpty(parent, absolute);
+          deleteEmptyFolder(parent, absolutePath);
         }
       } else {
-        deleteByPath(absolute);
+        deleteByPath(absolutePath);
       }
     }
   }
 
-  /// Whether it is gone; only a folder that is not empty has a good reason to stay.
-  private static boolean isDeleted(Path path) {
+  /// Attempts a non-recursive delete, and returns true if the path no longer exists. This normally
+  /// fails only for a non-empty folder.
+  private static boolean tryDelete(Path path) {
     return ExceptionTranslator.orEmpty(() -> Files.deleteIfExists(path)).isPresent();
   }
 
-  /// A link or a junction goes at the first try, so none is followed.
+  /// Deletes recursively on a file system without [SecureDirectoryStream]. Symlinks and junctions
+  /// are never followed, because the initial [#tryDelete] removes them.
   private static void deleteByPath(Path path) throws IOException {
-    if (isDeleted(path)) {
+    if (tryDelete(path)) {
       return;
     }
     if (path.getFileSystem().equals(FileSystems.getDefault())) {
@@ -71,51 +73,54 @@ public final class RecursiveDeleter {
     WindowsFileRetry.delete(path);
   }
 
-  /// Folders are moved up before they are emptied, so that trees of any depth end.
-  private static void empty(SecureDirectoryStream<Path> top, Path path) throws IOException {
-    Deque<Path> folders = new ArrayDeque<>(foldersOf(top));
-    while (!folders.isEmpty()) {
-      Path folder = folders.pop();
-      try (SecureDirectoryStream<Path> opened = open(top, folder)) {
-        for (Path inner : foldersOf(opened)) {
-          Path name = inner.resolveSibling(UUID.randomUUID().toString());
-          opened.move(inner, top, name);
-          folders.push(name);
+  /// Deletes everything inside `root`. Nested folders are moved up into `root` before they are
+  /// emptied, so that trees of any depth can be deleted.
+  private static void deleteContents(SecureDirectoryStream<Path> root, Path path) throws IOException {
+    Deque<Path> pendingFolders = new ArrayDeque<>(deleteFilesAndListFolders(root));
+    while (!pendingFolders.isEmpty()) {
+      Path folder = pendingFolders.pop();
+      try (SecureDirectoryStream<Path> stream = open(root, folder)) {
+        for (Path subfolder : deleteFilesAndListFolders(stream)) {
+          Path newName = subfolder.resolveSibling(UUID.randomUUID().toString());
+          stream.move(subfolder, root, newName);
+          pendingFolders.push(newName);
         }
       }
-      deleteEmpty(top, path.resolve(folder));
+      deleteEmptyFolder(root, path.resolve(folder));
     }
   }
 
-  /// The names of its folders; all else in it is deleted.
-  private static List<Path> foldersOf(SecureDirectoryStream<Path> folder) throws IOException {
-    List<Path> folders = new ArrayList<>();
+  /// Deletes every entry that is not a folder, and returns the names of the subfolders.
+  private static List<Path> deleteFilesAndListFolders(SecureDirectoryStream<Path> folder) throws IOException {
+    List<Path> subfolders = new ArrayList<>();
     for (Path entry : folder) {
       Path name = Objects.requireNonNull(entry.getFileName());
-      if (!isDeleted(folder, entry)) {
-        folders.add(name);
+      if (!unlinkOrMakeWritable(folder, entry)) {
+        subfolders.add(name);
       }
     }
-    return folders;
+    return subfolders;
   }
 
-  /// Deletes a file, or lets its owner change a folder.
-  private static boolean isDeleted(SecureDirectoryStream<Path> parent, Path entry)
+  /// Deletes a file and returns true. For a folder, gives its owner full permissions and returns
+  /// false.
+  private static boolean unlinkOrMakeWritable(SecureDirectoryStream<Path> parent, Path entry)
       throws IOException {
     Path name = Objects.requireNonNull(entry.getFileName());
     try {
       parent.deleteFile(name);
       return true;
     } catch (IOException _) {
-      PosixFileAttributeView folder =
+      PosixFileAttributeView attributeView =
           parent.getFileAttributeView(
               name, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
       try {
-        folder.setPermissions(PosixFilePermissions.fromString("rwx------"));
+        attributeView.setPermissions(PosixFilePermissions.fromString("rwx------"));
       } catch (AccessDeniedException e) {
-        // Java opens the folder for that. One that its owner may not read takes its path.
-        if (!folder.readAttributes().isDirectory()
-            || !folder.getOwner().equals(FilePermissions.user())) {
+        // Java opens a folder to set its permissions, which fails if it is unreadable. Set them by
+        // path instead.
+        if (!attributeView.readAttributes().isDirectory()
+            || !attributeView.getOwner().equals(FilePermissions.currentUser())) {
           throw e;
         }
         FilePermissions.set(entry, "rwx------");
@@ -124,13 +129,13 @@ public final class RecursiveDeleter {
     }
   }
 
-  /// Deletes an empty folder, or what somebody has put in its place.
-  private static void deleteEmpty(SecureDirectoryStream<Path> parent, Path entry)
+  /// Deletes an empty folder, or a file or symlink that another process has swapped in for it.
+  private static void deleteEmptyFolder(SecureDirectoryStream<Path> parent, Path entry)
       throws IOException {
     try {
       parent.deleteDirectory(Objects.requireNonNull(entry.getFileName()));
     } catch (FileSystemException e) {
-      if (!isDeleted(parent, entry)) {
+      if (!unlinkOrMakeWritable(parent, entry)) {
         throw e;
       }
     }

@@ -10,26 +10,26 @@ import java.time.Duration;
 import java.time.Instant;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// Removes the temporary files of [AtomicFile] that a killed run has left.
+/// Removes the temporary files of [AtomicFile] that a killed run left behind.
 ///
-/// It opens no file, which could be another user's or a pipe. It deletes only entries with a
-/// temporary name, so a swapped link cannot make it delete anything else.
+/// Files are never opened, because one could belong to another user or be a pipe. Only entries with
+/// a temporary name are deleted, so a swapped-in symlink cannot cause other files to be deleted.
 public final class StaleTempFileCleaner {
-  /// A temporary file that has not changed for this long has no writer any more.
-  private static final Duration IDLE_TIME = Duration.ofSeconds(2);
+  /// A temporary file that has not changed for this long is considered abandoned.
+  private static final Duration STALE_AFTER = Duration.ofSeconds(2);
 
   private StaleTempFileCleaner() {}
 
-  /// Removes all leftovers of a folder, and returns whether it had any. It first waits if one is so
-  /// recent that another command may still be writing it.
+  /// Removes the stale temporary files in a folder, and returns true if it had any temporary files.
+  /// Waits first if one is so recent that another command may still be writing it.
   public static boolean removeAll(Path folder) throws InterruptedException {
-    if (!hasAny(folder)) {
+    if (!hasTempFiles(folder)) {
       return false;
     }
     Instant start = Instant.now();
-    ExceptionTranslator.quietly(() -> removeOlderThan(folder, start.minus(IDLE_TIME)));
-    if (hasAny(folder)) {
-      Thread.sleep(IDLE_TIME);
+    ExceptionTranslator.quietly(() -> removeOlderThan(folder, start.minus(STALE_AFTER)));
+    if (hasTempFiles(folder)) {
+      Thread.sleep(STALE_AFTER);
       ExceptionTranslator.quietly(() -> removeOlderThan(folder, start));
     }
     return true;
@@ -38,7 +38,8 @@ public final class StaleTempFileCleaner {
   public static void removeOlderThan(Path folder, Instant cutoff) throws IOException {
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder, AtomicFile::isTemporary)) {
       for (Path entry : entries) {
-        // This fails if another run was faster, or if the entry belongs to another user.
+        // The removal fails if another run has already removed the entry, or if another user owns
+        // it.
         ExceptionTranslator.quietly(() -> removeIfOlder(entry, cutoff));
       }
     }
@@ -53,7 +54,7 @@ public final class StaleTempFileCleaner {
     }
   }
 
-  private static boolean hasAny(Path folder) {
+  private static boolean hasTempFiles(Path folder) {
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder, AtomicFile::isTemporary)) {
       return entries.iterator().hasNext();
     } catch (IOException _) {

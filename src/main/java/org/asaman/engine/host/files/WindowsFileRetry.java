@@ -14,21 +14,21 @@ import org.apache.commons.io.function.IORunnable;
 import org.asaman.engine.host.concurrent.Backoff;
 import org.asaman.engine.host.process.OperatingSystem;
 
-/// Windows refuses to rename, delete or copy a file while some programs have it open, such as a
-/// virus scanner. That passes, so these steps try again for a few seconds.
+/// File operations that retry for a few seconds on Windows. There, a rename, delete or copy can
+/// fail temporarily while another program, such as a virus scanner, has the file open.
 public final class WindowsFileRetry {
-  private static final int TRIES = 8;
-  private static final Backoff PAUSE = new Backoff(Duration.ofMillis(20), Duration.ofSeconds(3));
+  private static final int MAX_ATTEMPTS = 8;
+  private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(20), Duration.ofSeconds(3));
 
   private WindowsFileRetry() {}
 
-  /// Gives a finished file or folder its name, in one step.
-  public static void move(Path from, Path to) throws IOException {
+  /// Renames a file or folder atomically.
+  public static void move(Path source, Path target) throws IOException {
     retry(() -> {
-      if (OperatingSystem.isWindows() && Files.isDirectory(to)) {
-        throw new FileAlreadyExistsException(to.toString());
+      if (OperatingSystem.isWindows() && Files.isDirectory(target)) {
+        throw new FileAlreadyExistsException(target.toString());
       }
-      Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+      Files.move(source, target, StandardCopyOption.ATOMIC_MOVE);
     });
   }
 
@@ -36,24 +36,24 @@ public final class WindowsFileRetry {
     retry(() -> Files.deleteIfExists(path));
   }
 
-  /// Copies a file with its mode and time, or a link as a link.
-  public static void copy(Path from, Path to) throws IOException {
+  /// Copies a file with its permissions and mtime. A symlink is copied as a symlink.
+  public static void copy(Path source, Path target) throws IOException {
     retry(
-        () -> Files.copy(from, to, LinkOption.NOFOLLOW_LINKS, StandardCopyOption.COPY_ATTRIBUTES));
+        () -> Files.copy(source, target, LinkOption.NOFOLLOW_LINKS, StandardCopyOption.COPY_ATTRIBUTES));
   }
 
-  private static void retry(IORunnable step) throws IOException {
-    for (int tries = 1; ; tries++) {
+  private static void retry(IORunnable operation) throws IOException {
+    for (int attempt = 1; ; attempt++) {
       try {
-        step.run();
+        operation.run();
         return;
       } catch (NoSuchFileException | FileAlreadyExistsException e) {
         throw e;
       } catch (FileSystemException e) {
-        if (!OperatingSystem.isWindows() || tries == TRIES) {
+        if (!OperatingSystem.isWindows() || attempt == MAX_ATTEMPTS) {
           throw e;
         }
-        LockSupport.parkNanos(PAUSE.after(tries).toNanos());
+        LockSupport.parkNanos(BACKOFF.delay(attempt).toNanos());
       }
     }
   }

@@ -18,86 +18,87 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
-/// One program to run to its end: its arguments, its whole environment, its folder, its input and
-/// its time.
+/// A subprocess to run to completion. `environment` replaces the inherited environment, and `input`
+/// is written to stdin.
 ///
-/// It is started from a platform thread that lives as long as the process does, whatever thread
-/// asks. When the time is up or the asking thread is interrupted, it is killed with all its
-/// children.
+/// The process is always started from a dedicated platform thread that lives as long as the
+/// process. On timeout, or if the calling thread is interrupted, the process and all its
+/// descendants are killed.
 public record ChildProcess(
     List<String> command,
     Map<String, String> environment,
-    Path folder,
+    Path workingDirectory,
     String input,
-    Duration limit) {
+    Duration timeout) {
 
-  /// As much of each output stream as is kept; the rest is read and dropped.
-  private static final int KEPT_BYTES = 16 << 20;
+  /// The capture limit for each of stdout and stderr. Further output is read and discarded.
+  private static final int MAX_CAPTURED_BYTES = 16 << 20;
 
-  /// Bytes of memory and of a file that a limited program may have.
-  private static final long MOST = 4L << 30;
+  /// The address space and file size limit that [#withResourceLimits] applies.
+  private static final long RESOURCE_LIMIT_BYTES = 4L << 30;
 
-  private static final Duration LOOK_EVERY = Duration.ofMillis(200);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-  private static final Duration LAST_WORDS = Duration.ofSeconds(3);
+  private static final Duration KILL_GRACE_PERIOD = Duration.ofSeconds(3);
 
-  /// 128 and the number of SIGINT.
-  private static final int ENDED_BY_CTRL_C = 130;
+  /// The shell convention for a process killed by SIGINT: 128 plus the signal number.
+  private static final int SIGINT_EXIT_CODE = 130;
 
-  /// The same program with at most 4 GiB of memory and for a file, if it is one of this Linux
-  /// machine: for those that read what strangers wrote.
-  public ChildProcess limited() {
+  /// Returns a copy that limits memory and file size to 4 GiB each, for programs that read
+  /// untrusted input. Has no effect unless the host is Linux and the executable is on the host.
+  public ChildProcess withResourceLimits() {
     if (OperatingSystem.current() != OperatingSystem.LINUX
-        || !ExecutableSearchPath.isProgram(Path.of(command.getFirst()))) {
+        || !ExecutableSearchPath.isExecutableFile(Path.of(command.getFirst()))) {
       return this;
     }
-    List<String> words =
+    List<String> limitedCommand =
         new ArrayList<>(
             List.of(
                 "prlimit",
-                "--as=" + HardResourceLimit.ADDRESS_SPACE.within(MOST),
-                "--fsize=" + HardResourceLimit.FILE_SIZE.within(MOST),
+                "--as=" + HardResourceLimit.ADDRESS_SPACE.clamp(RESOURCE_LIMIT_BYTES),
+                "--fsize=" + HardResourceLimit.FILE_SIZE.clamp(RESOURCE_LIMIT_BYTES),
                 "--core=0",
                 "--"));
-    words.addAll(command);
-    return new ChildProcess(words, environment, folder, input, limit);
+    limitedCommand.addAll(command);
+    return new ChildProcess(limitedCommand, environment, workingDirectory, input, timeout);
   }
 
-  /// How a program ended and what it wrote; bytes that are not UTF-8 become replacement characters.
-  public record Ended(int exitCode, String output, String errors) {}
+  /// The exit code and output of a finished process. Invalid UTF-8 is decoded as replacement
+  /// characters.
+  public record ProcessResult(int exitCode, String stdout, String stderr) {}
 
-  /// Makes a text of what a program writes, which it reads as it comes.
-  public interface Reader {
-    String read(InputStream output) throws IOException;
+  /// Consumes an output stream while the process runs, and returns the text to put in the result.
+  public interface OutputReader {
+    String read(InputStream stdout) throws IOException;
   }
 
-  /// Runs the program.
+  /// Runs the process and waits for it to exit.
   ///
-  /// @throws IOException when it cannot be started
-  /// @throws TimeoutException when it was killed because its time was up
-  /// @throws CancellationException when the thread was interrupted (it still is, afterwards)
-  public Ended run() throws IOException, TimeoutException {
-    return run(ChildProcess::text, _ -> false);
+  /// @throws IOException if the process cannot be started
+  /// @throws TimeoutException if the process timed out and was killed
+  /// @throws CancellationException if the thread was interrupted; its interrupt flag stays set
+  public ProcessResult run() throws IOException, TimeoutException {
+    return run(ChildProcess::readTruncated, _ -> false);
   }
 
-  /// The same, and lets `output` read its standard output; what that throws is thrown here. The
-  /// program is killed as soon as it uses too much.
-  public Ended run(Reader output, Predicate<Process> usesTooMuch)
+  /// Runs the process and passes its stdout to `stdoutReader`, whose exceptions are rethrown here.
+  /// Polls `exceedsLimits`, and kills the process as soon as that returns true.
+  public ProcessResult run(OutputReader stdoutReader, Predicate<Process> exceedsLimits)
       throws IOException, TimeoutException {
-    FutureTask<Ended> task = new FutureTask<>(() -> runHere(output, usesTooMuch));
+    FutureTask<ProcessResult> task = new FutureTask<>(() -> runOnCurrentThread(stdoutReader, exceedsLimits));
     Thread thread = Thread.ofPlatform().name("run " + command.getFirst()).daemon().start(task);
     try {
       return task.get();
     } catch (InterruptedException _) {
       thread.interrupt();
-      awaitEnd(thread);
+      joinAndRestoreInterrupt(thread);
       throw new CancellationException("interrupted while " + command.getFirst() + " was running");
     } catch (ExecutionException e) {
-      throw cause(e);
+      throw unwrap(e);
     }
   }
 
-  private static RuntimeException cause(ExecutionException e) throws IOException, TimeoutException {
+  private static RuntimeException unwrap(ExecutionException e) throws IOException, TimeoutException {
     return switch (e.getCause()) {
       case IOException cause -> throw cause;
       case TimeoutException cause -> throw cause;
@@ -106,116 +107,119 @@ public record ChildProcess(
     };
   }
 
-  public ProcessBuilder builder() {
+  public ProcessBuilder toProcessBuilder() {
     return OperatingSystem.current()
-        .process(command, environment)
-        .directory(folder.toAbsolutePath().toFile());
+        .newProcessBuilder(command, environment)
+        .directory(workingDirectory.toAbsolutePath().toFile());
   }
 
-  private Ended runHere(Reader reader, Predicate<Process> usesTooMuch)
+  private ProcessResult runOnCurrentThread(OutputReader reader, Predicate<Process> exceedsLimits)
       throws IOException, TimeoutException, InterruptedException {
-    Process process = builder().start();
+    Process process = toProcessBuilder().start();
     try {
-      FutureTask<String> output = drain(process.getInputStream(), reader);
-      FutureTask<String> errors = drain(process.getErrorStream(), ChildProcess::text);
-      feed(process, input);
-      long deadline = System.nanoTime() + limit.toNanos();
-      while (!process.waitFor(LOOK_EVERY)) {
+      FutureTask<String> stdout = readInBackground(process.getInputStream(), reader);
+      FutureTask<String> stderr = readInBackground(process.getErrorStream(), ChildProcess::readTruncated);
+      writeStdin(process, input);
+      long deadline = System.nanoTime() + timeout.toNanos();
+      while (!process.waitFor(POLL_INTERVAL)) {
         if (System.nanoTime() > deadline) {
-          throw timeUp();
+          throw timeoutError();
         }
-        if (usesTooMuch.test(process)) {
+        if (exceedsLimits.test(process)) {
           throw new IOException("it used more memory or processes than it may");
         }
       }
-      awaitInterruption(process.exitValue());
-      return new Ended(process.exitValue(), text(output, deadline), text(errors, deadline));
+      awaitInterruptIfSigint(process.exitValue());
+      return new ProcessResult(process.exitValue(), awaitOutput(stdout, deadline), awaitOutput(stderr, deadline));
     } finally {
-      end(process);
+      killTree(process);
     }
   }
 
-  /// Ctrl-C reaches the programs of a terminal before it interrupts the threads that wait for them:
-  /// a program that ended by it gives them time, so that this is no failure.
-  public static void awaitInterruption(int exitCode) throws InterruptedException {
-    if (exitCode == ENDED_BY_CTRL_C) {
+  /// Waits up to a second for this thread to be interrupted, if a child process died of SIGINT.
+  /// Ctrl-C reaches child processes first, and should be reported as a cancellation rather than as
+  /// their failure.
+  public static void awaitInterruptIfSigint(int exitCode) throws InterruptedException {
+    if (exitCode == SIGINT_EXIT_CODE) {
       Thread.sleep(Duration.ofSeconds(1));
     }
   }
 
-  /// Gives a program its whole input, as fast as it wants it.
-  public static void feed(Process process, String input) {
-    Runnable write =
+  /// Writes `input` to the process's stdin and closes it, without blocking the caller.
+  public static void writeStdin(Process process, String input) {
+    Runnable writeTask =
         () -> {
           try (OutputStream out = process.getOutputStream()) {
             out.write(input.getBytes(StandardCharsets.UTF_8));
           } catch (IOException _) {
-            // The program does not want its input; its exit code tells what it thinks of it.
+            // The process closed its stdin early. Its exit code shows whether that is an error.
           }
         };
     if (input.isEmpty()) {
-      write.run();
+      writeTask.run();
     } else {
-      Thread.ofPlatform().daemon().start(write);
+      Thread.ofPlatform().daemon().start(writeTask);
     }
   }
 
-  private static FutureTask<String> drain(InputStream stream, Reader reader) {
-    return beside(() -> {
+  private static FutureTask<String> readInBackground(InputStream stream, OutputReader reader) {
+    return runInBackground(() -> {
       try (stream) {
         return reader.read(stream);
       }
     });
   }
 
-  public static <T> FutureTask<T> beside(Callable<T> work) {
-    FutureTask<T> task = new FutureTask<>(work);
+  public static <T> FutureTask<T> runInBackground(Callable<T> callable) {
+    FutureTask<T> task = new FutureTask<>(callable);
     Thread.ofPlatform().daemon().start(task);
     return task;
   }
 
-  /// The start of a stream as text; all of it is read.
-  public static String text(InputStream stream) throws IOException {
-    // Unwrapped, a pipe would be asked for its length, which fails under Wine.
+  /// Reads the stream to its end, and returns the first [#MAX_CAPTURED_BYTES] as UTF-8 text.
+  public static String readTruncated(InputStream stream) throws IOException {
+    // Without the buffer, Java would query the pipe's length, which fails under Wine.
     InputStream pipe = new BufferedInputStream(stream);
-    byte[] kept = pipe.readNBytes(KEPT_BYTES);
+    byte[] capturedBytes = pipe.readNBytes(MAX_CAPTURED_BYTES);
     pipe.transferTo(OutputStream.nullOutputStream());
-    return new String(kept, StandardCharsets.UTF_8);
+    return new String(capturedBytes, StandardCharsets.UTF_8);
   }
 
-  /// The text of a stream; a grandchild may hold it open after the program has ended.
-  private String text(FutureTask<String> stream, long deadline)
+  /// Waits for an output stream to be read completely. The deadline is needed because a grandchild
+  /// may keep the stream open after the process has exited.
+  private String awaitOutput(FutureTask<String> readTask, long deadline)
       throws IOException, TimeoutException, InterruptedException {
     try {
-      return stream.get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
+      return readTask.get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
     } catch (TimeoutException _) {
-      throw timeUp();
+      throw timeoutError();
     } catch (ExecutionException e) {
-      throw cause(e);
+      throw unwrap(e);
     }
   }
 
-  private TimeoutException timeUp() {
-    return new TimeoutException("no end within " + limit.toSeconds() + " s");
+  private TimeoutException timeoutError() {
+    return new TimeoutException("no end within " + timeout.toSeconds() + " s");
   }
 
-  /// Ends a program with all that it started, and waits for it, whatever interrupts the thread.
+  /// Kills a process and its descendants, and waits uninterruptibly for it to exit.
   ///
-  /// What it started is killed first: the outermost program of a sandbox, left alone, ends when the
-  /// kernel has ended everything inside. One that does not end by itself is killed a few seconds
-  /// later.
-  public static void end(Process process) {
+  /// Descendants are killed first, because a sandbox's outermost process then exits by itself once
+  /// the kernel has terminated everything inside. If the process does not exit, it is killed a few
+  /// seconds later.
+  public static void killTree(Process process) {
     boolean interrupted = false;
-    long deadline = System.nanoTime() + LAST_WORDS.toNanos();
-    for (boolean first = true; process.isAlive(); first = false) {
-      List<ProcessHandle> started = process.descendants().toList();
-      // The deepest first: in a chain, that is the one about to start another.
-      for (ProcessHandle one : started.reversed()) {
-        if (!one.destroyForcibly() && one.isAlive()) {
-          process.toHandle().destroy(); // it is another user's, so the program must end it
+    long deadline = System.nanoTime() + KILL_GRACE_PERIOD.toNanos();
+    for (boolean isFirstPass = true; process.isAlive(); isFirstPass = false) {
+      List<ProcessHandle> descendants = process.descendants().toList();
+      // Kill the deepest descendant first: in a chain of forks, it is the one about to fork again.
+      for (ProcessHandle descendant : descendants.reversed()) {
+        if (!descendant.destroyForcibly() && descendant.isAlive()) {
+          // The descendant runs as another user, so ask the top process to shut down and kill it.
+          process.toHandle().destroy();
         }
       }
-      if ((first && started.isEmpty()) || System.nanoTime() > deadline) {
+      if ((isFirstPass && descendants.isEmpty()) || System.nanoTime() > deadline) {
         process.destroyForcibly();
       }
       try {
@@ -229,12 +233,13 @@ public record ChildProcess(
     }
   }
 
-  /// Waits until the process is killed, then restores the interrupt of this thread.
-  private static void awaitEnd(Thread thread) {
+  /// Waits for `thread` to finish killing its process, and then restores the current thread's
+  /// interrupt flag.
+  private static void joinAndRestoreInterrupt(Thread thread) {
     try {
       boolean _ = thread.join(Duration.ofSeconds(5));
     } catch (InterruptedException _) {
-      // Asked again: the kill is under way.
+      // Stop waiting on a second interrupt. The process is already being killed.
     }
     Thread.currentThread().interrupt();
   }

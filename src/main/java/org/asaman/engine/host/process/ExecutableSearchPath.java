@@ -12,60 +12,63 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.snapshot.FileSnapshot;
 
-/// Where an environment's programs are looked for: the folders of its PATH, in their order.
+/// Finds executables in the folders of an environment's `PATH`.
 ///
-/// @param endings what the names of programs end in; on Windows PATHEXT tells, elsewhere nothing
-public record ExecutableSearchPath(List<Path> folders, List<String> endings) {
-  private static final String WINDOWS_ENDINGS = ".COM;.EXE;.BAT;.CMD";
+/// @param extensions the executable file extensions: `PATHEXT` on Windows, and only the empty
+///   string elsewhere
+public record ExecutableSearchPath(List<Path> folders, List<String> extensions) {
+  private static final String DEFAULT_PATHEXT = ".COM;.EXE;.BAT;.CMD";
 
   public static ExecutableSearchPath of(Map<String, String> environment) {
     return of(environment, FileSystems.getDefault());
   }
 
-  /// The same with the paths of another kind of system.
-  static ExecutableSearchPath of(Map<String, String> environment, FileSystem files) {
-    boolean windows = files.getSeparator().equals("\\");
+  /// Parses `PATH` by the conventions of `fileSystem`, which lets tests simulate Windows.
+  static ExecutableSearchPath of(Map<String, String> environment, FileSystem fileSystem) {
+    boolean isWindows = fileSystem.getSeparator().equals("\\");
     List<Path> folders = new ArrayList<>();
-    for (String folder : environment.getOrDefault("PATH", "").split(windows ? ";" : ":")) {
+    for (String folder : environment.getOrDefault("PATH", "").split(isWindows ? ";" : ":")) {
       try {
         if (!folder.isEmpty()) {
-          folders.add(files.getPath(folder));
+          folders.add(fileSystem.getPath(folder));
         }
       } catch (InvalidPathException _) {
-        // No folder has such a name.
+        // Skip a PATH entry that is not a valid path.
       }
     }
     return new ExecutableSearchPath(
         folders,
-        windows
-            ? List.of(environment.getOrDefault("PATHEXT", WINDOWS_ENDINGS).split(";"))
+        isWindows
+            ? List.of(environment.getOrDefault("PATHEXT", DEFAULT_PATHEXT).split(";"))
             : List.of(""));
   }
 
-  /// The files that a program's name may mean, the first that is there being it.
-  public Stream<Path> places(String program) {
-    return folders.stream().flatMap(folder -> names(program).map(folder::resolve));
+  /// Returns the paths where the program could be, in search order. They need not exist.
+  public Stream<Path> candidates(String program) {
+    return folders.stream().flatMap(folder -> fileNames(program).map(folder::resolve));
   }
 
-  /// The program of this name; what lies in the current folder is passed over.
+  /// Returns the first executable with this name. Relative `PATH` entries, such as the current
+  /// directory, are skipped.
   public Optional<Path> find(String program) {
-    return places(program).filter(Path::isAbsolute).filter(ExecutableSearchPath::isProgram).findFirst();
+    return candidates(program).filter(Path::isAbsolute).filter(ExecutableSearchPath::isExecutableFile).findFirst();
   }
 
-  public static boolean isProgram(Path file) {
+  public static boolean isExecutableFile(Path file) {
     return FileSnapshot.isRegularFile(file) && Files.isExecutable(file);
   }
 
-  /// The files that a name stands for; Windows' own Python has no `python3`.
-  private Stream<String> names(String program) {
-    if (endings.stream().anyMatch(ending -> hasEnding(program, ending))) {
+  /// Returns the file names to try for a program. On Windows `python3` also matches `python`,
+  /// because Python does not install a `python3` there.
+  private Stream<String> fileNames(String program) {
+    if (extensions.stream().anyMatch(extension -> hasExtension(program, extension))) {
       return Stream.of(program);
     }
-    List<String> called = program.equals("python3") ? List.of(program, "python") : List.of(program);
-    return called.stream().flatMap(name -> endings.stream().map(name::concat));
+    List<String> baseNames = program.equals("python3") ? List.of(program, "python") : List.of(program);
+    return baseNames.stream().flatMap(name -> extensions.stream().map(name::concat));
   }
 
-  private static boolean hasEnding(String name, String ending) {
-    return name.regionMatches(true, name.length() - ending.length(), ending, 0, ending.length());
+  private static boolean hasExtension(String name, String extension) {
+    return name.regionMatches(true, name.length() - extension.length(), extension, 0, extension.length());
   }
 }

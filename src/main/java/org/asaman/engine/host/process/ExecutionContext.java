@@ -6,53 +6,53 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
 
-/// Where programs run and which files they see: this machine itself, or a root file system on it.
+/// Determines where programs run and which files they see: directly on the host, or inside another
+/// root file system (rootfs).
 ///
-/// A path of a program's is one of the site's; [#inside] and [#outside] lead there and back. Unless
-/// a site says otherwise, all is as on this machine.
+/// A guest path is a path as the program sees it; [#toGuestPath] and [#toHostPath] convert. The
+/// default methods implement running on the host.
 public interface ExecutionContext {
-  /// This machine as it is.
+  /// Runs programs directly on the host.
   ExecutionContext HOST = new ExecutionContext() {};
 
-  /// A file or folder of this machine that a program is to see, whatever else it sees.
-  record Shown(Path path, boolean writable) {
-    public static Shown readOnly(Path path) {
-      return new Shown(path, false);
+  /// A host file or folder that must be visible to the program.
+  record Mount(Path path, boolean writable) {
+    public static Mount readOnly(Path path) {
+      return new Mount(path, false);
     }
 
-    public static Shown writable(Path path) {
-      return new Shown(path, true);
+    public static Mount writable(Path path) {
+      return new Mount(path, true);
     }
   }
 
-  /// Runs a program of the site to its end. Its folder is the site's choice unless this is the
-  /// host.
+  /// Runs a program to completion. A context other than the host chooses its own working directory.
   ///
-  /// Where the site is a root, a program writes to a copy of what is shown writable: a folder of
-  /// the store's temporary ones, which the copy replaces when the program has ended.
-  default ChildProcess.Ended run(ChildProcess process, List<Shown> shown)
+  /// In a rootfs, the program writes to a copy of each writable mount, and the copy replaces the
+  /// original after it exits. A writable mount must be a temporary folder of the cache.
+  default ChildProcess.ProcessResult run(ChildProcess process, List<Mount> mounts)
       throws IOException, TimeoutException {
     return process.run();
   }
 
-  /// The path under which a program sees what it is shown of this machine.
-  default Path inside(Path shown) {
-    return shown;
+  /// Returns the path at which programs in this context see a mounted host path.
+  default Path toGuestPath(Path hostPath) {
+    return hostPath;
   }
 
-  /// The file of this machine that a program sees at a path; nothing need be there.
-  default Path outside(Path seen) {
-    return seen;
+  /// Returns the host path for a path as programs in this context see it. The file need not exist.
+  default Path toHostPath(Path guestPath) {
+    return guestPath;
   }
 
-  /// The environment that a caller's is there.
-  default Map<String, String> environment(Map<String, String> caller) {
-    return caller;
+  /// Adapts the caller's environment variables for programs that run in this context.
+  default Map<String, String> environment(Map<String, String> hostEnvironment) {
+    return hostEnvironment;
   }
 
-  /// What tells the site from others by all that is in it; empty for the machine itself, where
-  /// files are asked one by one.
-  default String identity() {
+  /// Returns a string that identifies the entire content of this context's file system. It is empty
+  /// for the host, whose files are checked individually.
+  default String fingerprint() {
     return "";
   }
 

@@ -6,25 +6,26 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What this process may use at most, as Linux has it: no program that it starts may get more.
+/// A hard resource limit (rlimit) of the current Linux process. Child processes cannot be given a
+/// higher limit.
 public enum HardResourceLimit {
   ADDRESS_SPACE("address space"),
   FILE_SIZE("file size"),
   PROCESSES("processes");
 
-  private final Pattern line;
+  private final Pattern linePattern;
 
   HardResourceLimit(String name) {
-    this.line = Pattern.compile("(?m)^Max " + name + " +\\S+ +([0-9]+)");
+    this.linePattern = Pattern.compile("(?m)^Max " + name + " +\\S+ +([0-9]+)");
   }
 
-  /// As much as is wanted, or less where there is no more.
-  public long within(long wanted) {
+  /// Returns `requestedLimit`, or the hard limit if that is lower.
+  public long clamp(long requestedLimit) {
     try {
-      Matcher limit = line.matcher(Files.readString(Path.of("/proc/self/limits")));
-      return limit.find() ? Math.min(wanted, Long.parseLong(limit.group(1))) : wanted;
+      Matcher matcher = linePattern.matcher(Files.readString(Path.of("/proc/self/limits")));
+      return matcher.find() ? Math.min(requestedLimit, Long.parseLong(matcher.group(1))) : requestedLimit;
     } catch (IOException _) {
-      return wanted;
+      return requestedLimit;
     }
   }
 }

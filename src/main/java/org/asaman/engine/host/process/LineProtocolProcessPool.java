@@ -15,121 +15,121 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/// Keeps copies of a program running that answers each line with a line. A copy ends when it is
-/// idle for a minute, or when its input ends.
+/// A pool of worker processes that reply to each line on stdin with one line on stdout. A worker
+/// stops after a minute of inactivity, or when its stdin is closed.
 public final class LineProtocolProcessPool {
-  private static final long LOOK_EVERY_MILLIS = 500;
+  private static final long POLL_INTERVAL_MILLIS = 500;
 
-  private final Supplier<Start> starter;
-  private final Semaphore free;
-  private final Deque<Idle> idle = new ConcurrentLinkedDeque<>();
+  private final Supplier<WorkerSpec> specFactory;
+  private final Semaphore permits;
+  private final Deque<IdleWorker> idleWorkers = new ConcurrentLinkedDeque<>();
 
-  /// How to start one copy.
+  /// Describes how to start one worker.
   ///
-  /// @param program its limit holds for each answer
-  /// @param failure what went wrong in a service that the program uses
-  /// @param afterwards ends that service
-  public record Start(
-      ChildProcess program, Supplier<Optional<RuntimeException>> failure, Runnable afterwards) {}
+  /// @param program the process to start; its timeout applies to each request
+  /// @param serviceFailure returns the error, if any, of a helper service that the worker uses
+  /// @param stopService shuts down that service after the worker has stopped
+  public record WorkerSpec(
+      ChildProcess program, Supplier<Optional<RuntimeException>> serviceFailure, Runnable stopService) {}
 
-  private record Running(Start start, Process process, FutureTask<String> errors) {
-    void end() {
-      ChildProcess.end(process);
-      start.afterwards().run();
+  private record Worker(WorkerSpec spec, Process process, FutureTask<String> stderr) {
+    void stop() {
+      ChildProcess.killTree(process);
+      spec.stopService().run();
     }
   }
 
-  private record Idle(Running running, long since) {}
+  private record IdleWorker(Worker worker, long idleSinceNanos) {}
 
-  public LineProtocolProcessPool(int most, Supplier<Start> starter) {
-    this.free = new Semaphore(most, true);
-    this.starter = starter;
+  public LineProtocolProcessPool(int maxWorkers, Supplier<WorkerSpec> specFactory) {
+    this.permits = new Semaphore(maxWorkers, true);
+    this.specFactory = specFactory;
   }
 
-  /// Gives the answer to one line.
+  /// Sends one request line to a worker, and returns its response line.
   ///
-  /// @param check is called again and again, and may throw to end the work
-  public String ask(String line, Runnable check) throws IOException, InterruptedException {
-    free.acquire();
+  /// @param abortCheck called periodically while waiting; may throw to abort the request
+  public String send(String request, Runnable abortCheck) throws IOException, InterruptedException {
+    permits.acquire();
     try {
-      Idle waiting = idle.poll();
-      if (waiting != null && !waiting.running().process().isAlive()) {
-        waiting.running().end();
-        waiting = null;
+      IdleWorker idleWorker = idleWorkers.poll();
+      if (idleWorker != null && !idleWorker.worker().process().isAlive()) {
+        idleWorker.worker().stop();
+        idleWorker = null;
       }
-      Running running = waiting == null ? start() : waiting.running();
+      Worker worker = idleWorker == null ? startWorker() : idleWorker.worker();
       try {
-        String answer = answer(running, line, check);
-        rest(new Idle(running, System.nanoTime()));
-        return answer;
+        String response = exchange(worker, request, abortCheck);
+        returnToPool(new IdleWorker(worker, System.nanoTime()));
+        return response;
       } catch (IOException | InterruptedException | RuntimeException e) {
-        running.end();
+        worker.stop();
         throw e;
       }
     } finally {
-      free.release();
+      permits.release();
     }
   }
 
-  private Running start() throws IOException {
-    Start start = starter.get();
+  private Worker startWorker() throws IOException {
+    WorkerSpec spec = specFactory.get();
     try {
-      Process process = start.program().builder().start();
-      return new Running(
-          start, process, ChildProcess.beside(() -> ChildProcess.text(process.getErrorStream())));
+      Process process = spec.program().toProcessBuilder().start();
+      return new Worker(
+          spec, process, ChildProcess.runInBackground(() -> ChildProcess.readTruncated(process.getErrorStream())));
     } catch (IOException e) {
-      start.afterwards().run();
+      spec.stopService().run();
       throw e;
     }
   }
 
-  private void rest(Idle one) {
-    idle.push(one);
+  private void returnToPool(IdleWorker idleWorker) {
+    idleWorkers.push(idleWorker);
     CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES)
         .execute(() -> {
-          if (idle.remove(one)) {
-            one.running().end();
+          if (idleWorkers.remove(idleWorker)) {
+            idleWorker.worker().stop();
           }
         });
   }
 
-  private static String answer(Running running, String line, Runnable check)
+  private static String exchange(Worker worker, String request, Runnable abortCheck)
       throws IOException, InterruptedException {
-    Process process = running.process();
-    FutureTask<String> answer =
-        ChildProcess.beside(() -> {
-          process.outputWriter(UTF_8).append(line).append('\n').flush();
-          String read = process.inputReader(UTF_8).readLine();
-          if (read == null) {
-            ChildProcess.awaitInterruption(process.waitFor());
+    Process process = worker.process();
+    FutureTask<String> responseTask =
+        ChildProcess.runInBackground(() -> {
+          process.outputWriter(UTF_8).append(request).append('\n').flush();
+          String response = process.inputReader(UTF_8).readLine();
+          if (response == null) {
+            ChildProcess.awaitInterruptIfSigint(process.waitFor());
             throw new IOException(
-                running
-                    .errors()
+                worker
+                    .stderr()
                     .get()
                     .strip()
                     .lines()
-                    .reduce("exit code " + process.exitValue(), (_, last) -> last));
+                    .reduce("exit code " + process.exitValue(), (_, lastLine) -> lastLine));
           }
-          return read;
+          return response;
         });
-    Duration limit = running.start().program().limit();
-    for (long waited = 0; waited < limit.toMillis(); waited += LOOK_EVERY_MILLIS) {
+    Duration timeout = worker.spec().program().timeout();
+    for (long waitedMillis = 0; waitedMillis < timeout.toMillis(); waitedMillis += POLL_INTERVAL_MILLIS) {
       try {
-        String read = answer.get(LOOK_EVERY_MILLIS, TimeUnit.MILLISECONDS);
-        running
-            .start()
-            .failure()
+        String response = responseTask.get(POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        worker
+            .spec()
+            .serviceFailure()
             .get()
-            .ifPresent(fault -> {
-              throw fault;
+            .ifPresent(failure -> {
+              throw failure;
             });
-        return read;
+        return response;
       } catch (TimeoutException _) {
-        check.run();
+        abortCheck.run();
       } catch (ExecutionException e) {
         throw e.getCause() instanceof IOException cause ? cause : new IOException(e);
       }
     }
-    throw new IOException("no answer within " + limit.toSeconds() + " s");
+    throw new IOException("no answer within " + timeout.toSeconds() + " s");
   }
 }

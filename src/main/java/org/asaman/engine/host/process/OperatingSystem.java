@@ -10,112 +10,118 @@ import java.util.stream.Collectors;
 import org.asaman.formats.archive.FileNameNormalizer;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// The kind of system that this program runs on, with its conventions; any other Unix counts as
-/// Linux.
+/// The host operating system and its conventions. Any Unix other than macOS counts as Linux.
+///
+/// The constant names appear in stored data, so do not rename them.
 public enum OperatingSystem {
   LINUX("Linux"),
   MACOS("macOS"),
   WINDOWS("Windows");
 
-  /// Without these, programs on Windows find neither the network nor the processor's name.
-  private static final Pattern ESSENTIAL =
+  /// The environment variables that Windows programs need, for example to use the network or
+  /// identify the processor.
+  private static final Pattern ESSENTIAL_WINDOWS_VARIABLES =
       Pattern.compile(
           "(?i)SYSTEM(ROOT|DRIVE)|WINDIR|COMSPEC|PATHEXT|PROCESSOR_\\w+|NUMBER_OF_PROCESSORS|TE?MP");
 
-  private final String name;
+  private final String displayName;
 
-  OperatingSystem(String name) {
-    this.name = name;
+  OperatingSystem(String displayName) {
+    this.displayName = displayName;
   }
 
   public static OperatingSystem current() {
-    String told = System.getProperty("os.name", "").toLowerCase(Locale.ROOT);
-    return told.startsWith("windows") ? WINDOWS : told.startsWith("mac") ? MACOS : LINUX;
+    String osName = System.getProperty("os.name", "").toLowerCase(Locale.ROOT);
+    return osName.startsWith("windows") ? WINDOWS : osName.startsWith("mac") ? MACOS : LINUX;
   }
 
   public static boolean isWindows() {
     return current() == WINDOWS;
   }
 
-  /// Windows does not tell `Path` from `PATH`; here all names are capitals then.
-  public Map<String, String> variables(Map<String, String> given) {
+  /// Converts variable names to upper case on Windows, where they are case-insensitive (`Path` is
+  /// `PATH`).
+  public Map<String, String> normalizeEnvironment(Map<String, String> environment) {
     return this == WINDOWS
-        ? given.entrySet().stream()
+        ? environment.entrySet().stream()
             .collect(
                 Collectors.toMap(
                     variable -> variable.getKey().toUpperCase(Locale.ROOT),
                     Map.Entry::getValue,
                     (first, _) -> first))
-        : given;
+        : environment;
   }
 
-  /// A process with only these variables, and those that every program of the system needs.
-  public ProcessBuilder process(List<String> command, Map<String, String> variables) {
+  /// Returns a process builder whose environment has only `variables`, plus those that every
+  /// Windows program needs.
+  public ProcessBuilder newProcessBuilder(List<String> command, Map<String, String> variables) {
     ProcessBuilder builder = new ProcessBuilder(command);
     builder
         .environment()
         .keySet()
-        .removeIf(own ->
+        .removeIf(inheritedName ->
             this != WINDOWS
-                || !ESSENTIAL.matcher(own).matches()
-                || variables.containsKey(own.toUpperCase(Locale.ROOT)));
+                || !ESSENTIAL_WINDOWS_VARIABLES.matcher(inheritedName).matches()
+                || variables.containsKey(inheritedName.toUpperCase(Locale.ROOT)));
     builder.environment().putAll(variables);
     if (this == WINDOWS) {
-      // Or a batch file, such as a shim of pyenv, would run the programs of the current folder.
+      // Otherwise a batch file, such as a pyenv shim, would run executables from the current
+      // directory.
       builder.environment().put("NoDefaultCurrentDirectoryInExePath", "1");
     }
     return builder;
   }
 
-  /// The user's home folder, as Python finds it.
+  /// Returns the user's home folder, from the same variable that Python uses.
   public Optional<Path> home(Map<String, String> environment) {
-    return folder(environment, this == WINDOWS ? "USERPROFILE" : "HOME");
+    return folderFromVariable(environment, this == WINDOWS ? "USERPROFILE" : "HOME");
   }
 
-  /// Where programs keep what they can make again.
-  public Optional<Path> caches(Map<String, String> environment) {
-    return usual(environment, "XDG_CACHE_HOME", ".cache", "Library/Caches");
+  /// Returns the user's cache folder, such as `~/.cache`.
+  public Optional<Path> cacheHome(Map<String, String> environment) {
+    return xdgFolder(environment, "XDG_CACHE_HOME", ".cache", "Library/Caches");
   }
 
-  /// Where programs keep the user's data.
-  public Optional<Path> data(Map<String, String> environment) {
-    return usual(environment, "XDG_DATA_HOME", ".local/share", "Library/Application Support");
+  /// Returns the user's application data folder, such as `~/.local/share`.
+  public Optional<Path> dataHome(Map<String, String> environment) {
+    return xdgFolder(environment, "XDG_DATA_HOME", ".local/share", "Library/Application Support");
   }
 
-  private Optional<Path> usual(
-      Map<String, String> environment, String variable, String onLinux, String onMacos) {
-    return folder(environment, variable)
+  private Optional<Path> xdgFolder(
+      Map<String, String> environment, String variable, String linuxDefault, String macosDefault) {
+    return folderFromVariable(environment, variable)
         .or(() ->
             switch (this) {
-              case LINUX -> home(environment).map(home -> home.resolve(onLinux));
-              case MACOS -> home(environment).map(home -> home.resolve(onMacos));
-              case WINDOWS -> folder(environment, "LOCALAPPDATA");
+              case LINUX -> home(environment).map(home -> home.resolve(linuxDefault));
+              case MACOS -> home(environment).map(home -> home.resolve(macosDefault));
+              case WINDOWS -> folderFromVariable(environment, "LOCALAPPDATA");
             });
   }
 
-  /// The folder that a variable names. As in the XDG specification, a relative path counts as none.
-  public static Optional<Path> folder(Map<String, String> environment, String variable) {
+  /// Returns the path in an environment variable. A relative path is ignored, as in the XDG
+  /// specification.
+  public static Optional<Path> folderFromVariable(Map<String, String> environment, String variable) {
     return ExceptionTranslator.parse(() -> Path.of(environment.getOrDefault(variable, "")))
         .filter(Path::isAbsolute);
   }
 
-  /// The folder of a virtual environment that holds its commands.
-  public String scripts() {
+  /// Returns the name of the folder that holds a virtual environment's executables.
+  public String scriptsFolder() {
     return this == WINDOWS ? "Scripts" : "bin";
   }
 
-  /// The path of a command in a virtual environment.
-  public String script(String command) {
-    return scripts() + "/" + command + (this == WINDOWS ? ".exe" : "");
+  /// Returns the path of an executable relative to its virtual environment, such as `bin/pip`.
+  public String scriptPath(String command) {
+    return scriptsFolder() + "/" + command + (this == WINDOWS ? ".exe" : "");
   }
 
-  /// Whether a plain file can have this name.
-  public boolean allowsName(String file) {
-    return this != WINDOWS || !FileNameNormalizer.isReservedOnWindows(file);
+  /// Returns true if this OS allows a regular file to have this name.
+  public boolean isValidFileName(String fileName) {
+    return this != WINDOWS || !FileNameNormalizer.isReservedOnWindows(fileName);
   }
 
   @Override
   public String toString() {
-    return name;
+    return displayName;
   }
 }

@@ -2,13 +2,13 @@ package org.asaman.engine.host.process;
 
 import java.util.concurrent.CancellationException;
 
-/// Runs an action if asaman stops while this is open, whichever thread opened it.
+/// A JVM shutdown hook that stays registered until [#close], for use with try-with-resources.
 public final class ShutdownHook implements AutoCloseable {
   private final Thread hook;
 
-  /// Registers the action.
+  /// Registers `action` to run on JVM shutdown.
   ///
-  /// @throws CancellationException if asaman is stopping already
+  /// @throws CancellationException if the JVM is already shutting down
   public ShutdownHook(Runnable action) {
     hook = new Thread(action);
     try {
@@ -23,7 +23,7 @@ public final class ShutdownHook implements AutoCloseable {
     try {
       boolean _ = Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException _) {
-      // The action is under way.
+      // The JVM is already shutting down, so the hook can no longer be removed.
     }
   }
 }

@@ -12,22 +12,24 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Keeps processes of one program between tasks, where starting it takes as long as a task.
+/// Reuses worker processes across tasks, for a program that takes as long to start as to run a
+/// task.
 ///
-/// A worker reads a task from its standard input, and writes one line feed when it is done. It ends
-/// with its input, so it does not outlive a killed asaman.
+/// A worker reads a task from stdin, and writes one newline when it is done. It exits when stdin is
+/// closed, so it does not outlive a killed asaman.
 public final class WorkerProcessPool {
-  private static final Duration LONGEST_IDLE = Duration.ofSeconds(3);
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(3);
   private final ChildProcess program;
-  private final Deque<Idle> idle = new ConcurrentLinkedDeque<>();
+  private final Deque<IdleWorker> idleWorkers = new ConcurrentLinkedDeque<>();
 
-  /// @param since keeps the timer of an earlier pause from ending this one
-  private record Idle(Worker worker, long since) {}
+  /// @param idleSinceNanos distinguishes a worker's idle periods, so that the timer of an earlier
+  ///   period cannot stop the worker
+  private record IdleWorker(Worker worker, long idleSinceNanos) {}
 
-  private record Worker(Process process, ShutdownHook atExit) {
-    void end() {
-      ChildProcess.end(process);
-      atExit.close();
+  private record Worker(Process process, ShutdownHook shutdownHook) {
+    void stop() {
+      ChildProcess.killTree(process);
+      shutdownHook.close();
     }
 
     boolean run(String task) {
@@ -36,26 +38,28 @@ public final class WorkerProcessPool {
         process.getOutputStream().flush();
         return process.getInputStream().read() == '\n';
       } catch (IOException _) {
-        return false; // it has ended
+        return false; // The worker has exited.
       }
     }
   }
 
-  /// @param program its time limit holds for each task
+  /// @param program the worker process to start; its timeout applies to each task
   public WorkerProcessPool(ChildProcess program) {
     this.program = program;
   }
 
-  /// Returns whether a worker finished the task. One that did not is killed.
+  /// Runs a task on a worker, and returns true if it completed. A worker that fails or times out is
+  /// killed.
   public boolean run(String task) throws IOException {
-    Worker worker = take();
+    Worker worker = acquireWorker();
     boolean done = false;
     try {
       done =
-          ChildProcess.beside(() -> worker.run(task))
-              .get(program.limit().toNanos(), TimeUnit.NANOSECONDS);
+          ChildProcess.runInBackground(() -> worker.run(task))
+              .get(program.timeout().toNanos(), TimeUnit.NANOSECONDS);
       if (!done) {
-        // Ctrl-C ends the worker before it interrupts this thread.
+        // Ctrl-C kills the worker before this thread is interrupted, so wait for a possible
+        // interrupt.
         Thread.sleep(Duration.ofSeconds(1));
       }
       return done;
@@ -63,44 +67,44 @@ public final class WorkerProcessPool {
       return false;
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-      throw interrupted();
+      throw cancellationError();
     } finally {
       if (done) {
-        keep(worker);
+        returnToPool(worker);
       } else {
-        worker.end();
+        worker.stop();
       }
     }
   }
 
-  private Worker take() throws IOException {
-    for (Idle next = idle.poll(); next != null; next = idle.poll()) {
-      if (next.worker.process.isAlive()) {
-        return next.worker;
+  private Worker acquireWorker() throws IOException {
+    for (IdleWorker candidate = idleWorkers.poll(); candidate != null; candidate = idleWorkers.poll()) {
+      if (candidate.worker.process.isAlive()) {
+        return candidate.worker;
       }
-      next.worker.end();
+      candidate.worker.stop();
     }
-    Process process = program.builder().redirectError(ProcessBuilder.Redirect.DISCARD).start();
+    Process process = program.toProcessBuilder().redirectError(ProcessBuilder.Redirect.DISCARD).start();
     try {
-      return new Worker(process, new ShutdownHook(() -> ChildProcess.end(process)));
+      return new Worker(process, new ShutdownHook(() -> ChildProcess.killTree(process)));
     } catch (CancellationException _) {
-      ChildProcess.end(process);
-      throw interrupted();
+      ChildProcess.killTree(process);
+      throw cancellationError();
     }
   }
 
-  private void keep(Worker worker) {
-    Idle waiting = new Idle(worker, System.nanoTime());
-    idle.push(waiting);
-    CompletableFuture.delayedExecutor(LONGEST_IDLE.toMillis(), TimeUnit.MILLISECONDS)
+  private void returnToPool(Worker worker) {
+    IdleWorker idleWorker = new IdleWorker(worker, System.nanoTime());
+    idleWorkers.push(idleWorker);
+    CompletableFuture.delayedExecutor(IDLE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .execute(() -> {
-          if (idle.remove(waiting)) {
-            worker.end();
+          if (idleWorkers.remove(idleWorker)) {
+            worker.stop();
           }
         });
   }
 
-  private CancellationException interrupted() {
+  private CancellationException cancellationError() {
     return new CancellationException(
         "interrupted while " + program.command().getFirst() + " was running");
   }

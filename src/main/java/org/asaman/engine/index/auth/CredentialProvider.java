@@ -16,137 +16,144 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.SetupException;
 
-/// Who gets which credentials: an origin (scheme, host and port) gets those of its own address, or
-/// of an index or a find-links page of the same origin, which may stand in the netrc file.
+/// Chooses the credentials for each HTTP request. They come from the request URL, or from a
+/// configured index or find-links URL with the same origin (scheme, host and port). For configured
+/// URLs, netrc, keyring and uv's credential store are consulted too.
 ///
-/// Beside these places, which the user named, a page may link to any. Of those only a host that the
-/// netrc file names gets its login, over a secure connection to the usual port.
+/// An index page can link to any other host. Such a host gets netrc credentials only if the file
+/// names it explicitly, and only over HTTPS on port 443.
 public final class CredentialProvider {
-  private static final int USUAL_PORT = 443;
+  private static final int HTTPS_PORT = 443;
 
-  private final List<URI> named;
+  private final List<URI> configuredUrls;
   private final Netrc netrc;
   private final Keyring keyring;
-  private final IndexRouter routes;
-  private final Lazy<UvCredentialStore> ofUv;
+  private final IndexRouter indexRouter;
+  private final Lazy<UvCredentialStore> uvCredentials;
 
-  /// The origins that have refused a request. As with uv, only they get its stored logins.
-  private final Set<String> refusing = ConcurrentHashMap.newKeySet();
+  /// The origins that have rejected a request. As in uv, only these receive the credentials stored
+  /// by `uv auth login`.
+  private final Set<String> originsRequiringAuth = ConcurrentHashMap.newKeySet();
 
   /// @param configuredUrls the indexes and find-links pages that the user configured
   public CredentialProvider(
       List<URI> configuredUrls,
-      IndexRouter routes,
+      IndexRouter indexRouter,
       Keyring keyring,
       Map<String, String> environment) {
-    this.netrc = Netrc.of(environment);
+    this.netrc = Netrc.load(environment);
     this.keyring = keyring;
-    this.routes = routes;
-    this.ofUv = new Lazy<>(() -> new UvCredentialStore(environment));
-    this.named = configuredUrls.stream().filter(Urls::isWeb).map(netrc::into).toList();
+    this.indexRouter = indexRouter;
+    this.uvCredentials = new Lazy<>(() -> new UvCredentialStore(environment));
+    this.configuredUrls = configuredUrls.stream().filter(Urls::isValidHttpUrl).map(netrc::addCredentials).toList();
   }
 
-  /// The `Authorization` of a request that is a first one or was redirected from `first`. An
-  /// address to which a server redirects chooses no credentials itself.
-  public Optional<String> authorization(URI url, URI first) {
-    return switch (routes.access(url).authenticate()) {
+  /// Returns the `Authorization` header for a request, if any. After a cross-origin redirect, the
+  /// new URL's own credentials are ignored, and netrc applies only to configured origins.
+  ///
+  /// @param originalUrl the URL that was requested before any redirects
+  public Optional<String> authorization(URI url, URI originalUrl) {
+    return switch (indexRouter.access(url).authenticate()) {
       case NEVER ->
-          Urls.login(first)
-              .filter(_ -> Urls.origin(url).equals(Urls.origin(first)))
-              .map(HttpProxy::basic);
-      case AUTO -> known(url, first);
+          Urls.credentials(originalUrl)
+              .filter(_ -> Urls.origin(url).equals(Urls.origin(originalUrl)))
+              .map(HttpProxy::basicAuthHeader);
+      case AUTO -> findAuthorization(url, originalUrl);
       case ALWAYS -> {
         if (lacksPassword(url)) {
-          lookFor(url, /* certain= */ true);
+          loadStoredCredentials(url, /* authRequired= */ true);
         }
         yield Optional.of(
-            known(url, first)
-                .orElseThrow(() -> fault(url, "needs a login (authenticate = \"always\")")));
+            findAuthorization(url, originalUrl)
+                .orElseThrow(() -> authenticationError(url, "needs a login (authenticate = \"always\")")));
       }
     };
   }
 
-  /// A fault of the login ends the run. It says nothing about a package.
-  public static SetupException fault(URI url, String what) {
+  /// Returns the exception for an authentication failure. It aborts the whole run, because the
+  /// problem is not specific to one package.
+  public static SetupException authenticationError(URI url, String message) {
     return new SetupException(
-        NetworkErrors.failed(
+        NetworkErrors.requestError(
             url,
-            what,
+            message,
             "check the credentials: in your installer's settings, uv auth login, the netrc file or keyring"));
   }
 
-  private Optional<String> known(URI url, URI first) {
+  private Optional<String> findAuthorization(URI url, URI originalUrl) {
     String origin = Urls.origin(url);
-    boolean chosenByUs = origin.equals(Urls.origin(first));
-    boolean usual = Urls.isHttps(url) && Urls.port(url) == USUAL_PORT;
-    Optional<String> stored =
-        places(url)
+    boolean isOriginalOrigin = origin.equals(Urls.origin(originalUrl));
+    boolean isStandardHttps = Urls.isHttps(url) && Urls.port(url) == HTTPS_PORT;
+    Optional<String> storedHeader =
+        configuredUrlsFor(url)
             .findFirst()
-            .flatMap(keyring::known)
-            .map(HttpProxy::basic)
-            .or(() -> storedByUv(url));
-    if (stored.isPresent()) {
-      return stored;
+            .flatMap(keyring::cachedCredentials)
+            .map(HttpProxy::basicAuthHeader)
+            .or(() -> findUvAuthorization(url));
+    if (storedHeader.isPresent()) {
+      return storedHeader;
     }
-    return Stream.concat(chosenByUs ? Stream.of(url, first) : Stream.empty(), places(url))
-        .filter(place -> Urls.origin(place).equals(origin))
-        .flatMap(place -> Urls.login(place).stream())
+    return Stream.concat(isOriginalOrigin ? Stream.of(url, originalUrl) : Stream.empty(), configuredUrlsFor(url))
+        .filter(candidate -> Urls.origin(candidate).equals(origin))
+        .flatMap(candidate -> Urls.credentials(candidate).stream())
         .findFirst()
-        .or(() -> chosenByUs && usual ? netrc.machine(url.getHost()) : Optional.empty())
-        .map(HttpProxy::basic);
+        .or(() -> isOriginalOrigin && isStandardHttps ? netrc.credentialsForHost(url.getHost()) : Optional.empty())
+        .map(HttpProxy::basicAuthHeader);
   }
 
-  /// Whether the user configured a place on this server.
+  /// Returns true if the user configured an index or find-links URL with the same origin as `url`.
   public boolean isConfigured(URI url) {
-    return places(url).findAny().isPresent();
+    return configuredUrlsFor(url).findAny().isPresent();
   }
 
-  public URI indexOf(URI page) {
-    return places(page).findFirst().orElse(page);
+  public URI indexUrlFor(URI page) {
+    return configuredUrlsFor(page).findFirst().orElse(page);
   }
 
-  /// Looks for a stored login after a refusal.
+  /// Looks up credentials in uv's store and the keyring, typically after the server rejected a
+  /// request. Later calls to [#authorization] use them.
   ///
-  /// @param certain whether the server wants a login. If not, the keyring is asked only for a known
-  ///   user
-  public void lookFor(URI url, boolean certain) {
-    if (routes.access(url).authenticate() != IndexAuthPolicy.Authenticate.NEVER) {
-      refusing.add(Urls.origin(url));
-      if (storedByUv(url).isEmpty() && (certain || (lacksPassword(url) && !user(url).isEmpty()))) {
-        var _ = places(url).findFirst().flatMap(keyring::login);
+  /// @param authRequired true if the server definitely requires credentials; otherwise the keyring
+  ///   is queried only if a user name without a password is configured
+  public void loadStoredCredentials(URI url, boolean authRequired) {
+    if (indexRouter.access(url).authenticate() != IndexAuthPolicy.Authenticate.NEVER) {
+      originsRequiringAuth.add(Urls.origin(url));
+      if (findUvAuthorization(url).isEmpty() && (authRequired || (lacksPassword(url) && !configuredUser(url).isEmpty()))) {
+        var _ = configuredUrlsFor(url).findFirst().flatMap(keyring::fetchCredentials);
       }
     }
   }
 
-  /// A file outside every index may belong to any on its server.
-  private Optional<String> storedByUv(URI url) {
-    boolean inIndex = url.getRawPath().startsWith(indexOf(url).getRawPath());
-    return Stream.concat(Stream.of(url), inIndex ? Stream.of(indexOf(url)) : places(url))
-        .filter(_ -> refusing.contains(Urls.origin(url)) && lacksPassword(url))
-        .flatMap(place -> ofUv.get().authorization(place, user(url)).stream())
+  /// Returns the header for credentials stored by `uv auth login`. A URL that is not below any
+  /// index may belong to any index of the same origin, so all of those are tried.
+  private Optional<String> findUvAuthorization(URI url) {
+    boolean isBelowIndex = url.getRawPath().startsWith(indexUrlFor(url).getRawPath());
+    return Stream.concat(Stream.of(url), isBelowIndex ? Stream.of(indexUrlFor(url)) : configuredUrlsFor(url))
+        .filter(_ -> originsRequiringAuth.contains(Urls.origin(url)) && lacksPassword(url))
+        .flatMap(candidate -> uvCredentials.get().authorization(candidate, configuredUser(url)).stream())
         .findFirst();
   }
 
-  private String[] configuredLogin(URI url) {
-    return places(url).findFirst().flatMap(Urls::login).orElse(":").split(":", 2);
+  private String[] configuredCredentials(URI url) {
+    return configuredUrlsFor(url).findFirst().flatMap(Urls::credentials).orElse(":").split(":", 2);
   }
 
-  private String user(URI url) {
-    return configuredLogin(url)[0];
+  private String configuredUser(URI url) {
+    return configuredCredentials(url)[0];
   }
 
   private boolean lacksPassword(URI url) {
-    return configuredLogin(url)[1].isEmpty();
+    return configuredCredentials(url)[1].isEmpty();
   }
 
-  /// The configured places on this server, with those above the address first.
-  private Stream<URI> places(URI url) {
-    return named.stream()
-        .filter(place -> Urls.origin(place).equals(Urls.origin(url)))
+  /// Returns the configured URLs with the same origin as `url`, longest matching path prefix first.
+  private Stream<URI> configuredUrlsFor(URI url) {
+    return configuredUrls.stream()
+        .filter(candidate -> Urls.origin(candidate).equals(Urls.origin(url)))
         .sorted(
-            Comparator.comparingInt(place ->
-                url.getRawPath().startsWith(place.getRawPath())
-                    ? -place.getRawPath().length()
+            Comparator.comparingInt(candidate ->
+                url.getRawPath().startsWith(candidate.getRawPath())
+                    ? -candidate.getRawPath().length()
                     : 0));
   }
 }

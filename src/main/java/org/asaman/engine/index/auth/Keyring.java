@@ -23,60 +23,61 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
 
-/// Gets logins from the `keyring` program, once for each index.
+/// Fetches credentials from the `keyring` command, and caches the result for each index.
 public final class Keyring {
   public static final Keyring NONE = new Keyring(Map.of(), IndexRouter.NONE);
 
   private final Map<String, String> environment;
-  private final IndexRouter routes;
-  private final Map<URI, Optional<String>> logins = new ConcurrentHashMap<>();
+  private final IndexRouter indexRouter;
+  private final Map<URI, Optional<String>> credentialsByIndex = new ConcurrentHashMap<>();
 
-  public Keyring(Map<String, String> environment, IndexRouter routes) {
+  public Keyring(Map<String, String> environment, IndexRouter indexRouter) {
     this.environment = environment;
-    this.routes = routes;
+    this.indexRouter = indexRouter;
   }
 
-  /// The `user:password` that an earlier call found.
-  Optional<String> known(URI index) {
-    return logins.getOrDefault(index, Optional.empty());
+  /// Returns the `user:password` that an earlier lookup found, without running `keyring`.
+  Optional<String> cachedCredentials(URI indexUrl) {
+    return credentialsByIndex.getOrDefault(indexUrl, Optional.empty());
   }
 
-  Optional<String> login(URI index) {
-    return logins.computeIfAbsent(index, this::ask);
+  Optional<String> fetchCredentials(URI indexUrl) {
+    return credentialsByIndex.computeIfAbsent(indexUrl, this::queryIndex);
   }
 
-  /// Completes an address that has a user but no password, or that has demanded a login.
-  public URI into(URI index) {
-    boolean incomplete = Urls.login(index).filter(login -> login.endsWith(":")).isPresent();
-    return (incomplete ? login(index) : known(index))
-        .map(login -> Urls.withUserInfo(Urls.withoutUserInfo(index), login))
-        .orElse(index);
+  /// Returns the index URL with its keyring credentials embedded, if any. Runs `keyring` only if
+  /// the URL has a user name but no password, and otherwise uses the result of an earlier lookup.
+  public URI addCredentials(URI indexUrl) {
+    boolean lacksPassword = Urls.credentials(indexUrl).filter(credentials -> credentials.endsWith(":")).isPresent();
+    return (lacksPassword ? fetchCredentials(indexUrl) : cachedCredentials(indexUrl))
+        .map(credentials -> Urls.withUserInfo(Urls.withoutUserInfo(indexUrl), credentials))
+        .orElse(indexUrl);
   }
 
-  private Optional<String> ask(URI index) {
-    String user = Urls.login(index).orElse(":").split(":", 2)[0];
+  private Optional<String> queryIndex(URI indexUrl) {
+    String user = Urls.credentials(indexUrl).orElse(":").split(":", 2)[0];
     if (user.startsWith("-")) {
-      return Optional.empty(); // keyring would read it as an option
+      return Optional.empty(); // keyring would parse the user name as an option.
     }
-    String address = Urls.shown(index);
+    String redactedUrl = Urls.redact(indexUrl);
     List<String> services =
         new ArrayList<>(
             List.of(
-                address,
-                Urls.withoutUserInfo(index).getRawAuthority(),
-                address.replaceFirst("/$", "")));
-    for (ConfiguredIndex source : routes.sources()) {
-      if (!source.name().isEmpty() && source.index().map(IndexUrl::url).equals(Optional.of(index))) {
+                redactedUrl,
+                Urls.withoutUserInfo(indexUrl).getRawAuthority(),
+                redactedUrl.replaceFirst("/$", "")));
+    for (ConfiguredIndex source : indexRouter.sources()) {
+      if (!source.name().isEmpty() && source.index().map(IndexUrl::url).equals(Optional.of(indexUrl))) {
         PackageManager.formats()
             .forEach(format -> format.keyringService(source.name()).ifPresent(services::add));
       }
     }
-    return program()
+    return findExecutable()
         .flatMap(program ->
-            services.stream().flatMap(service -> ask(program, service, user).stream()).findFirst());
+            services.stream().flatMap(service -> queryService(program, service, user).stream()).findFirst());
   }
 
-  private Optional<String> ask(Path program, String service, String user) {
+  private Optional<String> queryService(Path program, String service, String user) {
     List<String> command =
         user.isEmpty()
             ? List.of(program.toString(), "--mode=creds", "get", service)
@@ -84,14 +85,14 @@ public final class Keyring {
     Map<String, String> variables = new HashMap<>(environment);
     variables.put("PYTHONIOENCODING", "utf-8");
     try {
-      ChildProcess.Ended ended =
+      ChildProcess.ProcessResult result =
           new ChildProcess(
                   command, variables, program.resolveSibling(""), "", Duration.ofMinutes(1))
               .run();
       List<String> lines =
-          Stream.concat(Stream.of(user).filter(name -> !name.isEmpty()), ended.output().lines())
+          Stream.concat(Stream.of(user).filter(name -> !name.isEmpty()), result.stdout().lines())
               .toList();
-      return ended.exitCode() == 0 && lines.size() == 2
+      return result.exitCode() == 0 && lines.size() == 2
           ? Optional.of(String.join(":", lines))
           : Optional.empty();
     } catch (IOException | TimeoutException e) {
@@ -105,17 +106,18 @@ public final class Keyring {
     }
   }
 
-  /// Skips an activated environment, because its code may be what is being verified.
-  private Optional<Path> program() {
-    List<Path> activated =
+  /// Finds `keyring` on `PATH`. Skips an activated virtual or conda environment, because it may
+  /// contain the untrusted code that is being verified.
+  private Optional<Path> findExecutable() {
+    List<Path> activeEnvironments =
         Stream.of("VIRTUAL_ENV", "CONDA_PREFIX")
             .map(name -> Path.of(environment.getOrDefault(name, "")))
             .toList();
     return ExecutableSearchPath.of(environment)
-        .places("keyring")
+        .candidates("keyring")
         .filter(Path::isAbsolute)
-        .filter(path -> activated.stream().noneMatch(path::startsWith))
-        .filter(ExecutableSearchPath::isProgram)
+        .filter(path -> activeEnvironments.stream().noneMatch(path::startsWith))
+        .filter(ExecutableSearchPath::isExecutableFile)
         .findFirst();
   }
 }

@@ -18,28 +18,27 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// The user's netrc file: a login per machine. A file that cannot be read counts as none, as with
-/// pip.
+/// The per-host credentials in the user's netrc file. As in pip, an unreadable file is ignored.
 public final class Netrc {
-  private static final String DEFAULT = "";
+  private static final String DEFAULT_ENTRY_KEY = "";
   private static final Set<String> FIELDS = Set.of("login", "user", "account", "password");
-  private static final Pattern WORD =
+  private static final Pattern TOKEN_PATTERN =
       Pattern.compile("\"([^\"\\\\]*+(?:\\\\.[^\"\\\\]*+)*)\"?|((?:[^\\s\\\\]++|\\\\.?)+)");
 
-  /// `user:password` by host name in lower case.
-  private final Map<String, String> logins;
+  /// Maps each lower-case host name to `user:password`.
+  private final Map<String, String> credentialsByHost;
 
-  private Netrc(Map<String, String> logins) {
-    this.logins = logins;
+  private Netrc(Map<String, String> credentialsByHost) {
+    this.credentialsByHost = credentialsByHost;
   }
 
-  /// The file that NETRC names, else `.netrc` or `_netrc` in HOME.
-  public static Netrc of(Map<String, String> environment) {
-    String named = environment.getOrDefault("NETRC", "");
+  /// Loads the file at `$NETRC`, or else `.netrc` or `_netrc` in the home folder.
+  public static Netrc load(Map<String, String> environment) {
+    String explicitPath = environment.getOrDefault("NETRC", "");
     String home = OperatingSystem.current().home(environment).map(Path::toString).orElse("");
     Stream<Path> paths =
-        !named.isEmpty()
-            ? Stream.of(Path.of(named))
+        !explicitPath.isEmpty()
+            ? Stream.of(Path.of(explicitPath))
             : home.isEmpty()
                 ? Stream.empty()
                 : Stream.of(Path.of(home, ".netrc"), Path.of(home, "_netrc"));
@@ -47,24 +46,25 @@ public final class Netrc {
         .filter(Files::isRegularFile)
         .findFirst()
         .flatMap(Netrc::read)
-        .map(text -> new Netrc(logins(tokens(text))))
+        .map(text -> new Netrc(parseEntries(tokenize(text))))
         .orElse(new Netrc(Map.of()));
   }
 
-  /// The login for a host that the user named: its own, or the file's default one.
-  Optional<String> login(String host) {
-    return machine(host).or(() -> Optional.ofNullable(logins.get(DEFAULT)));
+  /// Returns the host's `user:password`, falling back to the `default` entry. Use this only for
+  /// hosts that the user configured.
+  Optional<String> credentialsOrDefault(String host) {
+    return credentialsForHost(host).or(() -> Optional.ofNullable(credentialsByHost.get(DEFAULT_ENTRY_KEY)));
   }
 
-  /// The login that the file has for a host alone.
-  Optional<String> machine(String host) {
-    return Optional.ofNullable(logins.get(host.toLowerCase(Locale.ROOT)));
+  /// Returns the `user:password` of the host's own `machine` entry, ignoring the `default` entry.
+  Optional<String> credentialsForHost(String host) {
+    return Optional.ofNullable(credentialsByHost.get(host.toLowerCase(Locale.ROOT)));
   }
 
-  /// An address that the user named, with its host's login if it has none of its own.
-  public URI into(URI url) {
-    return Urls.isWeb(url) && url.getRawUserInfo() == null
-        ? login(url.getHost()).map(login -> Urls.withUserInfo(url, login)).orElse(url)
+  /// Adds netrc credentials to a user-configured URL, unless it already has credentials.
+  public URI addCredentials(URI url) {
+    return Urls.isValidHttpUrl(url) && url.getRawUserInfo() == null
+        ? credentialsOrDefault(url.getHost()).map(credentials -> Urls.withUserInfo(url, credentials)).orElse(url)
         : url;
   }
 
@@ -72,15 +72,15 @@ public final class Netrc {
     return ExceptionTranslator.orEmpty(() -> Files.readString(file));
   }
 
-  private static List<String> tokens(String text) {
+  private static List<String> tokenize(String text) {
     List<String> tokens = new ArrayList<>();
     boolean inMacro = false;
     for (String line : text.lines().filter(line -> !line.strip().startsWith("#")).toList()) {
       if (inMacro) {
-        inMacro = !line.isBlank(); // a macro ends with an empty line
+        inMacro = !line.isBlank(); // A macro definition ends at a blank line.
         continue;
       }
-      for (String token : words(line)) {
+      for (String token : tokenizeLine(line)) {
         if (token.equals("macdef")) {
           inMacro = true;
           break;
@@ -91,30 +91,30 @@ public final class Netrc {
     return tokens;
   }
 
-  /// The words of a line; a word may be quoted, and a backslash escapes.
-  private static List<String> words(String line) {
-    return WORD.matcher(line)
+  /// Splits a line into tokens, handling double quotes and backslash escapes.
+  private static List<String> tokenizeLine(String line) {
+    return TOKEN_PATTERN.matcher(line)
         .results()
-        .map(word -> word.group(1) != null ? word.group(1) : word.group(2))
-        .map(word -> word.replaceAll("\\\\(.)", "$1"))
+        .map(match -> match.group(1) != null ? match.group(1) : match.group(2))
+        .map(token -> token.replaceAll("\\\\(.)", "$1"))
         .toList();
   }
 
-  private static Map<String, String> logins(List<String> tokens) {
-    Map<String, String> logins = new HashMap<>();
-    Deque<String> rest = new ArrayDeque<>(tokens);
-    while (!rest.isEmpty()) {
-      String kind = rest.pop();
-      if (kind.equals("default") || (kind.equals("machine") && !rest.isEmpty())) {
-        String host = kind.equals("default") ? DEFAULT : rest.pop().toLowerCase(Locale.ROOT);
+  private static Map<String, String> parseEntries(List<String> tokens) {
+    Map<String, String> credentialsByHost = new HashMap<>();
+    Deque<String> remainingTokens = new ArrayDeque<>(tokens);
+    while (!remainingTokens.isEmpty()) {
+      String keyword = remainingTokens.pop();
+      if (keyword.equals("default") || (keyword.equals("machine") && !remainingTokens.isEmpty())) {
+        String host = keyword.equals("default") ? DEFAULT_ENTRY_KEY : remainingTokens.pop().toLowerCase(Locale.ROOT);
         Map<String, String> fields = new HashMap<>();
-        while (rest.size() > 1 && FIELDS.contains(rest.getFirst())) {
-          fields.put(rest.pop(), rest.pop());
+        while (remainingTokens.size() > 1 && FIELDS.contains(remainingTokens.getFirst())) {
+          fields.put(remainingTokens.pop(), remainingTokens.pop());
         }
         String user = fields.getOrDefault("login", fields.getOrDefault("user", ""));
-        logins.putIfAbsent(host, user + ":" + fields.getOrDefault("password", ""));
+        credentialsByHost.putIfAbsent(host, user + ":" + fields.getOrDefault("password", ""));
       }
     }
-    return logins;
+    return credentialsByHost;
   }
 }

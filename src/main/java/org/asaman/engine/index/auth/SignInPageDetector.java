@@ -11,40 +11,40 @@ import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 import org.asaman.formats.requirements.ProjectName;
 
-/// Recognises the web page that some servers send in place of status 401.
+/// Detects the HTML sign-in page that some servers return instead of status 401.
 public final class SignInPageDetector {
-  private static final int MOST_BYTES = 256 << 10;
-  private static final Pattern HTML = Pattern.compile("\\uFEFF?\\s*+<");
-  private static final Pattern PASSWORD = Pattern.compile("(?i)type\\s?=\\s?[\"']?password");
-  private static final Pattern ARCHIVE =
+  private static final int MAX_PEEK_BYTES = 256 << 10;
+  private static final Pattern HTML_START = Pattern.compile("\\uFEFF?\\s*+<");
+  private static final Pattern PASSWORD_FIELD = Pattern.compile("(?i)type\\s?=\\s?[\"']?password");
+  private static final Pattern ARCHIVE_LINK =
       Pattern.compile("\\.(whl|tar\\.\\w{2,3}|tgz|zip)[#?\"'<>]");
 
   private SignInPageDetector() {}
 
-  /// Such a page links to no package. It asks for a password, or a redirect has led away from what
-  /// was asked for. The body stays unread.
-  public static boolean is(HttpResponse answer, URI asked) throws IOException {
-    if (answer.status() >= 300
-        || !answer.header("Content-Type").orElse("").startsWith("text/html")) {
+  /// Returns true for an HTML page that links to no package, and that either has a password field
+  /// or was redirected away from the requested project or file. Does not consume the response body.
+  public static boolean isSignInPage(HttpResponse response, URI requestedUrl) throws IOException {
+    if (response.status() >= 300
+        || !response.header("Content-Type").orElse("").startsWith("text/html")) {
       return false;
     }
-    String text = start(answer);
-    String name = asked.getPath().replaceFirst("/$", "").replaceFirst(".*/", "");
-    return HTML.matcher(text).lookingAt()
-        && !ARCHIVE.matcher(text).find()
-        && (PASSWORD.matcher(text).find()
-            || !ProjectName.normalise(answer.url().getPath())
-                .contains(ProjectName.normalise(name)));
+    String text = peekBody(response);
+    String requestedName = requestedUrl.getPath().replaceFirst("/$", "").replaceFirst(".*/", "");
+    return HTML_START.matcher(text).lookingAt()
+        && !ARCHIVE_LINK.matcher(text).find()
+        && (PASSWORD_FIELD.matcher(text).find()
+            || !ProjectName.normalise(response.url().getPath())
+                .contains(ProjectName.normalise(requestedName)));
   }
 
-  private static String start(HttpResponse answer) throws IOException {
-    answer.body().mark(MOST_BYTES);
-    byte[] start = answer.body().readNBytes(MOST_BYTES);
-    answer.body().reset();
-    try (InputStream packed = new GZIPInputStream(new ByteArrayInputStream(start))) {
-      return new String(packed.readNBytes(MOST_BYTES), UTF_8);
+  private static String peekBody(HttpResponse response) throws IOException {
+    response.body().mark(MAX_PEEK_BYTES);
+    byte[] prefix = response.body().readNBytes(MAX_PEEK_BYTES);
+    response.body().reset();
+    try (InputStream gzipStream = new GZIPInputStream(new ByteArrayInputStream(prefix))) {
+      return new String(gzipStream.readNBytes(MAX_PEEK_BYTES), UTF_8);
     } catch (IOException _) {
-      return new String(start, UTF_8);
+      return new String(prefix, UTF_8);
     }
   }
 }

@@ -15,65 +15,67 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// The logins that `uv auth login` has stored. Each is for the addresses below its service.
+/// Reads the credentials stored by `uv auth login`. Each entry applies to the URLs below its
+/// service URL.
 public final class UvCredentialStore {
-  private record Login(URI service, String user, String authorization) {}
+  private record Credential(URI service, String user, String authorization) {}
 
-  private final List<Login> logins;
+  private final List<Credential> credentials;
 
   public UvCredentialStore(Map<String, String> environment) {
     ManagerSettingsReader settings = new ManagerSettingsReader(Path.of(""), environment, Map.of());
-    Optional<Path> data =
+    Optional<Path> dataHome =
         settings
             .variable(OperatingSystem.isWindows() ? "APPDATA" : "XDG_DATA_HOME")
             .map(Path::of)
             .or(() -> settings.variable("HOME").map(home -> Path.of(home, ".local/share")));
-    logins =
+    credentials =
         settings
             .variable("UV_CREDENTIALS_DIR")
             .map(folder -> Stream.of(Path.of(folder)))
             .orElseGet(() ->
-                data.stream()
+                dataHome.stream()
                     .flatMap(home ->
                         Stream.of("uv/data/credentials", "uv/credentials").map(home::resolve)))
             .flatMap(folder -> read(folder.resolve("credentials.toml")).stream())
             .toList();
   }
 
-  private static List<Login> read(Path file) {
+  private static List<Credential> read(Path file) {
     try {
       return ManagerSettingsReader.file(file).stream()
-          .flatMap(all -> all.tables("credential").stream())
-          .map(UvCredentialStore::login)
+          .flatMap(document -> document.tables("credential").stream())
+          .map(UvCredentialStore::parseCredential)
           .toList();
     } catch (AsamanException _) {
-      // The parser's message may quote a password.
+      // Discard the parser's error message, because it may quote a password.
       throw new SetupException(
           AsamanException.badFile(
               file, "cannot be read as uv's logins", "remove it, and run uv auth login again"));
     }
   }
 
-  private static Login login(TomlTableReader entry) {
+  private static Credential parseCredential(TomlTableReader entry) {
     String user = entry.textIfAny("username").orElse("");
-    return new Login(
+    return new Credential(
         entry.parsed(
-            "service", text -> Urls.location(text.contains("://") ? text : "https://" + text)),
+            "service", text -> Urls.parseUrlOrPath(text.contains("://") ? text : "https://" + text)),
         user,
         entry
             .textIfAny("token")
             .map("Bearer "::concat)
-            .orElseGet(() -> HttpProxy.basic(user + ":" + entry.textIfAny("password").orElse(""))));
+            .orElseGet(() -> HttpProxy.basicAuthHeader(user + ":" + entry.textIfAny("password").orElse(""))));
   }
 
-  /// That of the nearest service.
+  /// Returns the `Authorization` header of the entry whose service URL is the longest prefix of
+  /// `url`.
   ///
-  /// @param user empty for any
+  /// @param user the required user name, or an empty string to accept any
   public Optional<String> authorization(URI url, String user) {
-    return logins.stream()
-        .filter(login ->
-            Urls.isBelow(url, login.service()) && (user.isEmpty() || user.equals(login.user())))
-        .max(Comparator.comparingInt(login -> login.service().getRawPath().length()))
-        .map(Login::authorization);
+    return credentials.stream()
+        .filter(credential ->
+            Urls.isBelow(url, credential.service()) && (user.isEmpty() || user.equals(credential.user())))
+        .max(Comparator.comparingInt(credential -> credential.service().getRawPath().length()))
+        .map(Credential::authorization);
   }
 }

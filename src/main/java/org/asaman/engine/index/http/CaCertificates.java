@@ -14,20 +14,21 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
 
-/// The authorities that servers are checked against: those that pip is configured to use, else
-/// those that the environment names, else the system's, else those that pip brings along. Windows
-/// gets most of its authorities only when it first needs them, so there pip's always count too.
+/// Chooses the CA certificates for verifying servers. In order of precedence, they come from pip's
+/// `cert` setting, an environment variable, the system, or the bundle shipped with pip. Windows
+/// downloads most root certificates only on demand, so there pip's bundle is added to the system's.
 ///
-/// The Java platform's own are never used: a run-time image has none.
-public record CaCertificates(Optional<Path> cert, Optional<Path> bundled) {
-  /// Where pip says nothing.
-  public static final CaCertificates USUAL = new CaCertificates(Optional.empty(), Optional.empty());
+/// Java's own trust store is never used, because asaman's runtime image has none.
+public record CaCertificates(Optional<Path> configuredBundle, Optional<Path> pipBundle) {
+  /// Uses only the environment variables and the system's certificates, without any pip settings.
+  public static final CaCertificates DEFAULT = new CaCertificates(Optional.empty(), Optional.empty());
 
-  private static final List<String> VARIABLES =
+  private static final List<String> BUNDLE_VARIABLES =
       List.of("SSL_CERT_FILE", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE");
 
-  /// Debian, Fedora, SUSE, newer Fedora, Alpine and macOS.
-  private static final List<String> SYSTEM =
+  /// The CA bundle locations of Debian, Fedora, SUSE, newer Fedora, and Alpine or macOS, in that
+  /// order.
+  private static final List<String> SYSTEM_BUNDLE_PATHS =
       List.of(
           "/etc/ssl/certs/ca-certificates.crt",
           "/etc/pki/tls/certs/ca-bundle.crt",
@@ -35,49 +36,50 @@ public record CaCertificates(Optional<Path> cert, Optional<Path> bundled) {
           "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",
           "/etc/ssl/cert.pem");
 
-  /// The file (or folder) that holds them, for programs that want one; empty if there is none.
-  public Optional<Path> file(Map<String, String> environment) {
-    return named(environment, FileSystems.getDefault()).or(() -> usual(FileSystems.getDefault()));
+  /// Returns the CA bundle file or folder, if any, for passing to other programs.
+  public Optional<Path> findBundle(Map<String, String> environment) {
+    return findExplicitBundle(environment, FileSystems.getDefault()).or(() -> findDefaultBundle(FileSystems.getDefault()));
   }
 
-  /// The same with those that the system keeps outside of files.
+  /// Like [#findBundle], but includes the certificates in the Windows or macOS trust store.
   ///
-  /// @param scratch a folder for a file with all of them
-  public Optional<Path> file(Map<String, String> environment, Path scratch) {
+  /// @param tempFolder the folder to write the combined PEM file to
+  public Optional<Path> findOrExportBundle(Map<String, String> environment, Path tempFolder) {
     if (OperatingSystem.current() == OperatingSystem.LINUX
-        || named(environment, FileSystems.getDefault()).isPresent()) {
-      return file(environment);
+        || findExplicitBundle(environment, FileSystems.getDefault()).isPresent()) {
+      return findBundle(environment);
     }
-    Certificate[] all = checker(environment, FileSystems.getDefault()).getAcceptedIssuers();
-    return all.length == 0
+    Certificate[] certificates = createTrustManager(environment, FileSystems.getDefault()).getAcceptedIssuers();
+    return certificates.length == 0
         ? Optional.empty()
-        : Optional.of(PemCertificates.write(List.of(all), scratch.resolve("authorities.pem")));
+        : Optional.of(PemCertificates.write(List.of(certificates), tempFolder.resolve("authorities.pem")));
   }
 
-  /// What checks servers; without any authority it refuses them all.
-  X509ExtendedTrustManager checker(Map<String, String> environment, FileSystem files) {
-    return checker(environment, files, SystemCertificates::all);
+  /// Creates a trust manager for the chosen CA certificates. If there are none, it rejects every
+  /// server.
+  X509ExtendedTrustManager createTrustManager(Map<String, String> environment, FileSystem fileSystem) {
+    return createTrustManager(environment, fileSystem, SystemCertificates::load);
   }
 
-  X509ExtendedTrustManager checker(
-      Map<String, String> environment, FileSystem files, Supplier<List<Certificate>> ofSystem) {
-    Optional<Path> named = named(environment, files);
-    List<Certificate> all = new ArrayList<>(named.isPresent() ? List.of() : ofSystem.get());
-    named.or(() -> usual(files)).map(PemCertificates::of).ifPresent(all::addAll);
-    return PemCertificates.checker(all);
+  X509ExtendedTrustManager createTrustManager(
+      Map<String, String> environment, FileSystem fileSystem, Supplier<List<Certificate>> systemCertificates) {
+    Optional<Path> explicitBundle = findExplicitBundle(environment, fileSystem);
+    List<Certificate> certificates = new ArrayList<>(explicitBundle.isPresent() ? List.of() : systemCertificates.get());
+    explicitBundle.or(() -> findDefaultBundle(fileSystem)).map(PemCertificates::load).ifPresent(certificates::addAll);
+    return PemCertificates.createTrustManager(certificates);
   }
 
-  private Optional<Path> named(Map<String, String> environment, FileSystem files) {
-    if (cert.isPresent()) {
-      return cert;
+  private Optional<Path> findExplicitBundle(Map<String, String> environment, FileSystem fileSystem) {
+    if (configuredBundle.isPresent()) {
+      return configuredBundle;
     }
-    for (String variable : VARIABLES) {
-      String name = environment.getOrDefault(variable, "");
-      if (!name.isEmpty()) {
-        Path path = files.getPath(name);
+    for (String variable : BUNDLE_VARIABLES) {
+      String value = environment.getOrDefault(variable, "");
+      if (!value.isEmpty()) {
+        Path path = fileSystem.getPath(value);
         if (!Files.isReadable(path)) {
           throw AsamanException.badFile(
-              name, "cannot be read", variable + " must name a file of certificates");
+              value, "cannot be read", variable + " must name a file of certificates");
         }
         return Optional.of(path);
       }
@@ -85,13 +87,13 @@ public record CaCertificates(Optional<Path> cert, Optional<Path> bundled) {
     return Optional.empty();
   }
 
-  private Optional<Path> usual(FileSystem files) {
-    // On Windows anyone may make such folders.
-    return SYSTEM.stream()
-        .filter(_ -> files.getSeparator().equals("/"))
-        .map(files::getPath)
+  private Optional<Path> findDefaultBundle(FileSystem fileSystem) {
+    // Skip the Unix paths on Windows, where any user could create them.
+    return SYSTEM_BUNDLE_PATHS.stream()
+        .filter(_ -> fileSystem.getSeparator().equals("/"))
+        .map(fileSystem::getPath)
         .filter(Files::isReadable)
         .findFirst()
-        .or(() -> bundled.filter(Files::isReadable));
+        .or(() -> pipBundle.filter(Files::isReadable));
   }
 }

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /// The proxy, timeout and TLS settings of HTTP connections.
 public interface ConnectionSettings {
-  CaCertificates trust();
+  CaCertificates caCertificates();
 
   Optional<Path> clientCert();
 

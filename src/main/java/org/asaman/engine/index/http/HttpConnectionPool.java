@@ -39,38 +39,38 @@ import org.apache.hc.core5.http.NoHttpResponseException;
 import org.apache.hc.core5.http.config.Http1Config;
 import org.apache.hc.core5.util.Timeout;
 
-/// Sends single requests over blocking sockets, and keeps these open for the next one.
+/// Sends HTTP requests over pooled blocking connections, without following redirects.
 ///
-/// The JDK's asynchronous client takes twice the processor time. Its blocking one cannot send a
-/// proxy's login unasked.
+/// It uses Apache HttpClient, because the JDK's asynchronous client takes twice the CPU time, and
+/// its blocking client cannot send proxy credentials preemptively.
 public final class HttpConnectionPool {
-  private static final int MOST_CONNECTIONS = 1000;
-  private static final Http1Config HEADERS =
+  private static final int MAX_CONNECTIONS = 1000;
+  private static final Http1Config HEADER_LIMITS =
       Http1Config.custom().setMaxLineLength(32 << 10).setMaxHeaderCount(200).build();
 
-  private final HttpProxy proxies;
+  private final HttpProxy proxySelector;
   private final Duration timeout;
   private final CloseableHttpClient client;
 
-  public HttpConnectionPool(ConnectionSettings configuration, Map<String, String> environment) {
-    proxies = new HttpProxy(configuration.proxy(), environment);
-    timeout = configuration.timeout();
-    TlsSocketStrategy checked =
-        tls(
-            TrustedHosts.sslContext(
-                configuration,
-                Optional.of(configuration.trust().checker(environment, FileSystems.getDefault()))));
-    Lazy<TlsSocketStrategy> unchecked =
-        new Lazy<>(() -> tls(TrustedHosts.sslContext(configuration, Optional.empty())));
+  public HttpConnectionPool(ConnectionSettings settings, Map<String, String> environment) {
+    proxySelector = new HttpProxy(settings.proxy(), environment);
+    timeout = settings.timeout();
+    TlsSocketStrategy verifyingTls =
+        createTlsStrategy(
+            TrustedHosts.createSslContext(
+                settings,
+                Optional.of(settings.caCertificates().createTrustManager(environment, FileSystems.getDefault()))));
+    Lazy<TlsSocketStrategy> insecureTls =
+        new Lazy<>(() -> createTlsStrategy(TrustedHosts.createSslContext(settings, Optional.empty())));
     TlsSocketStrategy tls =
         (socket, host, port, attachment, context) ->
-            (TrustedHosts.contains(configuration.trustedHosts(), host, port)
-                    ? unchecked.get()
-                    : checked)
+            (TrustedHosts.contains(settings.trustedHosts(), host, port)
+                    ? insecureTls.get()
+                    : verifyingTls)
                 .upgrade(socket, host, port, attachment, context);
-    // An interrupt ends the wait only on the socket of a channel. Each null takes the client's
-    // default.
-    var sockets =
+    // Use SocketChannel sockets, because only their blocking calls are interruptible. Each null
+    // selects HttpClient's default.
+    var connectionOperator =
         new DefaultHttpClientConnectionOperator(
             _ -> SocketChannel.open().socket(),
             null,
@@ -78,13 +78,13 @@ public final class HttpConnectionPool {
             scheme -> scheme.equals("https") ? tls : null);
     var pool =
         new PoolingHttpClientConnectionManager(
-            sockets,
+            connectionOperator,
             null,
             null,
             null,
-            ManagedHttpClientConnectionFactory.builder().http1Config(HEADERS).build());
-    pool.setMaxTotal(MOST_CONNECTIONS);
-    pool.setDefaultMaxPerRoute(MOST_CONNECTIONS);
+            ManagedHttpClientConnectionFactory.builder().http1Config(HEADER_LIMITS).build());
+    pool.setMaxTotal(MAX_CONNECTIONS);
+    pool.setDefaultMaxPerRoute(MAX_CONNECTIONS);
     pool.setDefaultConnectionConfig(
         ConnectionConfig.custom()
             .setConnectTimeout(Timeout.of(timeout))
@@ -93,7 +93,7 @@ public final class HttpConnectionPool {
     client =
         HttpClients.custom()
             .setConnectionManager(pool)
-            .setRoutePlanner((host, _) -> route(URI.create(host.toURI())))
+            .setRoutePlanner((host, _) -> planRoute(URI.create(host.toURI())))
             .setDefaultRequestConfig(
                 RequestConfig.custom()
                     .setProtocolUpgradeEnabled(false)
@@ -110,50 +110,53 @@ public final class HttpConnectionPool {
             .build();
   }
 
-  /// The JDK checks the server's name with its certificate, so the client need not.
-  private static TlsSocketStrategy tls(SSLContext context) {
+  /// Creates a TLS strategy without HttpClient's host name verifier, because the JDK already
+  /// verifies the host name.
+  private static TlsSocketStrategy createTlsStrategy(SSLContext context) {
     return new DefaultClientTlsStrategy(
         context, HostnameVerificationPolicy.BUILTIN, NoopHostnameVerifier.INSTANCE);
   }
 
-  private HttpRoute route(URI url) {
-    return proxies
-        .of(url)
-        .map(proxy -> new HttpRoute(host(url), null, host(proxy), Urls.isHttps(url)))
-        .orElseGet(() -> new HttpRoute(host(url), null, Urls.isHttps(url)));
+  private HttpRoute planRoute(URI url) {
+    return proxySelector
+        .proxyFor(url)
+        .map(proxy -> new HttpRoute(toHttpHost(url), null, toHttpHost(proxy), Urls.isHttps(url)))
+        .orElseGet(() -> new HttpRoute(toHttpHost(url), null, Urls.isHttps(url)));
   }
 
-  private static HttpHost host(URI url) {
+  private static HttpHost toHttpHost(URI url) {
     return new HttpHost(url.getScheme(), url.getHost().replaceAll("[\\[\\]]", ""), Urls.port(url));
   }
 
-  /// The caller must close the answer's body.
-  public HttpResponse get(URI url, Map<String, String> headers, ResponseBodyStream.Pace pace)
+  /// Sends a GET request. The caller must close the response body.
+  public HttpResponse get(URI url, Map<String, String> headers, ResponseBodyStream.TimeLimit timeLimit)
       throws IOException {
     try {
-      return send(url, headers, pace);
+      return send(url, headers, timeLimit);
     } catch (NoHttpResponseException _) {
-      return send(url, headers, pace); // the server has closed an idle connection
+      // The server closed an idle connection, so retry once.
+      return send(url, headers, timeLimit);
     }
   }
 
-  private HttpResponse send(URI url, Map<String, String> headers, ResponseBodyStream.Pace pace)
+  private HttpResponse send(URI url, Map<String, String> headers, ResponseBodyStream.TimeLimit timeLimit)
       throws IOException {
     HttpGet request = new HttpGet(Urls.withoutFragment(Urls.withoutUserInfo(url)));
     headers.forEach(request::setHeader);
-    HttpClientContext context = context(url);
+    HttpClientContext context = createContext(url);
     ClassicHttpResponse response = awaitHeaders(request, context);
-    // The client hands on a proxy's refusal as if the server had sent it.
+    // If a proxy rejects the CONNECT request, HttpClient returns that response as if the server had
+    // sent it.
     if (Urls.isHttps(url) && context.getSSLSession() == null) {
       request.abort();
       if (response.getCode() == 407) {
-        throw HttpProxy.refusal(url);
+        throw HttpProxy.authenticationError(url);
       }
       throw new IOException("the proxy refuses the tunnel with status " + response.getCode());
     }
-    Map<String, String> stated = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    Map<String, String> responseHeaders = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     for (Header header : response.getHeaders()) {
-      stated.putIfAbsent(header.getName(), header.getValue());
+      responseHeaders.putIfAbsent(header.getName(), header.getValue());
     }
     InputStream body =
         response.getEntity() == null
@@ -162,14 +165,15 @@ public final class HttpConnectionPool {
     return new HttpResponse(
         url,
         response.getCode(),
-        stated,
-        new BufferedInputStream(new ResponseBodyStream(body, request::abort, url, pace)));
+        responseHeaders,
+        new BufferedInputStream(new ResponseBodyStream(body, request::abort, url, timeLimit)));
   }
 
-  /// A server that sends its headers byte by byte never runs into the socket's timeout.
+  /// Executes the request with an overall deadline for the response headers. A server that sends
+  /// them byte by byte would never trigger the socket timeout.
   private ClassicHttpResponse awaitHeaders(HttpGet request, HttpClientContext context)
       throws IOException {
-    Future<?> deadline =
+    Future<?> abortTimer =
         ForkJoinPool.commonPool()
             .schedule(request::abort, 2 * timeout.toMillis(), TimeUnit.MILLISECONDS);
     try {
@@ -177,22 +181,22 @@ public final class HttpConnectionPool {
     } catch (IOException | IllegalStateException | IllegalArgumentException e) {
       throw request.isAborted()
           ? new SocketTimeoutException()
-          : e instanceof IOException fault ? fault : new IOException(e.getMessage(), e);
+          : e instanceof IOException ioException ? ioException : new IOException(e.getMessage(), e);
     } finally {
-      deadline.cancel(false);
+      abortTimer.cancel(false);
     }
   }
 
-  private HttpClientContext context(URI url) {
+  private HttpClientContext createContext(URI url) {
     HttpClientContext context = HttpClientContext.create();
-    Optional<URI> proxy = proxies.of(url);
+    Optional<URI> proxy = proxySelector.proxyFor(url);
     proxy
-        .flatMap(Urls::login)
-        .map(login -> login.split(":", 2))
-        .ifPresent(login -> {
-          BasicScheme basic = new BasicScheme();
-          basic.initPreemptive(new UsernamePasswordCredentials(login[0], login[1].toCharArray()));
-          context.resetAuthExchange(host(proxy.orElseThrow()), basic);
+        .flatMap(Urls::credentials)
+        .map(credentials -> credentials.split(":", 2))
+        .ifPresent(credentials -> {
+          BasicScheme basicAuth = new BasicScheme();
+          basicAuth.initPreemptive(new UsernamePasswordCredentials(credentials[0], credentials[1].toCharArray()));
+          context.resetAuthExchange(toHttpHost(proxy.orElseThrow()), basicAuth);
         });
     return context;
   }

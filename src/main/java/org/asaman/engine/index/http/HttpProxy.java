@@ -14,20 +14,20 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
 
-/// Which HTTP proxy a request goes through: the configured one, else what the environment says for
-/// the scheme and host.
-public record HttpProxy(Optional<URI> configured, Map<String, String> environment) {
-  private static final Pattern NETWORK = Pattern.compile("(\\d+\\.\\d+\\.\\d+\\.\\d+)/(\\d{1,2})");
-  private static final Pattern ADDRESS = Pattern.compile("\\d+\\.\\d+\\.\\d+\\.\\d+");
+/// Selects the HTTP proxy for a request. A configured proxy takes precedence over environment
+/// variables such as `HTTPS_PROXY` and `NO_PROXY`.
+public record HttpProxy(Optional<URI> configuredProxy, Map<String, String> environment) {
+  private static final Pattern CIDR_PATTERN = Pattern.compile("(\\d+\\.\\d+\\.\\d+\\.\\d+)/(\\d{1,2})");
+  private static final Pattern IPV4_PATTERN = Pattern.compile("\\d+\\.\\d+\\.\\d+\\.\\d+");
 
-  /// A proxy's address, in which the scheme may be missing.
-  public static URI address(String text) {
+  /// Parses a proxy URL. The `http://` prefix is optional, and other schemes are rejected.
+  public static URI parseUrl(String text) {
     try {
       URI url = Urls.parse(text.contains("://") ? text.strip() : "http://" + text.strip());
-      if (!Urls.isWeb(url) || Urls.isHttps(url)) {
+      if (!Urls.isValidHttpUrl(url) || Urls.isHttps(url)) {
         throw new IllegalArgumentException(
             "'"
-                + Urls.shown(url)
+                + Urls.redact(url)
                 + "' is not a proxy of the form http://[user:password@]host:port");
       }
       return url;
@@ -40,65 +40,66 @@ public record HttpProxy(Optional<URI> configured, Map<String, String> environmen
     }
   }
 
-  Optional<URI> of(URI url) {
-    if (configured.isPresent()) {
-      return configured;
+  Optional<URI> proxyFor(URI url) {
+    if (configuredProxy.isPresent()) {
+      return configuredProxy;
     }
-    if (excepted(url)) {
+    if (matchesNoProxy(url)) {
       return Optional.empty();
     }
     String scheme = url.getScheme().toLowerCase(Locale.ROOT);
-    return variable(scheme + "_proxy").or(() -> variable("all_proxy")).map(HttpProxy::address);
+    return readVariable(scheme + "_proxy").or(() -> readVariable("all_proxy")).map(HttpProxy::parseUrl);
   }
 
-  public static SetupException refusal(URI url) {
+  public static SetupException authenticationError(URI url) {
     return new SetupException(
-        NetworkErrors.failed(url, "the proxy refuses the request (status 407)", "check its credentials"));
+        NetworkErrors.requestError(url, "the proxy refuses the request (status 407)", "check its credentials"));
   }
 
-  public static String basic(String userAndPassword) {
+  public static String basicAuthHeader(String userAndPassword) {
     byte[] bytes = userAndPassword.getBytes(StandardCharsets.UTF_8);
     return "Basic " + Base64.getEncoder().encodeToString(bytes);
   }
 
-  /// The lower-case name wins, as everywhere.
-  private Optional<String> variable(String name) {
+  /// Reads a proxy variable. By convention the lower-case name takes precedence over the upper-case
+  /// one.
+  private Optional<String> readVariable(String name) {
     return List.of(name, name.toUpperCase(Locale.ROOT)).stream()
         .map(key -> environment.getOrDefault(key, ""))
         .filter(value -> !value.isBlank())
         .findFirst();
   }
 
-  private boolean excepted(URI url) {
+  private boolean matchesNoProxy(URI url) {
     String host = url.getHost().toLowerCase(Locale.ROOT);
     String hostAndPort = host + ":" + Urls.port(url);
-    return variable("no_proxy").stream()
+    return readVariable("no_proxy").stream()
         .flatMap(Pattern.compile("[,\\s]+")::splitAsStream)
         .map(entry -> entry.toLowerCase(Locale.ROOT))
         .anyMatch(entry ->
             entry.equals("*")
-                || inDomain(host, entry)
-                || inDomain(hostAndPort, entry)
-                || inNetwork(host, entry));
+                || isInDomain(host, entry)
+                || isInDomain(hostAndPort, entry)
+                || isInNetwork(host, entry));
   }
 
-  private static boolean inDomain(String host, String entry) {
+  private static boolean isInDomain(String host, String entry) {
     String domain = entry.startsWith(".") ? entry.substring(1) : entry;
     return !domain.isEmpty() && (host.equals(domain) || host.endsWith("." + domain));
   }
 
-  private static boolean inNetwork(String host, String entry) {
-    Matcher network = NETWORK.matcher(entry);
-    if (!network.matches() || !ADDRESS.matcher(host).matches()) {
+  private static boolean isInNetwork(String host, String entry) {
+    Matcher network = CIDR_PATTERN.matcher(entry);
+    if (!network.matches() || !IPV4_PATTERN.matcher(host).matches()) {
       return false;
     }
-    int others = 32 - Math.min(32, Integer.parseInt(network.group(2)));
-    return number(host) >> others == number(network.group(1)) >> others;
+    int hostBits = 32 - Math.min(32, Integer.parseInt(network.group(2)));
+    return parseIpv4(host) >> hostBits == parseIpv4(network.group(1)) >> hostBits;
   }
 
-  private static long number(String address) {
+  private static long parseIpv4(String address) {
     return Stream.of(address.split("\\."))
         .mapToLong(Long::parseLong)
-        .reduce(0, (number, part) -> number << 8 | part);
+        .reduce(0, (number, octet) -> number << 8 | octet);
   }
 }

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /// An HTTP response whose body has not been read yet.
 public record HttpResponse(URI url, int status, Map<String, String> headers, InputStream body) {
-  public boolean missing() {
+  public boolean isNotFound() {
     return status == 404 || status == 410;
   }
 

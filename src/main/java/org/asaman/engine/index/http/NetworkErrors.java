@@ -18,35 +18,36 @@ import org.asaman.engine.host.concurrent.Backoff;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// What goes wrong between here and a server: which faults may pass, and their words.
+/// Classifies network errors as transient or permanent, and describes them for the user.
 public final class NetworkErrors {
   private NetworkErrors() {}
 
-  /// A server that is overloaded or broken for now.
-  public static final class BusyException extends IOException {
+  /// Signals that a server is overloaded or temporarily failing, as with status 429 or 503.
+  public static final class ServerBusyException extends IOException {
     private static final long serialVersionUID = 1L;
     private final transient Optional<Duration> retryAfter;
 
-    public BusyException(HttpResponse answer) {
-      super("answers with status " + answer.status());
-      this.retryAfter = answer.header("Retry-After").flatMap(Backoff::asked);
+    public ServerBusyException(HttpResponse response) {
+      super("answers with status " + response.status());
+      this.retryAfter = response.header("Retry-After").flatMap(Backoff::parseRetryAfter);
     }
   }
 
-  public static Optional<Duration> retryAfter(IOException fault) {
-    return fault instanceof BusyException busy ? busy.retryAfter : Optional.empty();
+  public static Optional<Duration> retryAfter(IOException error) {
+    return error instanceof ServerBusyException busyError ? busyError.retryAfter : Optional.empty();
   }
 
-  /// A certificate stays what it is, and so does a file of this machine.
-  public static boolean mayPass(IOException fault) {
-    return !isAbout(fault, CertificateException.class)
-        && !isAbout(fault, CertPathBuilderException.class)
-        && !(fault instanceof FileSystemException);
+  /// Returns true if a retry may succeed. Certificate errors and local file system errors are
+  /// permanent.
+  public static boolean isTransient(IOException error) {
+    return !hasCause(error, CertificateException.class)
+        && !hasCause(error, CertPathBuilderException.class)
+        && !(error instanceof FileSystemException);
   }
 
-  public static String describe(IOException fault, Duration timeout) {
-    return switch (fault) {
-      case BusyException e -> String.valueOf(e.getMessage());
+  public static String describe(IOException error, Duration timeout) {
+    return switch (error) {
+      case ServerBusyException e -> String.valueOf(e.getMessage());
       case UnknownHostException _ -> "host name not found";
       case ConnectTimeoutException _ -> "cannot be reached in time";
       case ConnectException _, NoRouteToHostException _ -> "cannot be reached";
@@ -56,19 +57,19 @@ public final class NetworkErrors {
     };
   }
 
-  public static String hint(IOException fault) {
-    return fault instanceof SSLException && !mayPass(fault)
+  public static String hint(IOException error) {
+    return error instanceof SSLException && !isTransient(error)
         ? "name the authority's certificate with pip's 'cert' or SSL_CERT_FILE"
         : "check the network and pip's configuration (index-url, proxy)";
   }
 
-  private static boolean isAbout(Throwable fault, Class<? extends Throwable> type) {
-    return Stream.<Throwable>iterate(fault, t -> t != null, Throwable::getCause)
+  private static boolean hasCause(Throwable error, Class<? extends Throwable> type) {
+    return Stream.<Throwable>iterate(error, cause -> cause != null, Throwable::getCause)
         .limit(20)
         .anyMatch(type::isInstance);
   }
 
-  public static AsamanException failed(URI url, String what, String hint) {
-    return new AsamanException(new Problem.IndexFailed(Urls.shown(url), what, hint));
+  public static AsamanException requestError(URI url, String message, String hint) {
+    return new AsamanException(new Problem.IndexFailed(Urls.redact(url), message, hint));
   }
 }

@@ -29,39 +29,41 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.FolderListing;
 
-/// Certificates and keys as pip and OpenSSL keep them: PEM files.
+/// Reads and writes certificates, and reads private keys, in the PEM format that pip and OpenSSL
+/// use.
 final class PemCertificates {
-  private static final Pattern CERTIFICATE =
+  private static final Pattern CERTIFICATE_PATTERN =
       Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----");
-  private static final Pattern KEY =
+  private static final Pattern PRIVATE_KEY_PATTERN =
       Pattern.compile("-----BEGIN (RSA )?PRIVATE KEY-----([^-]*)-----END");
   private static final List<String> KEY_ALGORITHMS = List.of("RSA", "EC", "EdDSA");
 
-  /// The parsed certificates by their PEM text. A run opens several clients, and parsing is slow.
-  private static final OnceMap<String, List<Certificate>> PARSED = new OnceMap<>();
+  /// Caches parsed certificates by their PEM text, because parsing is slow and a run creates
+  /// several HTTP clients.
+  private static final OnceMap<String, List<Certificate>> PARSE_CACHE = new OnceMap<>();
 
   private PemCertificates() {}
 
-  /// Checks servers against these authorities.
-  static X509ExtendedTrustManager checker(List<Certificate> authorities) {
+  /// Creates a trust manager that trusts only the given CA certificates.
+  static X509ExtendedTrustManager createTrustManager(List<Certificate> caCertificates) {
     try {
-      KeyStore store = emptyStore();
-      for (Certificate certificate : authorities) {
-        store.setCertificateEntry("authority-" + store.size(), certificate);
+      KeyStore keyStore = createKeyStore();
+      for (Certificate certificate : caCertificates) {
+        keyStore.setCertificateEntry("authority-" + keyStore.size(), certificate);
       }
       TrustManagerFactory factory =
           TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      factory.init(store);
+      factory.init(keyStore);
       return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalStateException("every Java platform takes a store of certificates", e);
     }
   }
 
-  static List<Certificate> of(Path fileOrFolder) {
-    String text = read(fileOrFolder, () -> texts(fileOrFolder));
-    return PARSED.get(
-        text, () -> read(fileOrFolder, () -> List.copyOf(certificates(fileOrFolder, text))));
+  static List<Certificate> load(Path fileOrFolder) {
+    String text = translateErrors(fileOrFolder, () -> readAllText(fileOrFolder));
+    return PARSE_CACHE.get(
+        text, () -> translateErrors(fileOrFolder, () -> List.copyOf(parseCertificates(fileOrFolder, text))));
   }
 
   static Path write(List<Certificate> certificates, Path file) {
@@ -81,32 +83,32 @@ final class PemCertificates {
     }
   }
 
-  /// The client's certificate chain and its unencrypted private key, from one file.
-  static KeyManager[] identity(Path file) {
-    return read(
+  /// Loads a client certificate chain and its unencrypted private key from one PEM file.
+  static KeyManager[] loadKeyManagers(Path file) {
+    return translateErrors(
         file,
         () -> {
-          KeyStore store = emptyStore();
+          KeyStore keyStore = createKeyStore();
           char[] noPassword = {};
-          store.setKeyEntry(
+          keyStore.setKeyEntry(
               "client",
-              privateKey(file),
+              readPrivateKey(file),
               noPassword,
-              certificates(file, texts(file)).toArray(Certificate[]::new));
+              parseCertificates(file, readAllText(file)).toArray(Certificate[]::new));
           KeyManagerFactory factory =
               KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-          factory.init(store, noPassword);
+          factory.init(keyStore, noPassword);
           return factory.getKeyManagers();
         });
   }
 
-  private interface Reading<T> {
+  private interface ReadOperation<T> {
     T get() throws GeneralSecurityException, IOException;
   }
 
-  private static <T> T read(Path file, Reading<T> reading) {
+  private static <T> T translateErrors(Path file, ReadOperation<T> operation) {
     try {
-      return reading.get();
+      return operation.get();
     } catch (IOException _) {
       throw AsamanException.badFile(
           file, "cannot be read", "cert and client-cert must name files in PEM form");
@@ -116,46 +118,46 @@ final class PemCertificates {
     }
   }
 
-  private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
-    KeyStore store = KeyStore.getInstance("PKCS12");
-    store.load(null, null);
-    return store;
+  private static KeyStore createKeyStore() throws GeneralSecurityException, IOException {
+    KeyStore keyStore = KeyStore.getInstance("PKCS12");
+    keyStore.load(null, null);
+    return keyStore;
   }
 
-  private static Collection<? extends Certificate> certificates(Path fileOrFolder, String text)
+  private static Collection<? extends Certificate> parseCertificates(Path fileOrFolder, String text)
       throws GeneralSecurityException {
-    StringBuilder found = new StringBuilder();
-    CERTIFICATE.matcher(text).results().forEach(block -> found.append(block.group()).append('\n'));
-    if (found.isEmpty()) {
+    StringBuilder pemBlocks = new StringBuilder();
+    CERTIFICATE_PATTERN.matcher(text).results().forEach(block -> pemBlocks.append(block.group()).append('\n'));
+    if (pemBlocks.isEmpty()) {
       throw AsamanException.badFile(
           fileOrFolder, "holds no certificate", "name a file in PEM form");
     }
     return CertificateFactory.getInstance("X.509")
         .generateCertificates(
-            new ByteArrayInputStream(found.toString().getBytes(StandardCharsets.US_ASCII)));
+            new ByteArrayInputStream(pemBlocks.toString().getBytes(StandardCharsets.US_ASCII)));
   }
 
-  private static String texts(Path fileOrFolder) throws IOException {
-    StringBuilder all = new StringBuilder();
-    for (Path file : files(fileOrFolder)) {
-      all.append(text(file)).append('\n');
+  private static String readAllText(Path fileOrFolder) throws IOException {
+    StringBuilder combinedText = new StringBuilder();
+    for (Path file : listFiles(fileOrFolder)) {
+      combinedText.append(readText(file)).append('\n');
     }
-    return all.toString();
+    return combinedText.toString();
   }
 
-  private static List<Path> files(Path fileOrFolder) throws IOException {
+  private static List<Path> listFiles(Path fileOrFolder) throws IOException {
     if (!Files.isDirectory(fileOrFolder)) {
       return List.of(fileOrFolder);
     }
     return FolderListing.list(fileOrFolder).stream().filter(Files::isRegularFile).toList();
   }
 
-  private static String text(Path file) throws IOException {
+  private static String readText(Path file) throws IOException {
     return Files.readString(file, StandardCharsets.ISO_8859_1);
   }
 
-  private static PrivateKey privateKey(Path file) throws GeneralSecurityException, IOException {
-    Matcher block = KEY.matcher(text(file));
+  private static PrivateKey readPrivateKey(Path file) throws GeneralSecurityException, IOException {
+    Matcher block = PRIVATE_KEY_PATTERN.matcher(readText(file));
     if (!block.find()) {
       throw AsamanException.badFile(
           file,
@@ -163,27 +165,27 @@ final class PemCertificates {
           "convert it with 'openssl pkcs8 -topk8 -nodes' and put key and certificate into one file");
     }
     byte[] content = Base64.getMimeDecoder().decode(block.group(2));
-    byte[] key = block.group(1) == null ? content : wrapped(content);
+    byte[] pkcs8Key = block.group(1) == null ? content : toPkcs8(content);
     for (String algorithm : KEY_ALGORITHMS) {
       try {
-        return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(key));
+        return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8Key));
       } catch (InvalidKeySpecException _) {
-        // Not of this algorithm.
+        // Try the next algorithm.
       }
     }
     throw AsamanException.badFile(
         file, "holds a private key of an unknown kind", "use RSA, EC or EdDSA");
   }
 
-  /// An RSA key of the old form (PKCS #1) in the form that the Java platform reads: PKCS #8, RFC
-  /// 5958 section 2. Every such key has a length of two bytes.
-  private static byte[] wrapped(byte[] rsa) {
+  /// Wraps a PKCS #1 RSA key in the PKCS #8 structure that Java reads (RFC 5958, section 2). The
+  /// fixed header works because the DER length of every RSA key takes two bytes.
+  private static byte[] toPkcs8(byte[] pkcs1Key) {
     String header =
         "3082%04x020100300d06092a864886f70d01010105000482%04x"
-            .formatted(22 + rsa.length, rsa.length);
-    return ByteBuffer.allocate(26 + rsa.length)
+            .formatted(22 + pkcs1Key.length, pkcs1Key.length);
+    return ByteBuffer.allocate(26 + pkcs1Key.length)
         .put(HexFormat.of().parseHex(header))
-        .put(rsa)
+        .put(pkcs1Key)
         .array();
   }
 }

@@ -6,53 +6,55 @@ import java.net.URI;
 import java.time.Duration;
 import org.asaman.formats.archive.BulkInputStream;
 
-/// What a server sends; given up when it comes too slowly.
+/// An HTTP response body that fails if the server sends it too slowly.
 public final class ResponseBodyStream extends BulkInputStream {
 
-  /// How long an answer may take: some time for any, and more for each byte that came.
-  public record Pace(Duration start, long bytesPerSecond) {
-    /// Enough for the largest pages over a slow line.
-    public static final Pace OF_PAGE = new Pace(Duration.ofMinutes(15), Long.MAX_VALUE);
+  /// The time allowed for a response: `gracePeriod`, plus one second for every `minBytesPerSecond`
+  /// bytes received.
+  public record TimeLimit(Duration gracePeriod, long minBytesPerSecond) {
+    /// A fixed limit that is long enough for the largest index pages on a slow connection.
+    public static final TimeLimit INDEX_PAGE = new TimeLimit(Duration.ofMinutes(15), Long.MAX_VALUE);
 
-    /// A tenth of what the slowest lines do.
-    public static final Pace OF_FILE = new Pace(Duration.ofMinutes(2), 512);
+    /// Requires only a tenth of the throughput of the slowest real connections.
+    public static final TimeLimit FILE_DOWNLOAD = new TimeLimit(Duration.ofMinutes(2), 512);
 
-    public boolean isKept(Duration passed, long bytes) {
-      return passed.compareTo(start.plusSeconds(bytes / bytesPerSecond)) <= 0;
+    public boolean allows(Duration elapsed, long bytesRead) {
+      return elapsed.compareTo(gracePeriod.plusSeconds(bytesRead / minBytesPerSecond)) <= 0;
     }
   }
 
   private final URI url;
   private final InputStream in;
   private final Runnable abort;
-  private final Pace pace;
-  private final long begin = System.nanoTime();
-  private long bytes;
+  private final TimeLimit timeLimit;
+  private final long startNanos = System.nanoTime();
+  private long bytesRead;
 
-  /// @param abort closes the connection, unless all was read
-  ResponseBodyStream(InputStream in, Runnable abort, URI url, Pace pace) {
+  /// @param abort closes the connection, unless the body has been read completely
+  ResponseBodyStream(InputStream in, Runnable abort, URI url, TimeLimit timeLimit) {
     this.in = in;
     this.abort = abort;
     this.url = url;
-    this.pace = pace;
+    this.timeLimit = timeLimit;
   }
 
-  /// Another try would be as slow, so none follows; a silent server may answer the next one.
+  /// Throws a non-retryable error if the time limit is exceeded, because a retry would be just as
+  /// slow. A socket timeout, by contrast, can be retried.
   @Override
-  public int read(byte[] target, int offset, int length) throws IOException {
-    int count = in.read(target, offset, length);
-    bytes += Math.max(0, count);
-    Duration passed = Duration.ofNanos(System.nanoTime() - begin);
-    if (!pace.isKept(passed, bytes)) {
-      throw NetworkErrors.failed(
+  public int read(byte[] buffer, int offset, int length) throws IOException {
+    int count = in.read(buffer, offset, length);
+    bytesRead += Math.max(0, count);
+    Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
+    if (!timeLimit.allows(elapsed, bytesRead)) {
+      throw NetworkErrors.requestError(
           url,
-          "sends too slowly: " + bytes + " bytes in " + passed.toMinutes() + " minutes",
+          "sends too slowly: " + bytesRead + " bytes in " + elapsed.toMinutes() + " minutes",
           "try again later");
     }
     return count;
   }
 
-  /// Closing the client's own stream would read all the rest.
+  /// Aborts the request, because closing HttpClient's stream would download the rest of the body.
   @Override
   public void close() {
     abort.run();

@@ -21,86 +21,90 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
 
-/// The authorities that Windows and macOS keep outside of files, among them those of an employer.
+/// Loads CA certificates, including corporate ones, from the Windows certificate store or the macOS
+/// keychain.
 final class SystemCertificates {
-  /// Where `CERT_CONTEXT` has the address and the length of its certificate, on 64-bit Windows.
-  private static final int ADDRESS_AT = 8;
+  /// The offsets of the certificate's data pointer and length in the `CERT_CONTEXT` struct on
+  /// 64-bit Windows.
+  private static final int DATA_POINTER_OFFSET = 8;
 
-  private static final int LENGTH_AT = 16;
+  private static final int DATA_LENGTH_OFFSET = 16;
 
   private SystemCertificates() {}
 
-  static List<Certificate> all() {
+  static List<Certificate> load() {
     return switch (OperatingSystem.current()) {
       case LINUX -> List.of();
       case MACOS ->
           Stream.of("KeychainStore-ROOT", "KeychainStore")
-              .flatMap(type -> keychain(type).stream())
+              .flatMap(type -> loadKeychain(type).stream())
               .toList();
-      case WINDOWS -> ofWindows();
+      case WINDOWS -> loadWindowsRootStore();
     };
   }
 
-  /// Java offers only the certificates that the keychain marks as trusted.
-  private static List<Certificate> keychain(String type) {
-    List<Certificate> found = new ArrayList<>();
+  /// Loads the certificates of a macOS keychain. Java exposes only those marked as trusted.
+  private static List<Certificate> loadKeychain(String type) {
+    List<Certificate> certificates = new ArrayList<>();
     try {
       KeyStore store = KeyStore.getInstance(type);
       store.load(null, null);
       for (String alias : Collections.list(store.aliases())) {
         if (store.isCertificateEntry(alias)) {
-          found.add(store.getCertificate(alias));
+          certificates.add(store.getCertificate(alias));
         }
       }
     } catch (GeneralSecurityException | IOException _) {
-      // This Java cannot read it.
+      // This Java runtime cannot read the keychain.
     }
-    return found;
+    return certificates;
   }
 
-  /// Asks Windows itself: a small Java lacks the module for that.
+  /// Loads the root certificates by calling `crypt32` directly, because a minimal Java runtime
+  /// lacks the module for the Windows store.
   @SuppressWarnings("restricted")
-  private static List<Certificate> ofWindows() {
-    List<Certificate> found = new ArrayList<>();
+  private static List<Certificate> loadWindowsRootStore() {
+    List<Certificate> certificates = new ArrayList<>();
     try (Arena arena = Arena.ofConfined()) {
       SymbolLookup library = SymbolLookup.libraryLookup("crypt32", arena);
-      FunctionDescriptor pointers =
+      FunctionDescriptor signature =
           FunctionDescriptor.of(ValueLayout.ADDRESS, ValueLayout.ADDRESS, ValueLayout.ADDRESS);
-      MethodHandle open =
+      MethodHandle openStore =
           Linker.nativeLinker()
-              .downcallHandle(library.findOrThrow("CertOpenSystemStoreA"), pointers);
-      MethodHandle next =
+              .downcallHandle(library.findOrThrow("CertOpenSystemStoreA"), signature);
+      MethodHandle nextCertificate =
           Linker.nativeLinker()
-              .downcallHandle(library.findOrThrow("CertEnumCertificatesInStore"), pointers);
-      // It stays open: the run reads it once or twice.
+              .downcallHandle(library.findOrThrow("CertEnumCertificatesInStore"), signature);
+      // The certificate store is never closed, which is harmless because a run opens it only once
+      // or twice.
       MemorySegment store =
-          (MemorySegment) open.invokeExact(MemorySegment.NULL, arena.allocateFrom("ROOT"));
+          (MemorySegment) openStore.invokeExact(MemorySegment.NULL, arena.allocateFrom("ROOT"));
       if (store.address() == 0) {
-        return found;
+        return certificates;
       }
-      for (MemorySegment context = (MemorySegment) next.invokeExact(store, MemorySegment.NULL);
+      for (MemorySegment context = (MemorySegment) nextCertificate.invokeExact(store, MemorySegment.NULL);
           context.address() != 0;
-          context = (MemorySegment) next.invokeExact(store, context)) {
-        MemorySegment fields = context.reinterpret(LENGTH_AT + Integer.BYTES);
-        MemorySegment encoded =
+          context = (MemorySegment) nextCertificate.invokeExact(store, context)) {
+        MemorySegment fields = context.reinterpret(DATA_LENGTH_OFFSET + Integer.BYTES);
+        MemorySegment derBytes =
             fields
-                .get(ValueLayout.ADDRESS, ADDRESS_AT)
-                .reinterpret(fields.get(ValueLayout.JAVA_INT, LENGTH_AT));
-        parse(encoded.toArray(ValueLayout.JAVA_BYTE)).ifPresent(found::add);
+                .get(ValueLayout.ADDRESS, DATA_POINTER_OFFSET)
+                .reinterpret(fields.get(ValueLayout.JAVA_INT, DATA_LENGTH_OFFSET));
+        parse(derBytes.toArray(ValueLayout.JAVA_BYTE)).ifPresent(certificates::add);
       }
     } catch (Throwable _) {
-      // Then pip's certificates are all there is.
+      // Fall back to the CA bundle shipped with pip.
     }
-    return found;
+    return certificates;
   }
 
-  private static Optional<Certificate> parse(byte[] encoded) {
+  private static Optional<Certificate> parse(byte[] derBytes) {
     try {
       return Optional.of(
           CertificateFactory.getInstance("X.509")
-              .generateCertificate(new ByteArrayInputStream(encoded)));
+              .generateCertificate(new ByteArrayInputStream(derBytes)));
     } catch (CertificateException _) {
-      return Optional.empty(); // some old ones are malformed
+      return Optional.empty(); // Some old root certificates are malformed.
     }
   }
 }

@@ -12,41 +12,42 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/// Checks every server's certificate and name, but for the hosts (`host` or `host:port`) that the
-/// user trusts without.
+/// A trust manager that verifies a server's certificate and host name, except for hosts that the
+/// user has exempted, as with pip's `--trusted-host`.
 public final class TrustedHosts extends X509ExtendedTrustManager {
-  private final Optional<X509ExtendedTrustManager> checker;
+  private final Optional<X509ExtendedTrustManager> delegate;
 
-  /// @param checker empty for the hosts that the user trusts
-  TrustedHosts(Optional<X509ExtendedTrustManager> checker) {
-    this.checker = checker;
+  /// @param delegate verifies servers; empty to skip verification for a trusted host
+  TrustedHosts(Optional<X509ExtendedTrustManager> delegate) {
+    this.delegate = delegate;
   }
 
-  /// How servers are checked, and what this client shows to them.
-  static SSLContext sslContext(
-      ConnectionSettings configuration, Optional<X509ExtendedTrustManager> checker) {
-    KeyManager[] identity =
-        configuration.clientCert().map(PemCertificates::identity).orElseGet(() -> new KeyManager[0]);
-    TrustManager trust = new TrustedHosts(checker);
+  /// Creates a TLS context that presents the configured client certificate, if any. Servers are
+  /// verified only if `delegate` is present.
+  static SSLContext createSslContext(
+      ConnectionSettings settings, Optional<X509ExtendedTrustManager> delegate) {
+    KeyManager[] keyManagers =
+        settings.clientCert().map(PemCertificates::loadKeyManagers).orElseGet(() -> new KeyManager[0]);
+    TrustManager trustManager = new TrustedHosts(delegate);
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(identity, new TrustManager[] {trust}, null);
+      context.init(keyManagers, new TrustManager[] {trustManager}, null);
       return context;
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every Java platform has TLS", e);
     }
   }
 
-  public static boolean contains(List<String> trusted, String host, int port) {
-    return trusted.stream()
-        .anyMatch(each -> each.equalsIgnoreCase(host) || each.equalsIgnoreCase(host + ":" + port));
+  public static boolean contains(List<String> trustedHosts, String host, int port) {
+    return trustedHosts.stream()
+        .anyMatch(entry -> entry.equalsIgnoreCase(host) || entry.equalsIgnoreCase(host + ":" + port));
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
-    if (needsCheck()) {
-      checker.orElseThrow().checkServerTrusted(chain, authType, engine);
+    if (needsVerification()) {
+      delegate.orElseThrow().checkServerTrusted(chain, authType, engine);
     }
   }
 
@@ -54,44 +55,44 @@ public final class TrustedHosts extends X509ExtendedTrustManager {
   public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
       throws CertificateException {
 
-    if (needsCheck()) {
-      checker.orElseThrow().checkServerTrusted(chain, authType, socket);
+    if (needsVerification()) {
+      delegate.orElseThrow().checkServerTrusted(chain, authType, socket);
     }
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    checker.orElseThrow().checkServerTrusted(chain, authType);
+    delegate.orElseThrow().checkServerTrusted(chain, authType);
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
-    checker.orElseThrow().checkClientTrusted(chain, authType, engine);
+    delegate.orElseThrow().checkClientTrusted(chain, authType, engine);
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
       throws CertificateException {
-    checker.orElseThrow().checkClientTrusted(chain, authType, socket);
+    delegate.orElseThrow().checkClientTrusted(chain, authType, socket);
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    checker.orElseThrow().checkClientTrusted(chain, authType);
+    delegate.orElseThrow().checkClientTrusted(chain, authType);
   }
 
   @Override
   public X509Certificate[] getAcceptedIssuers() {
-    return checker.map(X509ExtendedTrustManager::getAcceptedIssuers).orElse(new X509Certificate[0]);
+    return delegate.map(X509ExtendedTrustManager::getAcceptedIssuers).orElse(new X509Certificate[0]);
   }
 
-  private boolean needsCheck() throws CertificateException {
-    if (checker.isPresent() && getAcceptedIssuers().length == 0) {
+  private boolean needsVerification() throws CertificateException {
+    if (delegate.isPresent() && getAcceptedIssuers().length == 0) {
       throw new CertificateException("there are no certificates to check servers against");
     }
-    return checker.isPresent();
+    return delegate.isPresent();
   }
 }

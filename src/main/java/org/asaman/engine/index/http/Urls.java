@@ -14,16 +14,18 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.asaman.formats.requirements.PortablePath;
 
-/// Addresses as indexes write them: lenient in reading, never showing credentials.
+/// Parses, compares and formats the URLs of package indexes. Parsing is lenient, and error messages
+/// omit credentials.
 public final class Urls {
-  private static final Pattern ADDRESS = Pattern.compile("(?i)(https?|file):.*");
+  private static final Pattern URL_PATTERN = Pattern.compile("(?i)(https?|file):.*");
 
-  /// One character that has no place in an address, or a `%` that escapes nothing.
-  private static final Pattern ILLEGAL =
+  /// Matches a character that is illegal in a URL, or a `%` that does not start an escape sequence.
+  private static final Pattern ILLEGAL_CHARACTER =
       Pattern.compile("[^\\w.~:/?#\\[\\]@!$&'()*+,;=%-]|%(?![0-9A-Fa-f]{2})");
 
-  /// As much as web servers take; resolving a path takes time that grows with its square.
-  private static final int MOST_CHARACTERS = 8 << 10;
+  /// The typical limit of web servers. A limit is needed because resolving a path takes quadratic
+  /// time.
+  private static final int MAX_URL_LENGTH = 8 << 10;
 
   private static final Pattern NUMERIC_HOST = Pattern.compile("[0-9.]+|\\[.*]");
   private static final Pattern NAMED_HOST = Pattern.compile("[^:]+\\.[A-Za-z][^.:]*\\.?");
@@ -32,74 +34,74 @@ public final class Urls {
 
   private Urls() {}
 
-  /// An address, or a path on this machine.
+  /// Parses an `http`, `https` or `file` URL, or converts a local path to a `file` URL.
   ///
-  /// @throws IllegalArgumentException with a message that shows no credentials
-  public static URI location(String text) {
-    String trimmed = text.strip();
-    if (!ADDRESS.matcher(trimmed).matches()) {
-      if (trimmed.contains("://")) {
+  /// @throws IllegalArgumentException if the text is invalid; the message omits credentials
+  public static URI parseUrlOrPath(String text) {
+    String location = text.strip();
+    if (!URL_PATTERN.matcher(location).matches()) {
+      if (location.contains("://")) {
         throw new IllegalArgumentException(
-            "'" + shown(trimmed) + "' is not an http, https or file address");
+            "'" + redact(location) + "' is not an http, https or file address");
       }
-      return Path.of(trimmed).toAbsolutePath().normalize().toUri();
+      return Path.of(location).toAbsolutePath().normalize().toUri();
     }
-    URI url = parse(trimmed);
-    if (isHttp(url) && !isWeb(url)) {
-      throw new IllegalArgumentException("'" + shown(trimmed) + "' names no valid host and port");
+    URI url = parse(location);
+    if (isHttp(url) && !isValidHttpUrl(url)) {
+      throw new IllegalArgumentException("'" + redact(location) + "' names no valid host and port");
     }
     if (isFile(url) && url.getRawPath() == null) {
-      throw new IllegalArgumentException("'" + shown(trimmed) + "' names no absolute path");
+      throw new IllegalArgumentException("'" + redact(location) + "' names no absolute path");
     }
     return url;
   }
 
-  /// An address in which characters that have no place there are escaped, as browsers do it.
+  /// Parses a URL, percent-encoding illegal characters as browsers do.
   ///
-  /// @throws IllegalArgumentException with a message that shows no credentials
+  /// @throws IllegalArgumentException if the text is invalid; the message omits credentials
   public static URI parse(String text) {
-    if (text.length() > MOST_CHARACTERS) {
+    if (text.length() > MAX_URL_LENGTH) {
       throw new IllegalArgumentException(
-          "an address has more than " + MOST_CHARACTERS + " characters");
+          "an address has more than " + MAX_URL_LENGTH + " characters");
     }
     try {
       return new URI(escape(text.strip()));
     } catch (URISyntaxException _) {
-      throw new IllegalArgumentException("'" + shown(text) + "' is not an address");
+      throw new IllegalArgumentException("'" + redact(text) + "' is not an address");
     }
   }
 
   private static String escape(String text) {
-    if (isPlain(text)) {
+    if (hasOnlySafeCharacters(text)) {
       return text;
     }
-    int hash = text.indexOf('#') + 1;
-    String fragment = text.substring(hash).replace("#", "%23");
-    return ILLEGAL
-        .matcher(text.substring(0, hash) + fragment)
-        .replaceAll(found -> encode(found.group()));
+    int fragmentStart = text.indexOf('#') + 1;
+    String fragment = text.substring(fragmentStart).replace("#", "%23");
+    return ILLEGAL_CHARACTER
+        .matcher(text.substring(0, fragmentStart) + fragment)
+        .replaceAll(match -> encode(match.group()));
   }
 
-  /// Where a link on a page leads; empty for what leads nowhere that a page of this kind may point
-  /// to: a page from the web does not name files of this machine.
-  public static Optional<URI> link(URI page, String href) {
+  /// Resolves a link against its page's URL. Returns empty if the link is invalid or not allowed,
+  /// such as one from a remote page to a local file.
+  public static Optional<URI> resolveLink(URI page, String href) {
     try {
       URI url = page.resolve(parse(href));
-      boolean local = isFile(url) && isFile(page) && url.getRawPath() != null;
-      return (isWeb(url) && mayLead(page, url)) || local ? Optional.of(url) : Optional.empty();
+      boolean isLocalLink = isFile(url) && isFile(page) && url.getRawPath() != null;
+      return (isValidHttpUrl(url) && isLinkAllowed(page, url)) || isLocalLink ? Optional.of(url) : Optional.empty();
     } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }
 
-  /// Whether an address may name another: only what is on this machine may have a service of this
-  /// machine called.
-  public static boolean mayLead(URI from, URI to) {
-    return !isThisMachine(to) || isFile(from) || isThisMachine(from);
+  /// Returns true if `source` may link or redirect to `target`. Only a local source may point to
+  /// localhost, so that a remote server cannot trigger requests to local services.
+  public static boolean isLinkAllowed(URI source, URI target) {
+    return !isLocalhost(target) || isFile(source) || isLocalhost(source);
   }
 
-  /// A web address that a request can be sent to.
-  public static boolean isWeb(URI url) {
+  /// Returns true for an HTTP or HTTPS URL with a host and a valid port.
+  public static boolean isValidHttpUrl(URI url) {
     return isHttp(url) && url.getHost() != null && url.getPort() != 0 && url.getPort() <= 0xffff;
   }
 
@@ -107,14 +109,15 @@ public final class Urls {
     return "http".equalsIgnoreCase(url.getScheme()) || isHttps(url);
   }
 
-  /// A host that no one can stand in for on the way.
-  public static boolean isThisMachine(URI url) {
+  /// Returns true if the host is `localhost`, a loopback address or a wildcard address. Nobody on
+  /// the network can impersonate such a host.
+  public static boolean isLocalhost(URI url) {
     String host = url.getHost();
     if (host.equalsIgnoreCase("localhost")) {
       return true;
     }
     try {
-      // Numbers have many spellings; they are read without asking anyone.
+      // An IP address has many spellings, so parse it. Parsing a literal needs no DNS lookup.
       InetAddress address =
           NUMERIC_HOST.matcher(host).matches() ? InetAddress.getByName(host) : null;
       return address != null && (address.isLoopbackAddress() || address.isAnyLocalAddress());
@@ -123,11 +126,11 @@ public final class Urls {
     }
   }
 
-  /// An address over https whose host has a name, and not one of this machine: numbers can mean it
-  /// in many spellings.
-  public static boolean isElsewhere(URI url) {
+  /// Returns true for an HTTPS URL with a non-local host name. IP addresses are rejected, because
+  /// loopback has many spellings.
+  public static boolean isRemoteHttps(URI url) {
     return isHttps(url)
-        && isWeb(url)
+        && isValidHttpUrl(url)
         && NAMED_HOST.matcher(url.getHost()).matches()
         && !LOCAL_HOST.matcher(url.getHost()).matches();
   }
@@ -140,7 +143,7 @@ public final class Urls {
     return "file".equalsIgnoreCase(url.getScheme());
   }
 
-  public static Path path(URI fileUrl) {
+  public static Path toPath(URI fileUrl) {
     return Path.of(PortablePath.ofUrl(decode(fileUrl.getRawPath()), FileSystems.getDefault()));
   }
 
@@ -148,39 +151,39 @@ public final class Urls {
     return url.getPort() >= 0 ? url.getPort() : isHttps(url) ? 443 : 80;
   }
 
-  /// Scheme, host and port: credentials never leave it.
+  /// Returns `scheme://host:port`. Credentials for one origin are never sent to another.
   public static String origin(URI url) {
     return (url.getScheme() + "://" + url.getHost()).toLowerCase(Locale.ROOT) + ":" + port(url);
   }
 
-  public static boolean isBelow(URI url, URI folder) {
-    return origin(url).equals(origin(folder))
+  public static boolean isBelow(URI url, URI baseUrl) {
+    return origin(url).equals(origin(baseUrl))
         && (url.normalize().getRawPath() + "/")
-            .startsWith(folder.getRawPath().replaceFirst("/?$", "/"));
+            .startsWith(baseUrl.getRawPath().replaceFirst("/?$", "/"));
   }
 
-  /// The address with another path, and without query and fragment.
+  /// Returns the URL with its path replaced, and without its query and fragment.
   public static URI withPath(URI url, String rawPath) {
     String authority = url.getRawAuthority();
     return URI.create(url.getScheme() + "://" + (authority == null ? "" : authority) + rawPath);
   }
 
-  /// Adds the query of `folder` to an address below it that has none.
-  public static URI withQueryOf(URI folder, URI url) {
-    return folder.getRawQuery() != null && url.getRawQuery() == null && isBelow(url, folder)
-        ? URI.create(withoutFragment(url) + "?" + folder.getRawQuery())
+  /// Copies the query of `baseUrl` to `url`, if `url` is below `baseUrl` and has no query.
+  public static URI withQueryOf(URI baseUrl, URI url) {
+    return baseUrl.getRawQuery() != null && url.getRawQuery() == null && isBelow(url, baseUrl)
+        ? URI.create(withoutFragment(url) + "?" + baseUrl.getRawQuery())
         : url;
   }
 
   public static URI withoutFragment(URI url) {
     String text = url.toString();
-    int hash = text.indexOf('#');
-    return hash < 0 ? url : URI.create(text.substring(0, hash));
+    int hashIndex = text.indexOf('#');
+    return hashIndex < 0 ? url : URI.create(text.substring(0, hashIndex));
   }
 
-  /// @param login `user:password`
-  public static URI withUserInfo(URI url, String login) {
-    String[] parts = login.split(":", 2);
+  /// Returns the URL with `credentials`, given as `user:password`, percent-encoded into it.
+  public static URI withUserInfo(URI url, String credentials) {
+    String[] parts = credentials.split(":", 2);
     String userInfo = encode(parts[0]) + ":" + encode(parts[1]);
     return URI.create(url.toString().replaceFirst("://", "://" + userInfo + "@"));
   }
@@ -189,49 +192,51 @@ public final class Urls {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
-  /// The `user:password` that an address holds.
-  public static Optional<String> login(URI url) {
+  /// Returns the decoded `user:password` embedded in the URL, if any.
+  public static Optional<String> credentials(URI url) {
     return Optional.ofNullable(url.getRawUserInfo())
-        .map(info -> decode(info.contains(":") ? info : info + ":"));
+        .map(userInfo -> decode(userInfo.contains(":") ? userInfo : userInfo + ":"));
   }
 
   public static URI withoutUserInfo(URI url) {
     return URI.create(url.toString().replaceFirst("^([^/?#]*//)[^/?#]*@", "$1"));
   }
 
-  /// The last part of the path, unescaped.
+  /// Returns the last path segment, percent-decoded.
   public static String fileName(URI url) {
     String path = url.getRawPath() == null ? "" : url.getRawPath();
     return decode(path.substring(path.lastIndexOf('/') + 1));
   }
 
-  /// `%XX` unescaped, nothing else.
-  public static String decode(String escaped) {
-    return escaped.indexOf('%') < 0
-        ? escaped
-        : URLDecoder.decode(escaped.replace("+", "%2B"), StandardCharsets.UTF_8);
+  /// Decodes `%XX` escapes. Unlike form decoding, leaves `+` unchanged.
+  public static String decode(String text) {
+    return text.indexOf('%') < 0
+        ? text
+        : URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
   }
 
-  /// The address for a message: without credentials, query and fragment.
-  public static String shown(URI url) {
+  /// Formats a URL for display, without credentials, query or fragment. A `file` URL becomes a
+  /// path.
+  public static String redact(URI url) {
     if (isFile(url)) {
-      return path(url).toString();
+      return toPath(url).toString();
     }
     return url.getHost() == null
-        ? shown(url.toString())
+        ? redact(url.toString())
         : withoutUserInfo(url).toString().replaceFirst("[?#].*", "");
   }
 
-  /// The same for text that is no address: whatever could be a credential is cut.
-  private static String shown(String text) {
-    String bare = text.replaceFirst("[?#].*", "");
-    int start = bare.indexOf("://") + 3;
-    int at = bare.lastIndexOf('@');
-    return at < 0 ? bare : (start < 3 ? "" : bare.substring(0, start)) + bare.substring(at + 1);
+  /// Removes anything that could be credentials from text that is not a valid URL.
+  private static String redact(String text) {
+    String withoutQuery = text.replaceFirst("[?#].*", "");
+    int authorityStart = withoutQuery.indexOf("://") + 3;
+    int atIndex = withoutQuery.lastIndexOf('@');
+    return atIndex < 0 ? withoutQuery : (authorityStart < 3 ? "" : withoutQuery.substring(0, authorityStart)) + withoutQuery.substring(atIndex + 1);
   }
 
-  /// Whether an address surely needs no escaping, as most of the thousands on a page.
-  private static boolean isPlain(String text) {
+  /// Returns true if the text certainly needs no escaping. This is a fast path for the thousands of
+  /// links on an index page.
+  private static boolean hasOnlySafeCharacters(String text) {
     for (byte c : text.getBytes(StandardCharsets.UTF_8)) {
       if (!(c >= 'a' && c <= 'z')
           && !(c >= '-' && c <= ':')

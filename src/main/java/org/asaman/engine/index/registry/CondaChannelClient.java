@@ -74,7 +74,7 @@ public final class CondaChannelClient {
         new IndexTransport(
             isMirror ? network.alsoAt(this.address) : network,
             environment,
-            Backoff.USUAL,
+            Backoff.DEFAULT,
             Map.of());
     this.store = store;
     this.listener = listener;
@@ -88,7 +88,7 @@ public final class CondaChannelClient {
   /// Stores a package, if the channel has this content under its path.
   public void download(String path, Digest content) {
     DistributionFile file = DistributionFile.of(address.resolve(path));
-    Path folder = store.temporaryFolder("download");
+    Path folder = store.createTempFolder("download");
     Path target = folder.resolve("file");
     try (ResumableDownload download =
         new ResumableDownload(file, List.of(Hash.sha256(content.hash())), target, listener)) {
@@ -115,7 +115,7 @@ public final class CondaChannelClient {
           // A shard is named after its hash, so it never changes.
           return known
               .filter(one -> path.contains(one.sha256()))
-              .or(() -> fetch(path, known).map(found -> JsonCache.keep(store, key, found)))
+              .or(() -> fetch(path, known).map(found -> JsonCache.put(store, key, found)))
               .map(Cached::content);
         });
   }
@@ -133,8 +133,8 @@ public final class CondaChannelClient {
           }
 
           @Override
-          public ResponseBodyStream.Pace pace() {
-            return ResponseBodyStream.Pace.OF_FILE;
+          public ResponseBodyStream.TimeLimit pace() {
+            return ResponseBodyStream.TimeLimit.FILE_DOWNLOAD;
           }
 
           // Mirrors refuse the optional forms of the index in several ways.
@@ -154,7 +154,7 @@ public final class CondaChannelClient {
   }
 
   private Cached keep(HttpResponse answer) throws IOException {
-    try (ScratchFolder folder = store.scratchFolder("download")) {
+    try (ScratchFolder folder = store.createScratchFolder("download")) {
       Path file = folder.resolve("file");
       if (Files.copy(
               BoundedInputStream.builder()
@@ -163,7 +163,7 @@ public final class CondaChannelClient {
                   .get(),
               file)
           == LARGEST_FILE) {
-        throw NetworkErrors.failed(answer.url(), "has more than 1 GiB", "use another --toolchain-mirror");
+        throw NetworkErrors.requestError(answer.url(), "has more than 1 GiB", "use another --toolchain-mirror");
       }
       Digest content = Digest.ofFile(file);
       store.moveIn(file, content);
@@ -189,7 +189,7 @@ public final class CondaChannelClient {
 
   /// The cause is left out, as it may show a token.
   private static AsamanException ofChannel(URI url, AsamanException fault) {
-    String shown = withoutSecrets(Urls.shown(url));
+    String shown = withoutSecrets(Urls.redact(url));
     return switch (fault.problem()) {
       case Problem.NotFound _ ->
           new AsamanException(
@@ -202,7 +202,7 @@ public final class CondaChannelClient {
               new Problem.IndexFailed(
                   shown,
                   withoutSecrets(failed.what()),
-                  fault.getCause() instanceof IOException cause && NetworkErrors.mayPass(cause)
+                  fault.getCause() instanceof IOException cause && NetworkErrors.isTransient(cause)
                       ? "check your network and --toolchain-mirror"
                       : failed.hint()));
       default -> fault;
@@ -212,7 +212,7 @@ public final class CondaChannelClient {
   /// The solver would follow a full address by itself, without the user's login.
   private Digest withRelayedShards(String path, Digest content) {
     Optional<CondaShardIndex> index =
-        CondaShardIndex.read(store.path(content))
+        CondaShardIndex.read(store.verifiedPath(content))
             .filter(one -> one.shardsAddress().matches("(\\w+:)?/.*"));
     if (index.isEmpty()) {
       return content;
@@ -220,11 +220,11 @@ public final class CondaChannelClient {
     URI page = address.resolve(path);
     shards.put(
         path.replace(CondaShardIndex.FILE, RELAYED_SHARDS),
-        Urls.link(page, index.get().shardsAddress().replaceFirst("/*$", "/"))
+        Urls.resolveLink(page, index.get().shardsAddress().replaceFirst("/*$", "/"))
             .orElseThrow(() ->
                 ofChannel(
                     page,
-                    NetworkErrors.failed(
+                    NetworkErrors.requestError(
                         page,
                         "has its shards at an address that asaman does not follow",
                         "use another --toolchain-mirror"))));
@@ -249,7 +249,7 @@ public final class CondaChannelClient {
           if (file.isEmpty() || exchange.getRequestMethod().equals("HEAD")) {
             exchange.sendResponseHeaders(file.isEmpty() ? 404 : 200, -1);
           } else {
-            LoopbackServer.send(store.path(file.get()), exchange);
+            LoopbackServer.send(store.verifiedPath(file.get()), exchange);
           }
         });
   }

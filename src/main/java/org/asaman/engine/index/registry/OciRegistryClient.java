@@ -60,15 +60,15 @@ public record OciRegistryClient(IndexTransport transport, URI registry, String n
           address, "is not the address of an image", "write " + SCHEME + "HOST/NAME@sha256:…");
     }
     String host = parts.group("host");
-    if (!Urls.isWeb(Urls.parse("http://" + host))) {
+    if (!Urls.isValidHttpUrl(Urls.parse("http://" + host))) {
       throw AsamanException.badFile(
           address, "names no host", "write " + SCHEME + "HOST/NAME@sha256:…");
     }
-    boolean here = Urls.isThisMachine(URI.create("http://" + host));
+    boolean here = Urls.isLocalhost(URI.create("http://" + host));
     OciRegistryClient registry =
         new OciRegistryClient(
             new IndexTransport(
-                IndexConfiguration.of(), environment, Backoff.USUAL, Map.of("Accept", ACCEPT)),
+                IndexConfiguration.of(), environment, Backoff.DEFAULT, Map.of("Accept", ACCEPT)),
             URI.create((here ? "http://" : "https://") + host + "/v2/"),
             parts.group("name"),
             Optional.ofNullable(parts.group("digest")).orElse(""));
@@ -140,24 +140,24 @@ public record OciRegistryClient(IndexTransport transport, URI registry, String n
     } catch (JacksonException _) {
       // It is no answer either.
     }
-    throw NetworkErrors.failed(realm, "gives no token for " + name, "");
+    throw NetworkErrors.requestError(realm, "gives no token for " + name, "");
   }
 
   private URI realm(String address) {
     try {
       URI realm = Urls.parse(address);
-      if (Urls.isWeb(realm)
+      if (Urls.isValidHttpUrl(realm)
           && realm.getRawQuery() == null
           && realm.getRawFragment() == null
           && realm.getRawUserInfo() == null
-          && Urls.mayLead(registry, realm)
-          && (Urls.isHttps(realm) || Urls.isThisMachine(realm))) {
+          && Urls.isLinkAllowed(registry, realm)
+          && (Urls.isHttps(realm) || Urls.isLocalhost(realm))) {
         return realm;
       }
     } catch (IllegalArgumentException _) {
       // It is none.
     }
-    throw NetworkErrors.failed(registry, "asks for a login at no safe address", "");
+    throw NetworkErrors.requestError(registry, "asks for a login at no safe address", "");
   }
 
   /// Asks a registry how to log in; empty where nobody has to.
@@ -178,12 +178,12 @@ public record OciRegistryClient(IndexTransport transport, URI registry, String n
 
   /// A short answer as it is.
   private static byte[] json(HttpResponse answer) throws IOException {
-    if (answer.missing()) {
-      throw NetworkErrors.failed(answer.url(), "has no such image", "check its name");
+    if (answer.isNotFound()) {
+      throw NetworkErrors.requestError(answer.url(), "has no such image", "check its name");
     }
     byte[] body = answer.body().readNBytes(MOST_JSON + 1);
     if (body.length > MOST_JSON) {
-      throw NetworkErrors.failed(answer.url(), "sends more than any manifest has", "");
+      throw NetworkErrors.requestError(answer.url(), "sends more than any manifest has", "");
     }
     return body;
   }

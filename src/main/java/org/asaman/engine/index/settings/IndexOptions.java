@@ -25,7 +25,7 @@ public record IndexOptions(
 
   /// A location as `--find-links` and `--index-url` take it: an address, or a path on this machine.
   public static URI location(String text) {
-    return Urls.location(text);
+    return Urls.parseUrlOrPath(text);
   }
 
   /// The folder on this machine that such a location names, if it names one.
@@ -35,13 +35,13 @@ public record IndexOptions(
 
   /// The same for any path, which need not exist.
   public static Optional<Path> path(URI location) {
-    return Optional.of(location).filter(Urls::isFile).map(Urls::path);
+    return Optional.of(location).filter(Urls::isFile).map(Urls::toPath);
   }
 
   /// The address of a file below such a location.
   public static URI below(String location, String path) {
     try {
-      String start = Urls.location(location).toString().replaceFirst("/*$", "/");
+      String start = Urls.parseUrlOrPath(location).toString().replaceFirst("/*$", "/");
       return Urls.parse(start + path.replace("+", "%2B"));
     } catch (IllegalArgumentException e) {
       throw new AsamanException(

@@ -23,13 +23,13 @@ public record IndexUrl(URI url, boolean flat) {
 
   /// From an address, or from a path on this machine.
   public static IndexUrl of(String location) {
-    return new IndexUrl(Urls.location(location));
+    return new IndexUrl(Urls.parseUrlOrPath(location));
   }
 
   /// The address without credentials, fit for a message.
   @Override
   public String toString() {
-    return Urls.shown(url);
+    return Urls.redact(url);
   }
 
   /// Whether both have the same address, whatever their logins.
@@ -39,8 +39,8 @@ public record IndexUrl(URI url, boolean flat) {
 
   /// Adds a login, unless the address has a password.
   public IndexUrl withLogin(Optional<String> user, Optional<String> password) {
-    String own = Urls.login(url).orElse(":");
-    if (!Urls.isWeb(url)
+    String own = Urls.credentials(url).orElse(":");
+    if (!Urls.isValidHttpUrl(url)
         || own.indexOf(':') < own.length() - 1
         || (user.isEmpty() && password.isEmpty())) {
       return this;

@@ -136,7 +136,7 @@ public record ManagerSettingsReader(
 
   public static IndexUrl index(String url, Path base, String where, boolean flat) {
     try {
-      return new IndexUrl(Urls.location(url.contains(":") ? url : base.resolve(url).toString()), flat);
+      return new IndexUrl(Urls.parseUrlOrPath(url.contains(":") ? url : base.resolve(url).toString()), flat);
     } catch (IllegalArgumentException e) {
       throw new AsamanException(
           new Problem.Usage(where + ": " + e.getMessage(), "correct the address of the index"), e);

@@ -41,9 +41,9 @@ public final class OfflineBundle {
   public static void write(
       Path target, BuildLock lock, SortedMap<String, Digest> files, long seconds, CacheStore store) {
     SortedMap<String, Item> members = new TreeMap<>();
-    files.forEach((name, digest) -> members.put(name, new Item.File(store.path(digest))));
+    files.forEach((name, digest) -> members.put(name, new Item.File(store.verifiedPath(digest))));
     Digest text = store.putText(BuildLockWriter.portable(lock));
-    members.put(LOCK, new Item.File(store.path(text)));
+    members.put(LOCK, new Item.File(store.verifiedPath(text)));
     ExceptionTranslator.write(
         target,
         "name another file with -o",
@@ -96,7 +96,7 @@ public final class OfflineBundle {
       if (path.equals(LOCK)) {
         lock = Optional.of(digest);
       } else {
-        store.makeFindable(digest);
+        store.indexBySha256(digest);
         hashes.add(digest.hash());
       }
     }

@@ -70,7 +70,7 @@ public final class BuildLockFile {
     if (!Files.exists(FileSnapshot.track(file))) {
       return Optional.empty();
     }
-    FileOwnership.require(file, input);
+    FileOwnership.requireTrusted(file, input);
     return FileSnapshot.parseCached(
         file, List.of(MultiTargetLock.class, toRenew), () -> parse(file, input, toRenew));
   }

@@ -36,8 +36,8 @@ public record LockedSettingsCheck(CacheStore store, PinFile file) {
               entry.release().toString(),
               locked.toString());
       if (now.entries().contains(locked)) {
-        store.cache(key, key);
-      } else if (now.entries().stream().noneMatch(locked::hasSameName) && store.cached(key).isEmpty()) {
+        store.putValue(key, key);
+      } else if (now.entries().stream().noneMatch(locked::hasSameName) && store.findValue(key).isEmpty()) {
         extra.add(locked.toString());
       }
     }

@@ -33,7 +33,7 @@ public record PackageSelection(
 
   /// What the settings choose for a file or, without a table there, what an earlier sync recorded.
   public static PackageSelection of(Path input) {
-    Config settings = LockOptions.withLockedOrder(FileOwnership.settings(input), input);
+    Config settings = LockOptions.withLockedOrder(FileOwnership.readConfigBeside(input), input);
     return settings
         .findSyncTable(input)
         .map(table -> of(table, settings))

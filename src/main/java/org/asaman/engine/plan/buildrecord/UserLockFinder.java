@@ -84,7 +84,7 @@ public final class UserLockFinder {
   /// Whether `asaman build` wrote into a folder, or would if it ran in this project.
   public static boolean isOutput(Path folder) {
     Path project = project();
-    Optional<String> named = FileOwnership.settings(project.resolve("pyproject.toml")).option("--output");
+    Optional<String> named = FileOwnership.readConfigBeside(project.resolve("pyproject.toml")).option("--output");
     return hasRecords(folder)
         || RealPath.of(folder)
             .equals(RealPath.of(named.map(Path::of).orElse(project.resolve(Config.NONE.output()))));

@@ -120,7 +120,7 @@ public final class InstallerConfigReader {
             .map(match -> ProjectName.of(match.group(1)))
             .collect(Collectors.toSet());
     return new InstallerConfigReader(file, List.of(), environment, markers)
-        .read(FileOwnership.settings(file), List.of(), nonIndexPackages);
+        .read(FileOwnership.readConfigBeside(file), List.of(), nonIndexPackages);
   }
 
   private void readConstraints(String file) {
@@ -253,7 +253,7 @@ public final class InstallerConfigReader {
 
   private TomlTableReader requireTrustedOwner(TomlTableReader file) {
     if (!file.keys().isEmpty()) {
-      FileOwnership.require(Path.of(file.file()), settingsReader.folder());
+      FileOwnership.requireTrusted(Path.of(file.file()), settingsReader.folder());
     }
     return file;
   }

@@ -60,7 +60,7 @@ record WindowsCheckoutNormalizer(GitWorkTree workTree, Set<String> convertedPath
   /// Creates a git index for the normalized files. With the user's index, git would report a file
   /// as modified if its size has changed, or if it is a symlink that was replaced by a copy.
   byte[] createIndex(CacheStore store) throws IOException {
-    try (ScratchFolder folder = store.scratchFolder("index")) {
+    try (ScratchFolder folder = store.createScratchFolder("index")) {
       GitRunner git = new GitRunner(folder.path(), workTree.git().environment(), workTree.git().timeout(), 1 << 20);
       var _ =
           git.run(

@@ -148,11 +148,11 @@ public record CrateVendorer(
   /// count only if Cargo fetched them under their names.
   private Optional<Digest> file(Order order, Crate crate) {
     return store
-        .named(crate.sha256())
+        .findBySha256(crate.sha256())
         .filter(_ ->
             order.madeLocks().isEmpty()
                 || offline.isPresent()
-                || store.cached(fetchedKey(crate.fileName(), crate.sha256())).isPresent());
+                || store.findValue(fetchedKey(crate.fileName(), crate.sha256())).isPresent());
   }
 
   private static Digest fetchedKey(String fileName, String sha256) {
@@ -174,13 +174,13 @@ public record CrateVendorer(
               path,
               cargo().identity(),
               salt + order.wanted().key());
-      Optional<Digest> lock = store.cachedDigest(key).filter(store::has);
+      Optional<Digest> lock = store.findDigest(key).filter(store::has);
       if (lock.isEmpty()) {
         if (made.isEmpty()) {
           made = Optional.of(fetched(order, order.source(), manifests, manifests));
         }
         lock = CrateFetcher.file(made.get(), i + ".lock");
-        store.cache(key, lock.orElseThrow(() -> missing(order, "Cargo made no " + path)));
+        store.putValue(key, lock.orElseThrow(() -> missing(order, "Cargo made no " + path)));
       }
       locks.put(path, lock.get());
     }
@@ -232,8 +232,8 @@ public record CrateVendorer(
     result.outputs().stream()
         .filter(file -> file.path().endsWith(".crate"))
         .forEach(file -> {
-          store.makeFindable(file.digest());
-          store.cache(
+          store.indexBySha256(file.digest());
+          store.putValue(
               fetchedKey(file.path().replaceFirst(".*/", ""), file.digest().hash()), file.digest());
         });
     return result;
@@ -257,7 +257,7 @@ public record CrateVendorer(
   private Digest unpacked(Crate crate, Digest file) {
     Digest key = Digest.ofUtf8("crate 1\n" + crate);
     Optional<Digest> remembered =
-        store.cachedDigest(key).filter(folder -> MerkleTreeBuilder.isWhole(folder, store));
+        store.findDigest(key).filter(folder -> MerkleTreeBuilder.isWhole(folder, store));
     if (remembered.isPresent()) {
       return remembered.get();
     }
@@ -273,7 +273,7 @@ public record CrateVendorer(
     entries.keySet().removeIf(path -> path.startsWith(".cargo-checksum.json/"));
     entries.put(".cargo-checksum.json", new SourceTree.Entry.File(content));
     Digest folder = SourceFetcher.store(new SourceTree(entries), store);
-    store.cache(key, folder);
+    store.putValue(key, folder);
     return folder;
   }
 }

@@ -112,7 +112,7 @@ record GitCrateVendorer(CacheStore store, Map<String, String> environment, Optio
 
   private Digest files(GitCrate crate) {
     Digest key = Digest.ofUtf8("git crates 1\n" + crate.commit());
-    Optional<Digest> known = store.cachedDigest(key).filter(folder -> MerkleTreeBuilder.isWhole(folder, store));
+    Optional<Digest> known = store.findDigest(key).filter(folder -> MerkleTreeBuilder.isWhole(folder, store));
     if (known.isPresent()) {
       return known.get();
     }
@@ -135,7 +135,7 @@ record GitCrateVendorer(CacheStore store, Map<String, String> environment, Optio
               .archive();
       Digest files =
           SourceFetcher.store(SdistReader.readCrate(crate.remote().toString(), archive, store), store);
-      store.cache(key, files);
+      store.putValue(key, files);
       return files;
     }
   }

@@ -72,7 +72,7 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> fetch) {
 
       @Override
       public Optional<Form> here() {
-        return store.cachedDigest(tarKey(source.tree())).filter(store::has).map(Packed::new);
+        return store.findDigest(tarKey(source.tree())).filter(store::has).map(Packed::new);
       }
     };
   }
@@ -85,7 +85,7 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> fetch) {
     return SourceTarball.read(file.fileName(), file.digest(), store)
         .map(packed -> {
           Digest directory = SourceFetcher.tree(packed.files()).storeTop(store);
-          store.cache(tarKey(directory), packed.tar());
+          store.putValue(tarKey(directory), packed.tar());
           return remember(file, PackageConfig.NONE, packed.files(), directory);
         });
   }
@@ -114,7 +114,7 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> fetch) {
             PkgInfo.requiresPython(tree, store),
             BuildSystemTable.read(tree.below(config.directory()), store, file.fileName()),
             CargoFilePaths.of(tree, ""));
-    JsonCache.keep(store, key(file, config), facts);
+    JsonCache.put(store, key(file, config), facts);
     return facts;
   }
 

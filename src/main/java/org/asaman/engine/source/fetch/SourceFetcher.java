@@ -132,7 +132,7 @@ public record SourceFetcher(
   /// An extra source, checked against its hashes.
   public Digest get(ExtraSource source) {
     return source.hashes().stream()
-        .flatMap(hash -> store.named(hash.hex()).stream())
+        .flatMap(hash -> store.findBySha256(hash.hex()).stream())
         .findFirst()
         .orElseGet(() -> index.download(DistributionFile.of(source.url()), source.hashes(), store));
   }
@@ -195,7 +195,7 @@ public record SourceFetcher(
   }
 
   private void remember(Release release, SdistFile file) {
-    JsonCache.keep(store, key(file.digest().hash()), new Known(release.toString(), file));
+    JsonCache.put(store, key(file.digest().hash()), new Known(release.toString(), file));
   }
 
   private Optional<Known> known(String sha256) {
@@ -256,7 +256,7 @@ public record SourceFetcher(
                 name.isPresent()
                     ? index.downloadKnown(name.get(), file, store)
                     : index.download(file, file.hashes(), store));
-    FileHasher.check(file.filename(), store.path(digest), expected);
+    FileHasher.check(file.filename(), store.verifiedPath(digest), expected);
     return SdistFile.of(file.filename(), digest, file);
   }
 
@@ -289,7 +289,7 @@ public record SourceFetcher(
     }
     Digest digest = HostFileCache.put(path, store);
     if (!hashes.isEmpty()) {
-      FileHasher.check(path.toString(), store.path(digest), hashes);
+      FileHasher.check(path.toString(), store.verifiedPath(digest), hashes);
     }
     return new SdistFile(
         String.valueOf(path.getFileName()), digest, Optional.empty(), Optional.empty());

@@ -227,7 +227,7 @@ public record SourcePackage(
           .files(tree, config.directory())
           .forEach(path ->
               texts.readFile(
-                  path, () -> store.path(folders.file(tree, inProject(path)).orElseThrow())));
+                  path, () -> store.verifiedPath(folders.file(tree, inProject(path)).orElseThrow())));
     } else {
       texts.readArchive(sdist.fileName(), sdist.digest(), store);
     }

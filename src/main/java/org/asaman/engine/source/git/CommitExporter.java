@@ -69,7 +69,7 @@ final class CommitExporter {
   }
 
   private void write(Entry entry) throws IOException {
-    ConfinedDirectory.requireName(entry.path());
+    ConfinedDirectory.requireValidPath(entry.path());
     Path file = target;
     for (Path name : target.getFileSystem().getPath(entry.path())) {
       // Do not follow symlinks: on a case-insensitive file system, an earlier symlink could have

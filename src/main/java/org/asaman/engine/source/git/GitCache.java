@@ -54,7 +54,7 @@ public record GitCache(
     // With lazy fetching, a fetch that lacks an object starts another fetch, which can recurse.
     gitEnvironment.put("GIT_NO_LAZY_FETCH", "1");
     return new GitRunner(
-        store.folder(CACHE_SECTION, cacheKey).orElseGet(() -> initClone(cacheKey, format)),
+        store.findFolder(CACHE_SECTION, cacheKey).orElseGet(() -> initClone(cacheKey, format)),
         gitEnvironment,
         timeout,
         1L << 30,
@@ -63,7 +63,7 @@ public record GitCache(
   }
 
   private Path initClone(String cacheKey, GitObjectFormat format) {
-    try (ScratchFolder scratch = store.scratchFolder(CACHE_SECTION)) {
+    try (ScratchFolder scratch = store.createScratchFolder(CACHE_SECTION)) {
       var _ =
           new GitRunner(scratch.path(), environment, timeout, 1 << 20)
               .run(
@@ -72,7 +72,7 @@ public record GitCache(
                   "--template=",
                   "--object-format=" + format.algorithm(),
                   "copy");
-      return store.keepFolder(scratch.resolve("copy"), CACHE_SECTION, cacheKey);
+      return store.commitFolder(scratch.resolve("copy"), CACHE_SECTION, cacheKey);
     } catch (IOException e) {
       throw AsamanException.badFile(store.root(), "cannot be written", e, "");
     }

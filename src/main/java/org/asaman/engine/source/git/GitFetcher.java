@@ -127,12 +127,12 @@ final class GitFetcher {
     }
   }
 
-  private Optional<ChildProcess.Ended> downloadPack(
+  private Optional<ChildProcess.ProcessResult> downloadPack(
       GitHttpSession session, GitRunner remoteGit, Collection<String> ids, int depth) {
     String packBasePath = ".git/objects/pack/pack-" + UUID.randomUUID();
     Path pack = folder.resolve(packBasePath + ".pack");
     try {
-      Optional<ChildProcess.Ended> response;
+      Optional<ChildProcess.ProcessResult> response;
       try (OutputStream out = Files.newOutputStream(pack)) {
         response = session.fetch(ids, depth, out, maxBytes, git.timeout());
       }
@@ -142,7 +142,7 @@ final class GitFetcher {
       // A .promisor file tells git that this pack may refer to objects that have not been fetched.
       Files.createFile(folder.resolve(packBasePath + ".promisor"));
       String tempIndex = ".git/objects/pack/tmp_idx_new";
-      ChildProcess.Ended indexResult =
+      ChildProcess.ProcessResult indexResult =
           remoteGit
               .withConfig(List.of("pack.writeReverseIndex=false"), remoteGit.environment())
               .runAllowingFailure(remote, "", "index-pack", "-o", tempIndex, packBasePath + ".pack");
@@ -150,7 +150,7 @@ final class GitFetcher {
         return Optional.of(indexResult);
       }
       Files.move(folder.resolve(tempIndex), folder.resolve(packBasePath + ".idx"));
-      return Optional.of(depth == 0 ? indexResult : recordFetchedCommits(remoteGit, ids, response.get().output()));
+      return Optional.of(depth == 0 ? indexResult : recordFetchedCommits(remoteGit, ids, response.get().stdout()));
     } catch (IOException e) {
       throw AsamanException.badFile(folder, "cannot be written", e, "");
     }
@@ -158,7 +158,7 @@ final class GitFetcher {
 
   /// Writes the response's shallow boundary to `.git/shallow`. Then creates refs for the fetched
   /// commits, if their history is complete up to that boundary.
-  private ChildProcess.Ended recordFetchedCommits(GitRunner remoteGit, Collection<String> ids, String response)
+  private ChildProcess.ProcessResult recordFetchedCommits(GitRunner remoteGit, Collection<String> ids, String response)
       throws IOException {
     List<String> shallowCommits =
         response
@@ -175,7 +175,7 @@ final class GitFetcher {
             .distinct()
             .map(id -> "update " + FETCHED_REF_PREFIX + id + " " + id + "\n")
             .collect(Collectors.joining());
-    ChildProcess.Ended logResult =
+    ChildProcess.ProcessResult logResult =
         remoteGit.runAllowingFailure(
             remote,
             String.join("\n", ids) + "\n",
@@ -192,7 +192,7 @@ final class GitFetcher {
     }
   }
 
-  private ChildProcess.Ended runGitFetch(
+  private ChildProcess.ProcessResult runGitFetch(
       GitRunner remoteGit, Collection<String> refspecs, String negotiationAlgorithm, String... options) {
     List<String> config =
         List.of(
@@ -220,7 +220,7 @@ final class GitFetcher {
         .runAllowingFailure(remote, String.join("\n", refspecs) + "\n", command.toArray(String[]::new));
   }
 
-  private void executeWithSizeLimit(Function<GitRunner, ChildProcess.Ended> request) {
+  private void executeWithSizeLimit(Function<GitRunner, ChildProcess.ProcessResult> request) {
     try {
       if (!isTooLarge()) {
         var _ =
@@ -239,12 +239,12 @@ final class GitFetcher {
   }
 
   private void withFetchLock(Runnable fetch) {
-    ReentrantLock lock = THREAD_LOCKS.of(folder);
+    ReentrantLock lock = THREAD_LOCKS.forKey(folder);
     lock.lock();
     try (FileChannel lockFile =
             FileChannel.open(
                 folder.resolve("fetching"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        FileLock _ = FileLocks.await(lockFile)) {
+        FileLock _ = FileLocks.acquire(lockFile)) {
       removeLeftovers();
       try {
         fetch.run();
@@ -264,7 +264,7 @@ final class GitFetcher {
   private void removeLeftovers() throws IOException {
     try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.filter(GitFetcher::isLeftover).toList()) {
-        RecursiveDeleter.of(file);
+        RecursiveDeleter.delete(file);
       }
     }
   }

@@ -44,8 +44,8 @@ final class GitHttpSession implements AutoCloseable {
     Process process = git.processBuilder("remote-https", GitRemoteClient.REMOTE_NAME).start();
     helper = process;
     stdout = process.getInputStream();
-    stderr = ChildProcess.beside(() -> ChildProcess.text(process.getErrorStream()));
-    shutdownHook = new ShutdownHook(() -> ChildProcess.end(process));
+    stderr = ChildProcess.runInBackground(() -> ChildProcess.readTruncated(process.getErrorStream()));
+    shutdownHook = new ShutdownHook(() -> ChildProcess.killTree(process));
   }
 
   /// Returns false once the helper process has exited, as it does after any failed request.
@@ -55,7 +55,7 @@ final class GitHttpSession implements AutoCloseable {
 
   /// Lists branches and tags in the format of `git ls-remote`. Returns empty if the server does not
   /// support protocol v2.
-  Optional<ChildProcess.Ended> listRefs(Duration timeout) {
+  Optional<ChildProcess.ProcessResult> listRefs(Duration timeout) {
     return runWithTimeout(
         timeout,
         () ->
@@ -76,7 +76,7 @@ final class GitHttpSession implements AutoCloseable {
   /// does not support shallow, filtered fetches.
   ///
   /// @param depth the history depth, or 0 if only blobs and trees are requested
-  Optional<ChildProcess.Ended> fetch(
+  Optional<ChildProcess.ProcessResult> fetch(
       Collection<String> ids, int depth, OutputStream pack, long maxBytes, Duration timeout) {
     List<String> arguments =
         new ArrayList<>(List.of("ofs-delta", "no-progress", "filter blob:none"));
@@ -93,11 +93,11 @@ final class GitHttpSession implements AutoCloseable {
                 : Optional.empty());
   }
 
-  private Optional<ChildProcess.Ended> runWithTimeout(Duration timeout, Callable<Optional<String>> request) {
+  private Optional<ChildProcess.ProcessResult> runWithTimeout(Duration timeout, Callable<Optional<String>> request) {
     try {
-      return ChildProcess.beside(request)
+      return ChildProcess.runInBackground(request)
           .get(timeout.toMillis(), TimeUnit.MILLISECONDS)
-          .map(output -> new ChildProcess.Ended(0, output, ""));
+          .map(output -> new ChildProcess.ProcessResult(0, output, ""));
     } catch (ExecutionException e) {
       return abort(Objects.requireNonNullElse(e.getCause(), e).getMessage());
     } catch (TimeoutException _) {
@@ -110,7 +110,7 @@ final class GitHttpSession implements AutoCloseable {
 
   /// Stops the helper process and returns a failed result. The helper's stderr precedes `reason`,
   /// because it contains the HTTP status.
-  private Optional<ChildProcess.Ended> abort(@Nullable String reason) {
+  private Optional<ChildProcess.ProcessResult> abort(@Nullable String reason) {
     String helperErrors = "";
     // Closing stdin makes the helper exit. The close fails only if the helper has already exited.
     ExceptionTranslator.quietly(helper.getOutputStream()::close);
@@ -121,8 +121,8 @@ final class GitHttpSession implements AutoCloseable {
     } catch (ExecutionException | TimeoutException _) {
       // The helper is still waiting for the server, so continue without its stderr.
     }
-    ChildProcess.end(helper);
-    return Optional.of(new ChildProcess.Ended(1, "", helperErrors + "\nfatal: " + reason));
+    ChildProcess.killTree(helper);
+    return Optional.of(new ChildProcess.ProcessResult(1, "", helperErrors + "\nfatal: " + reason));
   }
 
   /// Sends a protocol v2 command and returns the text lines of the response. Packfile data is
@@ -222,7 +222,7 @@ final class GitHttpSession implements AutoCloseable {
 
   @Override
   public void close() {
-    ChildProcess.end(helper);
+    ChildProcess.killTree(helper);
     helper.destroy(); // Closes the pipes.
     shutdownHook.close();
   }

@@ -41,7 +41,7 @@ final class GitObjectReader implements AutoCloseable {
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         process = newProcess;
-        shutdownHook = new ShutdownHook(() -> ChildProcess.end(newProcess));
+        shutdownHook = new ShutdownHook(() -> ChildProcess.killTree(newProcess));
       }
       process.getOutputStream().write((id + "\n").getBytes(UTF_8));
       process.getOutputStream().flush();
@@ -80,7 +80,7 @@ final class GitObjectReader implements AutoCloseable {
   @Override
   public synchronized void close() {
     if (process != null) {
-      ChildProcess.end(process);
+      ChildProcess.killTree(process);
       process.destroy(); // Closes the pipes.
       process = null;
     }

@@ -36,10 +36,10 @@ final class GitRateLimiter {
   ///
   /// @param previousPauses the number of times that the current request has already been paused
   synchronized boolean tryPause(int previousPauses, Optional<Duration> retryAfter) {
-    if (retryAfter.filter(delay -> delay.compareTo(BACKOFF.longest()) > 0).isPresent()) {
+    if (retryAfter.filter(delay -> delay.compareTo(BACKOFF.maxDelay()) > 0).isPresent()) {
       return false;
     }
-    Instant end = Instant.now().plus(retryAfter.orElseGet(() -> BACKOFF.after(previousPauses)));
+    Instant end = Instant.now().plus(retryAfter.orElseGet(() -> BACKOFF.delay(previousPauses)));
     pausedUntil = end.isAfter(pausedUntil) ? end : pausedUntil;
     return true;
   }

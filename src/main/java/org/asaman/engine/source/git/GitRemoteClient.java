@@ -152,7 +152,7 @@ final class GitRemoteClient implements AutoCloseable {
   /// runner in which the remote [#REMOTE_NAME] is configured.
   ///
   /// @throws SetupException if rate limiting persists, or the server rejects the token
-  String execute(GitRunner git, Function<GitRunner, ChildProcess.Ended> request) {
+  String execute(GitRunner git, Function<GitRunner, ChildProcess.ProcessResult> request) {
     int rateLimitRetries = 0;
     int errorRetries = 0;
     redirectCount = 0;
@@ -167,7 +167,7 @@ final class GitRemoteClient implements AutoCloseable {
           if (!remote.fromUser()) {
             remoteState.publicRepositories.add(effectiveUrl());
           }
-          return response.result().output();
+          return response.result().stdout();
         }
         case MOVED -> followRedirect(response, "/info/refs");
         case UNAUTHORIZED, THROTTLED -> {
@@ -184,7 +184,7 @@ final class GitRemoteClient implements AutoCloseable {
           tokenForbidden = true;
         }
         case BUSY -> {
-          if (!TRANSIENT_ERROR_BACKOFF.again(errorRetries++, MAX_RETRIES, response.retryAfter())) {
+          if (!TRANSIENT_ERROR_BACKOFF.awaitRetry(errorRetries++, MAX_RETRIES, response.retryAfter())) {
             throw toException(response);
           }
         }
@@ -265,7 +265,7 @@ final class GitRemoteClient implements AutoCloseable {
     Map<String, String> environment = new HashMap<>(anonymousGit.environment());
     remoteState.tokens.addBearerAuth(environment, serverUrl(), apiUrl);
     GitRunner git = anonymousGit.withConfig(List.of("http." + apiUrl + ".followRedirects=false"), environment);
-    try (ScratchFolder folder = cache.store().scratchFolder("api")) {
+    try (ScratchFolder folder = cache.store().createScratchFolder("api")) {
       Path file = folder.resolve("first");
       GitServerResponse response = download(git, apiUrl + "repos/" + repositoryMatcher.group(1), file);
       Optional<String> redirectUrl =

@@ -128,19 +128,19 @@ public record GitRunner(
   /// Runs a git command and returns its stdout without the final newline. Throws if the command
   /// fails.
   public String run(String... arguments) {
-    return requireSuccess(runAllowingFailure(folder, "", arguments)).output();
+    return requireSuccess(runAllowingFailure(folder, "", arguments)).stdout();
   }
 
   /// Like [#run], but returns empty for exit code 1, which git uses for "not found".
   public Optional<String> runOptional(String... arguments) {
-    ChildProcess.Ended result = runAllowingFailure(folder, "", arguments);
-    return result.exitCode() == 1 ? Optional.empty() : Optional.of(requireSuccess(result).output());
+    ChildProcess.ProcessResult result = runAllowingFailure(folder, "", arguments);
+    return result.exitCode() == 1 ? Optional.empty() : Optional.of(requireSuccess(result).stdout());
   }
 
   /// Runs a git command and returns its result without checking the exit code.
   ///
   /// @param subject the folder or remote to name in error messages
-  ChildProcess.Ended runAllowingFailure(Object subject, String input, String... arguments) {
+  ChildProcess.ProcessResult runAllowingFailure(Object subject, String input, String... arguments) {
     return execute(subject, input, GitRunner::readText, arguments);
   }
 
@@ -180,7 +180,7 @@ public record GitRunner(
   /// Returns a builder for a long-running command such as `cat-file --batch`. The caller must
   /// enforce limits and stop the process.
   ProcessBuilder processBuilder(String... arguments) {
-    return createProcess("", arguments).builder();
+    return createProcess("", arguments).toProcessBuilder();
   }
 
   private ChildProcess createProcess(String input, String... arguments) {
@@ -206,8 +206,8 @@ public record GitRunner(
     return new ChildProcess(command, childEnvironment, folder, input, timeout);
   }
 
-  private ChildProcess.Ended execute(
-      Object subject, String input, ChildProcess.Reader reader, String... arguments) {
+  private ChildProcess.ProcessResult execute(
+      Object subject, String input, ChildProcess.OutputReader reader, String... arguments) {
     Thread caller = Thread.currentThread();
     CompletableFuture<Boolean> completion = new CompletableFuture<>();
     Runnable interruptAndWait =
@@ -229,19 +229,19 @@ public record GitRunner(
     return git.descendants().count() > MAX_PROCESSES || sizeLimitExceeded.getAsBoolean();
   }
 
-  private ChildProcess.Ended requireSuccess(ChildProcess.Ended result) {
+  private ChildProcess.ProcessResult requireSuccess(ChildProcess.ProcessResult result) {
     if (result.exitCode() != 0) {
       throw toException(folder, result);
     }
     return result;
   }
 
-  static AsamanException toException(Object subject, ChildProcess.Ended result) {
+  static AsamanException toException(Object subject, ChildProcess.ProcessResult result) {
     return new AsamanException(
         toProblem(
             subject,
             result
-                .errors()
+                .stderr()
                 .lines()
                 .filter(line -> line.matches("(fatal|error): .*"))
                 .findFirst()

@@ -10,7 +10,7 @@ import org.asaman.engine.host.process.ChildProcess;
 
 /// A git server's response, reconstructed from git's error messages and its trace of the HTTP
 /// headers.
-record GitServerResponse(ChildProcess.Ended result) {
+record GitServerResponse(ChildProcess.ProcessResult result) {
   enum Kind {
     DONE,
     /// HTTP 200 with a body that is not a list of git refs, such as a web page.
@@ -47,7 +47,7 @@ record GitServerResponse(ChildProcess.Ended result) {
     if (hasErrorMatching("repository '.*' not found$")) {
       return Kind.NOT_FOUND;
     }
-    if (Backoff.mayHelp(status)
+    if (Backoff.isRetryableStatus(status)
         || hasErrorMatching(
             "Empty reply from server|Connection reset|non-properly terminated|unexpected eof|RPC failed; curl (18|52|55|56|92) ")) {
       return Kind.BUSY;
@@ -59,32 +59,32 @@ record GitServerResponse(ChildProcess.Ended result) {
   private int httpStatus() {
     Matcher matcher =
         Pattern.compile("(?m)^(?:fatal|error): .*(?:returned error:|HTTP) ([3-5]\\d\\d)\\b")
-            .matcher(result.errors());
+            .matcher(result.stderr());
     return matcher.find() ? Integer.parseInt(matcher.group(1)) : 0;
   }
 
   private boolean hasErrorMatching(String regex) {
     return Pattern.compile("(?m)^(fatal|error): .*(" + regex + ")")
-        .matcher(result.errors())
+        .matcher(result.stderr())
         .find();
   }
 
   /// Returns true if the header trace shows HTTP 404. For a plain file download, git's error
   /// message omits the status.
   boolean hasNotFoundInTrace() {
-    return Pattern.compile("<= Recv header: HTTP/\\S+ 404\\b").matcher(result.errors()).find();
+    return Pattern.compile("<= Recv header: HTTP/\\S+ 404\\b").matcher(result.stderr()).find();
   }
 
   Optional<String> header(String name) {
     return Pattern.compile("(?im)<= Recv header: " + name + ": *(.*\\S)")
-        .matcher(result.errors())
+        .matcher(result.stderr())
         .results()
         .map(match -> match.group(1))
         .reduce((_, last) -> last);
   }
 
   Optional<Duration> retryAfter() {
-    return header("retry-after").flatMap(Backoff::asked);
+    return header("retry-after").flatMap(Backoff::parseRetryAfter);
   }
 
   /// Returns only the response kind, so that the HTTP header trace never leaks into a message.

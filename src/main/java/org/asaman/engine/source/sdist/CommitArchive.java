@@ -42,7 +42,7 @@ public record CommitArchive(long epoch, Predicate<Path> leftOut) {
   /// Checks out a commit, and packs it into the store.
   public static <T> Packed<T> ofCommit(
       CacheStore store, long epoch, GitDirectory gitDirectory, Writer<T> writer) {
-    try (ScratchFolder work = store.scratchFolder("commit")) {
+    try (ScratchFolder work = store.createScratchFolder("commit")) {
       Path tree = Files.createDirectory(work.resolve("tree"));
       T result = writer.checkOut(tree);
       CommitArchive packer =
@@ -52,7 +52,7 @@ public record CommitArchive(long epoch, Predicate<Path> leftOut) {
                   gitDirectory == GitDirectory.EXCLUDE && folder.equals(tree.resolve(".git")));
       return new Packed<>(store.putFile(packer.pack(tree, work.path(), "commit.tar.gz")), result);
     } catch (IOException e) {
-      throw store.failed(e);
+      throw store.ioError(e);
     }
   }
 

@@ -89,9 +89,9 @@ public final class SdistReader implements ArchiveMemberSink {
 
   private static void open(
       String fileName, String shown, Digest content, CacheStore store, Consumer<Path> read) {
-    try (ScratchFolder folder = store.scratchFolder("sdist")) {
+    try (ScratchFolder folder = store.createScratchFolder("sdist")) {
       Path archive = folder.resolve(ArchiveExtensions.plain(fileName));
-      store.place(content, archive);
+      store.materialize(content, archive);
       read.accept(archive);
     } catch (AsamanException e) {
       throw e.problem() instanceof Problem.BadArchive(String _, String member, String what)

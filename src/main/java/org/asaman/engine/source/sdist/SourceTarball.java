@@ -67,7 +67,7 @@ public record SourceTarball(SourceTree files, Digest tar) {
       try {
         tar.writeFile(path, executable, content);
       } catch (IOException e) {
-        throw store.failed(e); // not a fault of the sdist
+        throw store.ioError(e); // not a fault of the sdist
       }
       written.add(path);
       return READ_HERE.contains(path) ? store.put(content) : Digest.of(content);

@@ -40,7 +40,7 @@ final class CondaFileLocator {
   }
 
   Digest digest(Path file) throws IOException {
-    return digestCache.of(file, FileStatus.of(file));
+    return digestCache.digest(file, FileStatus.of(file));
   }
 
   /// Registers the files of the package that is unpacked in `folder`.
@@ -59,9 +59,9 @@ final class CondaFileLocator {
   /// blob.
   void materialize(Digest content, Path target, boolean executable) throws IOException {
     if (locations.containsKey(content)) {
-      CacheStore.link(locate(content), target, executable);
+      CacheStore.linkOrCopy(locate(content), target, executable);
     } else {
-      FilePermissions.readOnly(Files.copy(store.path(content), target), executable);
+      FilePermissions.makeReadOnly(Files.copy(store.verifiedPath(content), target), executable);
     }
   }
 
@@ -87,17 +87,17 @@ final class CondaFileLocator {
   private Path locate(Digest content) {
     Location location = locations.get(content);
     if (location == null) {
-      return store.path(content);
+      return store.verifiedPath(content);
     }
     Path file = location.packageFolder().resolve(location.path());
     if (damagedFolders.contains(location.packageFolder())) {
-      throw CacheStore.changed(location.packageFolder());
+      throw CacheStore.corruptionError(location.packageFolder());
     }
     if (!location.verified()) {
       if (!ExceptionTranslator.orEmpty(() -> digest(file)).equals(Optional.of(content))) {
         damagedFolders.add(location.packageFolder());
         store.removeFolder(location.packageFolder());
-        throw CacheStore.changed(file);
+        throw CacheStore.corruptionError(file);
       }
       locations.put(content, new Location(location.packageFolder(), location.path(), /* verified= */ true));
     }

@@ -53,15 +53,15 @@ record CondaPackageCache(CacheStore store, RattlerClient client, CondaFileLocato
   private static final long MAX_PATCHED_FILE_BYTES = 512L << 20;
 
   boolean contains(CondaPackage pkg) {
-    return store.cachedDigest(cacheKey(pkg)).flatMap(this::findFolder).isPresent();
+    return store.findDigest(cacheKey(pkg)).flatMap(this::findFolder).isPresent();
   }
 
   Optional<Digest> findTree(CondaPackage pkg) {
-    return store.cachedDigest(cacheKey(pkg)).filter(this::tryReuse);
+    return store.findDigest(cacheKey(pkg)).filter(this::tryReuse);
   }
 
   private Optional<Path> findFolder(Digest tree) {
-    return store.folder(CACHE_SUBFOLDER, folderName(tree));
+    return store.findFolder(CACHE_SUBFOLDER, folderName(tree));
   }
 
   private static String folderName(Digest tree) {
@@ -84,9 +84,9 @@ record CondaPackageCache(CacheStore store, RattlerClient client, CondaFileLocato
   ///
   /// @param sizeLimiter shared by all packages of the toolchain
   Digest unpack(CondaPackage pkg, UnpackedSizeLimiter sizeLimiter) {
-    try (ScratchFolder scratch = store.scratchFolder("toolchain")) {
+    try (ScratchFolder scratch = store.createScratchFolder("toolchain")) {
       Path unpackedFolder = scratch.resolve("files");
-      store.place(pkg.content(), scratch.resolve(pkg.fileName()));
+      store.materialize(pkg.content(), scratch.resolve(pkg.fileName()));
       client.unpack(scratch.resolve(pkg.fileName()), unpackedFolder, () -> sizeLimiter.check(pkg, unpackedFolder));
       sizeLimiter.add(pkg, unpackedFolder);
       Digest tree = prepareFiles(unpackedFolder);
@@ -94,10 +94,10 @@ record CondaPackageCache(CacheStore store, RattlerClient client, CondaFileLocato
       Path folder =
           cachedFolder.isPresent()
               ? cachedFolder.get()
-              : store.keepFolder(unpackedFolder, CACHE_SUBFOLDER, folderName(tree));
+              : store.commitFolder(unpackedFolder, CACHE_SUBFOLDER, folderName(tree));
       // If a concurrent run cached the package first, its folder is used and still needs verifying.
       fileLocator.addPackage(tree, folder, cachedFolder.isPresent() || Files.notExists(unpackedFolder));
-      store.cache(cacheKey(pkg), tree);
+      store.putValue(cacheKey(pkg), tree);
       return tree;
     } catch (IOException e) {
       throw AsamanException.badFile(pkg.fileName(), "cannot be unpacked", e, "check the disk");
@@ -118,7 +118,7 @@ record CondaPackageCache(CacheStore store, RattlerClient client, CondaFileLocato
         } else if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
           boolean executable = FilePermissions.isExecutable(file);
           patchFile(path, file, relocator);
-          FilePermissions.readOnly(file, executable);
+          FilePermissions.makeReadOnly(file, executable);
           Files.setLastModifiedTime(file, now);
           tree.file(path, fileLocator.digest(file), executable);
         } else if (Files.isSymbolicLink(file)) {
@@ -147,7 +147,7 @@ record CondaPackageCache(CacheStore store, RattlerClient client, CondaFileLocato
   }
 
   /// Deletes and recreates the file, because writing in place would also change its hard links.
-  private static void replaceFile(Path file, AtomicFile.Content content) throws IOException {
+  private static void replaceFile(Path file, AtomicFile.ContentWriter content) throws IOException {
     Files.delete(file);
     try (OutputStream out = Files.newOutputStream(file)) {
       content.writeTo(out);

@@ -98,7 +98,7 @@ final class CondaPackageDownloader {
     AtomicBoolean failed = new AtomicBoolean();
     try {
       var _ =
-          ParallelTasks.build(
+          ParallelTasks.map(
               MAX_CONCURRENCY,
               packages.stream()
                   .sorted(Comparator.comparingLong(pkg -> -pkg.content().size()))
@@ -140,7 +140,7 @@ final class CondaPackageDownloader {
           if (needsDownload(pkg)) {
             requireNetwork(pkg.fileName());
             client.channel().download(pkg.path(), pkg.content());
-            store.cache(downloadKey(pkg), pkg.content());
+            store.putValue(downloadKey(pkg), pkg.content());
           }
           return pkg;
         });
@@ -154,7 +154,7 @@ final class CondaPackageDownloader {
   /// offline. A cached blob alone is not enough: an untrusted pin could name the hash of any file
   /// in the cache.
   private boolean isFromChannel(CondaPackage pkg) {
-    return offlineSource.isPresent() || store.cached(downloadKey(pkg)).isPresent();
+    return offlineSource.isPresent() || store.findValue(downloadKey(pkg)).isPresent();
   }
 
   private Digest downloadKey(CondaPackage pkg) {

@@ -309,7 +309,7 @@ public final class CondaToolchainProvider {
     trees.forEach((pkg, tree) ->
         contentsByPackage.put(
             pkg,
-            JsonCache.keep(store, key.apply(pkg), CondaPackageContents.read(tree, store, fileLocator))));
+            JsonCache.put(store, key.apply(pkg), CondaPackageContents.read(tree, store, fileLocator))));
     SequencedMap<CondaPackage, CondaPackageContents> sortedContents =
         new TreeMap<>(Comparator.comparing(CondaPackage::path));
     sortedContents.putAll(contentsByPackage);
@@ -386,7 +386,7 @@ public final class CondaToolchainProvider {
     Digest key =
         Digest.ofLines("conda violations 1", origin(), toolchain.toString(), requirements.toString());
     return store
-        .cachedText(key)
+        .findText(key)
         .map(text -> text.lines().toList())
         .orElseGet(() -> {
           List<String> violations = new ArrayList<>();
@@ -404,7 +404,7 @@ public final class CondaToolchainProvider {
                 .flatMap(versionCheck::findViolations)
                 .forEach(violations::add);
           }
-          store.cache(key, String.join("\n", violations));
+          store.putValue(key, String.join("\n", violations));
           return violations;
         });
   }
@@ -500,7 +500,7 @@ public final class CondaToolchainProvider {
   /// Returns the digest of a hermetic toolchain's rootfs. Once cached, the digest is available even
   /// without the packages.
   public Digest rootfsDigest(PinnedToolchain toolchain) {
-    return store.cachedDigest(rootfsKey(toolchain)).orElseGet(() -> materializeRootfs(toolchain).digest());
+    return store.findDigest(rootfsKey(toolchain)).orElseGet(() -> materializeRootfs(toolchain).digest());
   }
 
   /// Returns the rootfs directory of a hermetic toolchain, and creates it if it is missing or
@@ -510,7 +510,7 @@ public final class CondaToolchainProvider {
         toolchain,
         () ->
             store
-                .cachedDigest(rootfsKey(toolchain))
+                .findDigest(rootfsKey(toolchain))
                 .flatMap(digest ->
                     fileLocator
                         .directoryCache("roots")
@@ -523,7 +523,7 @@ public final class CondaToolchainProvider {
                           layout.buildTree(
                               downloader.unpack(toolchain.spec(), toolchain.packages()),
                               toolchain.spec()));
-                  store.cache(rootfsKey(toolchain), rootfs.digest());
+                  store.putValue(rootfsKey(toolchain), rootfs.digest());
                   return rootfs;
                 }));
   }
@@ -555,11 +555,11 @@ public final class CondaToolchainProvider {
             arguments.toString(),
             cacheDate);
     // Lock per key, so that concurrent identical queries wait for the first one's cached result.
-    return ParallelTasks.exclusively(
-        queryLocks.of(key),
+    return ParallelTasks.withLock(
+        queryLocks.forKey(key),
         () ->
             store
-                .cachedText(key)
+                .findText(key)
                 .filter(_ -> cachePolicy == CachePolicy.USE)
                 .map(text -> parser.apply(text.lines().toList()))
                 .orElseGet(() -> queryAndCache(key, task, arguments, parser)));
@@ -571,7 +571,7 @@ public final class CondaToolchainProvider {
     try {
       List<String> lines = client.query(task, arguments);
       T result = parseOrThrow(() -> parser.apply(lines));
-      store.cache(key, String.join("\n", lines));
+      store.putValue(key, String.join("\n", lines));
       return result;
     } catch (AsamanException e) {
       if (e.problem() instanceof Problem.NotFound(String description, String location, String hint, _)

@@ -67,7 +67,7 @@ public final class InstalledToolchain implements LazyInputDirectory {
 
   /// Writes a toolchain's file tree to a folder below `cacheSubfolder`, and returns that folder.
   static Path materialize(CacheStore store, Digest directory, String cacheSubfolder, CondaFileLocator fileLocator) {
-    try (ScratchFolder scratch = store.scratchFolder("toolchain")) {
+    try (ScratchFolder scratch = store.createScratchFolder("toolchain")) {
       Path folder = scratch.resolve("tree");
       Map<Path, Digest> digestsByPath = new HashMap<>();
       new MerkleTreeStore(store)

@@ -63,7 +63,7 @@ public final class RattlerClient {
   private final LineProtocolProcessPool unpackerPool =
       new LineProtocolProcessPool(
           Runtime.getRuntime().availableProcessors(),
-          () -> new LineProtocolProcessPool.Start(createProcess(Map.of()), Optional::empty, () -> {}));
+          () -> new LineProtocolProcessPool.WorkerSpec(createProcess(Map.of()), Optional::empty, () -> {}));
 
   record Response(Outcome outcome, List<String> lines) {}
 
@@ -160,7 +160,7 @@ public final class RattlerClient {
     try {
       Response response =
           json.readValue(
-              pool.ask(
+              pool.send(
                   json.writeValueAsString(
                       Map.of("task", task.name().toLowerCase(Locale.ROOT), "items", arguments)),
                   watchdog),
@@ -209,7 +209,7 @@ public final class RattlerClient {
     };
   }
 
-  private LineProtocolProcessPool.Start prepareSolver() {
+  private LineProtocolProcessPool.WorkerSpec prepareSolver() {
     var _ = command.get(); // This can throw, so do it before opening the relay server.
     Map<String, String> variables = new HashMap<>(networkVariables.get());
     LoopbackServer relay = channel().relay();
@@ -220,17 +220,17 @@ public final class RattlerClient {
             + ","
             + variables.getOrDefault("NO_PROXY", variables.getOrDefault("no_proxy", "")));
     ChildProcess process = createProcess(variables);
-    return new LineProtocolProcessPool.Start(
+    return new LineProtocolProcessPool.WorkerSpec(
         process,
         relay::fault,
         () -> {
           relay.close();
-          store.discard(process.folder());
+          store.discard(process.workingDirectory());
         });
   }
 
   private ChildProcess createProcess(Map<String, String> extraVariables) {
-    Path home = store.temporaryFolder("rattler");
+    Path home = store.createTempFolder("rattler");
     SortedMap<String, String> variables =
         new TreeMap<>(
             Map.of("HOME", home.toString(), "TMPDIR", home.toString(), "LC_ALL", "C.UTF-8"));
@@ -245,10 +245,10 @@ public final class RattlerClient {
 
   private List<String> prepareCommand() {
     String python = findPython().toString();
-    ConfinedDirectory libraryFolder = new ConfinedDirectory(store.temporaryFolder("rattler"));
-    try (java.util.zip.ZipFile zip = new java.util.zip.ZipFile(store.path(fetchWheel()).toFile())) {
+    ConfinedDirectory libraryFolder = new ConfinedDirectory(store.createTempFolder("rattler"));
+    try (java.util.zip.ZipFile zip = new java.util.zip.ZipFile(store.verifiedPath(fetchWheel()).toFile())) {
       for (var entry : zip.stream().filter(member -> !member.isDirectory()).toList()) {
-        Files.copy(zip.getInputStream(entry), libraryFolder.place(entry.getName()));
+        Files.copy(zip.getInputStream(entry), libraryFolder.prepareFile(entry.getName()));
       }
     } catch (IOException e) {
       throw AsamanException.badFile(libraryFolder.path(), "cannot be written", e, "check the disk");
@@ -266,7 +266,7 @@ public final class RattlerClient {
   /// Returns true for a host interpreter that supports the py-rattler wheel. An interpreter from a
   /// rootfs is never trusted with the client, because other builds reuse the packages it unpacks.
   private static boolean canRunClient(Interpreter interpreter) {
-    return interpreter.site().identity().isEmpty()
+    return interpreter.site().fingerprint().isEmpty()
         && interpreter.tags().stream()
             .anyMatch(tag -> tag.toString().startsWith("cp3" + MIN_PYTHON_MINOR + "-abi3-"));
   }

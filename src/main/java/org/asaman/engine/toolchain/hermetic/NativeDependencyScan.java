@@ -56,7 +56,7 @@ record NativeDependencyScan(
   static NativeDependencyScan of(SourcePackage source, CacheStore store) {
     // Increment the version in this key whenever the scan or its lookup table changes.
     Digest key = Digest.ofUtf8("source scan 4\n" + source.tree() + source.config().directory());
-    return JsonCache.get(store, key, NativeDependencyScan.class, () -> scan(source, store));
+    return JsonCache.getOrCompute(store, key, NativeDependencyScan.class, () -> scan(source, store));
   }
 
   private static NativeDependencyScan scan(SourcePackage source, CacheStore store) {

@@ -47,7 +47,7 @@ public record Interpreter(
 
   /// Finds the interpreter that a path or a name on PATH means and asks it what it is.
   public static Interpreter probe(String pathOrName, Map<String, String> environment) {
-    return probe(pathOrName, environment, ExecutionContext.HOST, HostFileCache.read());
+    return probe(pathOrName, environment, ExecutionContext.HOST, HostFileCache.disabled());
   }
 
   /// The same on another site.

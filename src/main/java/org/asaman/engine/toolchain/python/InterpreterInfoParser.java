@@ -61,7 +61,7 @@ record InterpreterInfoParser(JsonNode answer, ExecutionContext site, HostFileCac
     facts.put("cache_tag", text("cache_tag"));
     facts.put("build", text("build"));
     if (!site.isHost()) {
-      facts.put("site", site.identity());
+      facts.put("site", site.fingerprint());
     }
     facts.put("binary.sha256", sha256(path("binary")));
     for (Path library : paths("libraries")) {
@@ -83,7 +83,7 @@ record InterpreterInfoParser(JsonNode answer, ExecutionContext site, HostFileCac
   }
 
   private String sha256(Path file) throws IOException {
-    return files.digest(site.outside(file)).hash();
+    return files.digest(site.toHostPath(file)).hash();
   }
 
   private String text(String name) {

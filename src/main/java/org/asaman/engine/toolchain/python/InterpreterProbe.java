@@ -57,18 +57,18 @@ record InterpreterProbe(String asked, Map<String, String> environment, Execution
         String.join(
             "\n",
             Resource.text("engine/python/describe.py"),
-            site.identity(),
+            site.fingerprint(),
             program.toString(),
             Path.of("").toAbsolutePath().toString(),
             environment.getOrDefault("PYENV_VERSION", ""),
             System.getProperty("os.version"));
     JsonNode answer =
         JSON.readTree(
-            files.answer(
+            files.getOrRun(
                 question,
                 () -> {
                   JsonNode described = describe(program);
-                  return new HostFileCache.Answer(described.toString(), decisive(program, described));
+                  return new HostFileCache.ProgramOutput(described.toString(), decisive(program, described));
                 }));
     if (site.isHost()) {
       decisive(program, answer)
@@ -92,11 +92,11 @@ record InterpreterProbe(String asked, Map<String, String> environment, Execution
   /// Adds the interpreter's own library folders only if it needs them: builds get them too.
   private JsonNode describe(Path program) {
     PythonLibraryFinder search = new PythonLibraryFinder(site);
-    ChildProcess.Ended ended = start(program, "describe.py");
+    ChildProcess.ProcessResult ended = start(program, "describe.py");
     if (ended.exitCode() != 0) {
       // Behind a shim or a copy, only the running interpreter knows where its binary is.
       PythonLibraryPath caller = PythonLibraryFinder.ofCaller(environment);
-      ChildProcess.Ended helped = caller.folders().isEmpty() ? ended : start(program, caller);
+      ChildProcess.ProcessResult helped = caller.folders().isEmpty() ? ended : start(program, caller);
       return describe(
           program,
           search.beside(helped.exitCode() == 0 ? path(answer(helped).path("binary")) : program));
@@ -165,11 +165,11 @@ record InterpreterProbe(String asked, Map<String, String> environment, Execution
   }
 
   String installed() {
-    ChildProcess.Ended ended = start(locate(), "installed.py");
+    ChildProcess.ProcessResult ended = start(locate(), "installed.py");
     if (ended.exitCode() != 0) {
-      throw bad("cannot list its packages (" + lastLine(ended.errors()) + ")");
+      throw bad("cannot list its packages (" + lastLine(ended.stderr()) + ")");
     }
-    return ended.output();
+    return ended.stdout();
   }
 
   private Path locate() {
@@ -178,7 +178,7 @@ record InterpreterProbe(String asked, Map<String, String> environment, Execution
     }
     if (asked.contains("/") || asked.contains(File.separator)) {
       Path path = Path.of(asked).toAbsolutePath();
-      if (!Files.exists(site.outside(path))) {
+      if (!Files.exists(site.toHostPath(path))) {
         throw bad("not found");
       }
       if (!isProgram(path)) {
@@ -187,7 +187,7 @@ record InterpreterProbe(String asked, Map<String, String> environment, Execution
       return path;
     }
     return ExecutableSearchPath.of(environment)
-        .places(asked)
+        .candidates(asked)
         .map(Path::toAbsolutePath)
         .filter(this::isProgram)
         .findFirst()
@@ -199,14 +199,14 @@ record InterpreterProbe(String asked, Map<String, String> environment, Execution
   }
 
   private boolean isProgram(Path seen) {
-    return ExecutableSearchPath.isProgram(site.outside(seen));
+    return ExecutableSearchPath.isExecutableFile(site.toHostPath(seen));
   }
 
-  private ChildProcess.Ended start(Path program, PythonLibraryPath tried) {
+  private ChildProcess.ProcessResult start(Path program, PythonLibraryPath tried) {
     return new InterpreterProbe(asked, environment, site, tried).start(program, "describe.py");
   }
 
-  private ChildProcess.Ended start(Path program, String script) {
+  private ChildProcess.ProcessResult start(Path program, String script) {
     // -S keeps the .pth files of installed packages from running.
     String flags = script.equals("describe.py") ? "-IS" : "-I";
     // A shim on Windows is a batch file, whose arguments cannot hold a script.
@@ -238,8 +238,8 @@ record InterpreterProbe(String asked, Map<String, String> environment, Execution
   }
 
   /// The last line is the answer: a shim or a `.pth` file may print before it.
-  private JsonNode answer(ChildProcess.Ended ended) {
-    String line = lastLine(ended.output());
+  private JsonNode answer(ChildProcess.ProcessResult ended) {
+    String line = lastLine(ended.stdout());
     if (ended.exitCode() == 0) {
       try {
         JsonNode answer = JSON.readTree(line);
@@ -257,8 +257,8 @@ record InterpreterProbe(String asked, Map<String, String> environment, Execution
 
   /// The last line that a program says, as an exception's own is; the first of one that found no
   /// program to stand for. Some repeat the whole script in it.
-  private static String said(ChildProcess.Ended ended) {
-    String text = (ended.errors().isBlank() ? ended.output() : ended.errors()).strip();
+  private static String said(ChildProcess.ProcessResult ended) {
+    String text = (ended.stderr().isBlank() ? ended.stdout() : ended.stderr()).strip();
     String line =
         ended.exitCode() == NO_PROGRAM ? text.lines().findFirst().orElse("") : lastLine(text);
     return PrintableText.cut(line, LONGEST_SAYING);

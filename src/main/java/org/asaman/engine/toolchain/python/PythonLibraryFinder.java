@@ -26,7 +26,7 @@ record PythonLibraryFinder(ExecutionContext site) {
     return new PythonLibraryPath(
         real(program).map(Path::getParent).stream()
             .flatMap(bin -> Stream.of("lib", "lib64").map(bin::resolveSibling))
-            .filter(folder -> Files.isDirectory(site.outside(folder)))
+            .filter(folder -> Files.isDirectory(site.toHostPath(folder)))
             .flatMap(folder -> real(folder).stream())
             .distinct()
             .toList());
@@ -45,10 +45,10 @@ record PythonLibraryFinder(ExecutionContext site) {
   /// A path of the site without links; empty if nothing is there.
   private Optional<Path> real(Path path) {
     try {
-      Path found = site.outside(path).toRealPath();
+      Path found = site.toHostPath(path).toRealPath();
       Path top = Path.of("/");
       return Optional.of(
-          site.isHost() ? found : top.resolve(site.outside(top).toRealPath().relativize(found)));
+          site.isHost() ? found : top.resolve(site.toHostPath(top).toRealPath().relativize(found)));
     } catch (IOException _) {
       return Optional.empty();
     }

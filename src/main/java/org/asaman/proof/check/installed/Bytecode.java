@@ -57,19 +57,19 @@ record Bytecode(VirtualEnvironment environment) {
     List<String> command =
         List.of(python.binary().toString(), "-I", "-S", "-Wignore", "-c", script);
     try {
-      ChildProcess.Ended ended =
+      ChildProcess.ProcessResult ended =
           new ChildProcess(
                   command,
                   python.hostLibraryPath().addTo(Map.of("LC_ALL", "C.UTF-8")),
                   environment.realRoot(),
                   pairs,
                   LIMIT)
-              .limited()
+              .withResourceLimits()
               .run();
       if (ended.exitCode() != 0) {
         return compiled; // what breaks the reader is no honest bytecode
       }
-      return Stream.of(ended.output().split("\0")).filter(path -> !path.isEmpty()).toList();
+      return Stream.of(ended.stdout().split("\0")).filter(path -> !path.isEmpty()).toList();
     } catch (TimeoutException _) {
       return compiled;
     } catch (IOException e) {

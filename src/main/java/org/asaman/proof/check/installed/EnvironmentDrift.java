@@ -40,7 +40,7 @@ public record EnvironmentDrift(
       Interpreter python)
       throws InterruptedException {
     Map<Release, InstalledWheel> installed = new TreeMap<>();
-    ParallelTasks.build(
+    ParallelTasks.map(
             Runtime.getRuntime().availableProcessors(),
             environment.releases().stream().filter(wheels::containsKey).toList(),
             release ->

@@ -40,7 +40,7 @@ public record LockedPackages(
     List<Path> files =
         Stream.concat(
                 DependencyFileFinder.findForAllGroups(project).stream(),
-                FileOwnership.settingsIn(project).syncTables().stream()
+                FileOwnership.readConfigIn(project).syncTables().stream()
                     .map(SyncTable::input)
                     .filter(Files::isRegularFile))
             .distinct()

@@ -118,7 +118,7 @@ public final class VirtualEnvironment {
 
   /// The folder of commands.
   static String bin() {
-    return OperatingSystem.current().scripts() + "/";
+    return OperatingSystem.current().scriptsFolder() + "/";
   }
 
   FolderTree files() {

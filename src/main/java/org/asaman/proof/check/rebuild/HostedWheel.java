@@ -23,7 +23,7 @@ record HostedWheel(
   static HostedWheel of(Digest digest, WheelName name, Path folder, CacheStore store) {
     try {
       Path file = Files.createDirectory(folder).resolve(name.fileName());
-      store.place(digest, file);
+      store.materialize(digest, file);
       return new HostedWheel(name, file, digest, WheelFacts.of(file), refusal(file, name));
     } catch (IOException e) {
       throw AsamanException.badFile(folder, "cannot be used", e, "");

@@ -42,10 +42,10 @@ record Judge(CacheStore store, HostedWheel hosted, SdistContent sdist, Supplier<
   }
 
   private Judged judge(RecipeRebuilder.RebuiltWheel result, boolean proves) {
-    Path folder = store.temporaryFolder("reproduce");
+    Path folder = store.createTempFolder("reproduce");
     try {
       Path file = folder.resolve("made.whl");
-      store.place(result.digest(), file);
+      store.materialize(result.digest(), file);
       try (WheelTree published = new WheelTree(hosted.name().fileName(), hosted.file());
           WheelTree rebuilt = new WheelTree(result.fileName(), file)) {
         return judge(

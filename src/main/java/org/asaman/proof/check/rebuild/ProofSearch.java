@@ -159,7 +159,7 @@ record ProofSearch(
 
   private PublisherCompiler rebuilt(Outcome outcome) {
     return PublisherCompiler.of(
-        judge.hosted().name(), judge.store().path(outcome.judged().made().digest()));
+        judge.hosted().name(), judge.store().verifiedPath(outcome.judged().made().digest()));
   }
 
   /// Whether a rebuilt module names the files of a published one in another order.

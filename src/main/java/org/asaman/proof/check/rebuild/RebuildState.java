@@ -100,7 +100,7 @@ final class RebuildState {
   }
 
   VerificationResult result(WheelOutcome outcome, Optional<Rebuild> nearest) {
-    nearest.ifPresent(found -> hostedWheels.store().makeFindable(found.judged().made().digest()));
+    nearest.ifPresent(found -> hostedWheels.store().indexBySha256(found.judged().made().digest()));
     Artifact artifact =
         asked
             .map(wheel -> Artifact.of(wheel.name(), wheel.digest().hash()))

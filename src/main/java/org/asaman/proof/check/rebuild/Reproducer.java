@@ -106,7 +106,7 @@ public record Reproducer(
             digest -> SdistListing.read(source.sdist().fileName(), digest, store));
     SdistContent sdist = SdistContent.of(listing);
     List<SdistTree> opened = new ArrayList<>();
-    Path folder = store.temporaryFolder("hosted");
+    Path folder = store.createTempFolder("hosted");
     try {
       Optional<HostedWheel> hosted =
           files
@@ -138,7 +138,7 @@ public record Reproducer(
                   new Lazy<>(() -> {
                     opened.add(
                         SdistTree.read(
-                            source.sdist().fileName(), store.path(source.sdist().digest()), store));
+                            source.sdist().fileName(), store.verifiedPath(source.sdist().digest()), store));
                     return Project.read(
                         commit.isPresent()
                             ? MappedTree.below(

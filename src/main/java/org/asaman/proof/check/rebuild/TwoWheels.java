@@ -25,7 +25,7 @@ public final class TwoWheels {
       RecipeRebuilder.RebuiltWheel built,
       Supplier<Project> source,
       CacheStore store) {
-    try (ScratchFolder folder = store.scratchFolder("compare")) {
+    try (ScratchFolder folder = store.createScratchFolder("compare")) {
       HostedWheel wheel = HostedWheel.of(published, name, folder.resolve("published"), store);
       return new Judge(store, wheel, new SdistContent(Map.of()), source)
           .judge(built).members().stream()

@@ -198,7 +198,7 @@ record EarlierReleases(IndexClient index, GitCache git) {
   private MetadataHeaders links(ProjectName project, DistributionFile file) {
     Optional<Digest> key = file.sha256().map(hash -> Digest.ofUtf8("links of a release 3 " + hash));
     return MetadataHeaders.parse(
-        key.flatMap(git.store()::cached)
+        key.flatMap(git.store()::findValue)
             .orElseGet(() -> {
               byte[] content = metadata(project, file);
               MetadataHeaders all = MetadataHeaders.parse(content);
@@ -217,7 +217,7 @@ record EarlierReleases(IndexClient index, GitCache git) {
                               .map(value -> field + ": " + value + "\n"))
                       .collect(Collectors.joining("", "", described))
                       .getBytes(UTF_8);
-              key.ifPresent(known -> git.store().cache(known, fields));
+              key.ifPresent(known -> git.store().putValue(known, fields));
               return fields;
             }));
   }
@@ -232,7 +232,7 @@ record EarlierReleases(IndexClient index, GitCache git) {
           try (ReleaseFiles files =
               ReleaseFiles.read(
                   file.filename(),
-                  git.store().path(index.downloadKnown(project, file, git.store())),
+                  git.store().verifiedPath(index.downloadKnown(project, file, git.store())),
                   git.store())) {
             return files.metadataFile();
           }

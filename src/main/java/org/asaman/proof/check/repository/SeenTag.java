@@ -18,10 +18,10 @@ record SeenTag(CacheStore store, GitRemote remote, Release release) {
   /// @param tagged the release's tag today
   Optional<Obstacle> check(GitRefs refs, Optional<CommitSearch.Candidate> tagged) {
     Digest key = Digest.ofUtf8("tag of a release 1 " + remote.canonicalUrl() + " " + release);
-    Optional<byte[]> stored = store.cached(key);
+    Optional<byte[]> stored = store.findValue(key);
     if (stored.isEmpty()) {
       tagged.ifPresent(one ->
-          store.cache(key, (one.tag().orElseThrow() + " " + one.commit().id()).getBytes(UTF_8)));
+          store.putValue(key, (one.tag().orElseThrow() + " " + one.commit().id()).getBytes(UTF_8)));
       return Optional.empty();
     }
     String[] seen = new String(stored.get(), UTF_8).split(" ", 2);

@@ -37,7 +37,7 @@ record CommitBuild(
     Release release, ReleaseFiles files, CommitFiles project, RecipeRebuilder builds, Leftovers left) {
 
   void run(Config config) throws InterruptedException {
-    Path work = builds.store().temporaryFolder("commit");
+    Path work = builds.store().createTempFolder("commit");
     try {
 
       Set<String> built = Set.of();
@@ -78,7 +78,7 @@ record CommitBuild(
             project.commit().time().plus(Duration.ofDays(1)));
     if (files.isWheel()) {
       RecipeRebuilder.RebuiltWheel made = builds.build(source, tools, BuildVariant.NONE);
-      return ReleaseFiles.read(made.fileName(), builds.store().path(made.digest()), builds.store());
+      return ReleaseFiles.read(made.fileName(), builds.store().verifiedPath(made.digest()), builds.store());
     }
     Path made = builds.buildSdist(source, tools, BuildVariant.NONE, work);
     return ReleaseFiles.read(String.valueOf(made.getFileName()), made, builds.store());

@@ -123,7 +123,7 @@ public record CommitProof(
       throws InterruptedException {
     List<Finding> found = new ArrayList<>();
     try (SdistTree tree =
-        SdistTree.read(source.sdist().fileName(), store().path(source.sdist().digest()), store())) {
+        SdistTree.read(source.sdist().fileName(), store().verifiedPath(source.sdist().digest()), store())) {
       Supplier<Project> project =
           new Lazy<>(() ->
               Project.read(
@@ -133,7 +133,7 @@ public record CommitProof(
       soften(found, () -> sameThroughSdist(reference, built.way(), source, project));
       soften(found, () -> unstable(reference, source, built));
       if (Artifact.isSdist(file) && reference.way().recipe().isEmpty()) {
-        try (SdistTree sdist = SdistTree.read(file, store().path(content), store());
+        try (SdistTree sdist = SdistTree.read(file, store().verifiedPath(content), store());
             WheelTree wheel = open(built.wheel())) {
           StaticMetadata.compare(reference.name(), sdist, wheel, project).ifPresent(found::add);
         }
@@ -194,7 +194,7 @@ public record CommitProof(
   private Predicate<Finding> sameThroughSdist(
       ReleaseBuild reference, BuildWay way, SourcePackage source, Supplier<Project> project)
       throws InterruptedException {
-    try (ScratchFolder work = store().scratchFolder("commit")) {
+    try (ScratchFolder work = store().createScratchFolder("commit")) {
       Path made = way.buildSdist(source, work.path());
       Set<String> differing =
           differences(
@@ -221,7 +221,7 @@ public record CommitProof(
     try (WheelTree second = open(built.way().build(again));
         WheelTree first = open(built.wheel());
         WheelTree released =
-            new WheelTree(reference.name().fileName(), store().path(reference.wheel()))) {
+            new WheelTree(reference.name().fileName(), store().verifiedPath(reference.wheel()))) {
       Set<String> paths =
           WheelComparison.mismatches(release, first, second).stream()
               .filter(one -> one.aspect() == WheelComparison.Aspect.CONTENT)
@@ -238,7 +238,7 @@ public record CommitProof(
   }
 
   private WheelTree open(RecipeRebuilder.RebuiltWheel made) {
-    return new WheelTree(made.fileName(), store().path(made.digest()));
+    return new WheelTree(made.fileName(), store().verifiedPath(made.digest()));
   }
 
   private List<Finding> differences(

@@ -22,7 +22,7 @@ record ReleaseBuild(WheelName name, Digest wheel, BuildWay way) {
         WheelName.parse(file),
         wheel,
         plain.withVersions(
-            TwoWheels.hintedTools(plain.builds().store().path(wheel), commit.buildSystem())));
+            TwoWheels.hintedTools(plain.builds().store().verifiedPath(wheel), commit.buildSystem())));
   }
 
   /// Builds the sdist of a release without a wheel.
@@ -50,7 +50,7 @@ record ReleaseBuild(WheelName name, Digest wheel, BuildWay way) {
     Optional<Digest> wheel =
         builds
             .store()
-            .named(rebuilt.sha256())
+            .findBySha256(rebuilt.sha256())
             .filter(_ -> rebuilt.filename().endsWith("-any.whl") || recipe.toolchain().isPresent());
     ToolSelection exact = recipe.exactTools(Path.of(sdist.sdist().fileName()));
     return new ReleaseBuild(

@@ -84,7 +84,7 @@ public record UpdateCheck(HostedWheels hosted) {
 
   private Abilities abilities(Original.Published wheel) {
     try (WheelTree files =
-        new WheelTree(wheel.filename(), hosted.store().path(hosted.fetch(wheel)))) {
+        new WheelTree(wheel.filename(), hosted.store().verifiedPath(hosted.fetch(wheel)))) {
       return Abilities.of(wheel.name(), files);
     }
   }

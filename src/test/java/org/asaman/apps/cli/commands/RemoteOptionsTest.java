@@ -39,7 +39,7 @@ final class RemoteOptionsTest {
   private List<Config> settings(String toml) throws Exception {
     Path requirements = Files.writeString(folder.resolve("requirements.txt"), "");
     Path _ = Files.writeString(folder.resolve("asaman.toml"), toml);
-    return List.of(FileOwnership.settings(requirements));
+    return List.of(FileOwnership.readConfigBeside(requirements));
   }
 
   private Optional<Server> one(String toml, Map<String, String> environment, String... args)

@@ -41,7 +41,7 @@ final class LastRunCacheTest {
     BuildContext host = host();
     LastRunCache memory = new LastRunCache(host, List.of(), _ -> {});
     FileSnapshot.runWithChildThreads(() -> {
-      ParallelTasks.together(() -> {
+      ParallelTasks.runAll(() -> {
         assertThat(host.environment().get("TOKEN")).isEqualTo(SECRET);
         assertThat(host.environment().getOrDefault("UNSET", "")).isEmpty();
         assertThat(ExecutableSearchPath.of(host.environment()).find("python3")).isEmpty();

@@ -108,7 +108,7 @@ final class BestWheelSelectorTest {
       return files
           .map(file -> file.getFileName().toString())
           .findFirst()
-          .orElseThrow(() -> new AssertionError(result.errors()));
+          .orElseThrow(() -> new AssertionError(result.stderr()));
     }
   }
 }

@@ -69,7 +69,7 @@ public final class ResolverFixture {
   private static IndexConfiguration configuration(List<IndexUrl> indexes, List<URI> findLinks) {
     return new IndexConfiguration(
         indexes,
-        CaCertificates.USUAL,
+        CaCertificates.DEFAULT,
         Optional.empty(),
         Optional.empty(),
         List.of(),

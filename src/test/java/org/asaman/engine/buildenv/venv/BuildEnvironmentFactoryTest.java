@@ -92,8 +92,8 @@ class BuildEnvironmentFactoryTest {
         new ChildProcess(
                 command, Map.of("PATH", "/usr/bin:/bin"), Path.of("/"), "", Duration.ofMinutes(1))
             .run();
-    assertThat(result.errors()).isEmpty();
-    return result.output();
+    assertThat(result.stderr()).isEmpty();
+    return result.stdout();
   }
 
   @Test
@@ -305,7 +305,7 @@ class BuildEnvironmentFactoryTest {
     Path cachedWheel;
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       wheels = downloadWheels(store);
-      cachedWheel = store.path(wheels.getFirst().digest());
+      cachedWheel = store.verifiedPath(wheels.getFirst().digest());
     }
     Files.setPosixFilePermissions(cachedWheel, PosixFilePermissions.fromString("rw-r--r--"));
     byte[] bytes = Files.readAllBytes(cachedWheel);
@@ -394,8 +394,8 @@ class BuildEnvironmentFactoryTest {
       var plantedPyc =
           new BuildEnvironment.Entry.File(
               pyc.replace("pycache", "PYCACHE"), /* executable= */ false, module.content());
-      AppendOnlyDirectory maliciousFolder = new AppendOnlyDirectory(store.temporaryFolder("hostile"));
-      AppendOnlyDirectory cleanFolder = new AppendOnlyDirectory(store.temporaryFolder("other"));
+      AppendOnlyDirectory maliciousFolder = new AppendOnlyDirectory(store.createTempFolder("hostile"));
+      AppendOnlyDirectory cleanFolder = new AppendOnlyDirectory(store.createTempFolder("other"));
       Files.createFile(maliciousFolder.prepareFile(pyc));
       Files.createFile(cleanFolder.prepareFile(module.path()));
       BytecodeCache bytecodeCache = new BytecodeCache(store, PYTHON);

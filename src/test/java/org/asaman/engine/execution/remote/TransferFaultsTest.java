@@ -312,8 +312,8 @@ final class TransferFaultsTest {
     cas.send(List.of(blob(text), blob(small)));
     assertThat(fake.cas.blobs.get(Digest.of(text))).isEqualTo(text);
     assertThat(fake.cas.blobs.get(Digest.of(small))).isEqualTo(small);
-    Files.delete(world.store.path(Digest.of(text)));
-    Files.delete(world.store.path(Digest.of(small)));
+    Files.delete(world.store.verifiedPath(Digest.of(text)));
+    Files.delete(world.store.verifiedPath(Digest.of(small)));
     cas.fetch(List.of(Digest.of(text), Digest.of(small)));
     assertThat(world.store.read(Digest.of(text))).isEqualTo(text);
     assertThat(world.store.read(Digest.of(small))).isEqualTo(small);

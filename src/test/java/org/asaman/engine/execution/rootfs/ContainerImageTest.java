@@ -145,7 +145,7 @@ class ContainerImageTest {
       String layer = layer("etc/a=1", ".wh." + name + "=");
       assertThatThrownBy(() -> open(layer)).hasMessageContaining("deletes nothing");
     }
-    assertThat(store.temporaryFolder("still")).isDirectory();
+    assertThat(store.createTempFolder("still")).isDirectory();
   }
 
   @Test

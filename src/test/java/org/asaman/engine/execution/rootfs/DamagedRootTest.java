@@ -27,12 +27,12 @@ final class DamagedRootTest {
   }
 
   private static String shell(Path directory, String script) throws Exception {
-    ChildProcess.Ended result =
+    ChildProcess.ProcessResult result =
         new ChildProcess(
                 List.of("sh", "-ec", script), System.getenv(), directory, "", Duration.ofMinutes(1))
             .run();
-    assertThat(result.exitCode()).as(result.errors()).isZero();
-    return result.output();
+    assertThat(result.exitCode()).as(result.stderr()).isZero();
+    return result.stdout();
   }
 
   private Path open(String source) {

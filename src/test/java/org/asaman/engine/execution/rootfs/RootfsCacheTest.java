@@ -69,9 +69,9 @@ class RootfsCacheTest {
     command.addAll(List.of(options));
     command.addAll(List.of("-cf", tar.toString(), "."));
     Map<String, String> environment = Map.of("PATH", "/usr/bin:/bin");
-    ChildProcess.Ended ended =
+    ChildProcess.ProcessResult ended =
         new ChildProcess(command, environment, folder, "", Duration.ofSeconds(20)).run();
-    assertThat(ended.exitCode()).as(ended.errors()).isZero();
+    assertThat(ended.exitCode()).as(ended.stderr()).isZero();
     return tar;
   }
 
@@ -145,7 +145,7 @@ class RootfsCacheTest {
   @Test
   void aTarThatWasReadIsKnownAgainAndAChangedOneIsRead() throws Exception {
     Path tar = tar();
-    assertThat(HostFileCache.identity(tar)).as("a file of this very moment").isEmpty();
+    assertThat(HostFileCache.fingerprint(tar)).as("a file of this very moment").isEmpty();
     Optional<Digest> known = known(tar);
     FileTime time = Files.getLastModifiedTime(tar);
     byte[] bytes = Files.readAllBytes(tar);
@@ -159,11 +159,11 @@ class RootfsCacheTest {
   /// The identity of a file once its times are past.
   private static Optional<Digest> known(Path tar) throws Exception {
     Instant end = Instant.now().plusSeconds(10);
-    while (HostFileCache.identity(tar).isEmpty() && Instant.now().isBefore(end)) {
+    while (HostFileCache.fingerprint(tar).isEmpty() && Instant.now().isBefore(end)) {
       Thread.sleep(100);
     }
-    assertThat(HostFileCache.identity(tar)).isPresent();
-    return HostFileCache.identity(tar);
+    assertThat(HostFileCache.fingerprint(tar)).isPresent();
+    return HostFileCache.fingerprint(tar);
   }
 
   @Test
@@ -197,10 +197,10 @@ class RootfsCacheTest {
 
   private void shell(String script) throws IOException, TimeoutException {
     Map<String, String> environment = Map.of("PATH", "/usr/bin:/bin");
-    ChildProcess.Ended ended =
+    ChildProcess.ProcessResult ended =
         new ChildProcess(List.of("sh", "-c", script), environment, tree, "", Duration.ofSeconds(20))
             .run();
-    assertThat(ended.exitCode()).as(ended.errors()).isZero();
+    assertThat(ended.exitCode()).as(ended.stderr()).isZero();
   }
 
   @Test

@@ -127,7 +127,7 @@ final class HostileBuildTest {
   @MethodSource("withMounts")
   void cannotWriteToADiskThatIsMountedBelowAReadOnlyFolder(Start start) throws Exception {
     Needed.require(UnprivilegedSandbox.isRoot(), "root, to mount a disk");
-    Path roots = FilePermissions.folder(folder.resolve("usr local"));
+    Path roots = FilePermissions.createPublicFolder(folder.resolve("usr local"));
     Path disk = Writable.folder(roots.resolve("a disk"));
     command("mount", "-t", "tmpfs", "-o", "mode=0777,nosuid", "decoy", disk.toString());
     try {
@@ -144,11 +144,11 @@ final class HostileBuildTest {
   @ParameterizedTest
   @MethodSource("withMounts")
   void cannotChangeAFileOfTheStoreThroughItsLink(Start start) throws Exception {
-    Path inputs = FilePermissions.folder(folder.resolve("inputs"));
+    Path inputs = FilePermissions.createPublicFolder(folder.resolve("inputs"));
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       Digest digest = store.put("content".getBytes(UTF_8));
-      store.place(digest, inputs.resolve("file"));
-      Path file = store.path(digest);
+      store.materialize(digest, inputs.resolve("file"));
+      Path file = store.verifiedPath(digest);
       if (UnprivilegedSandbox.isRoot()) {
         Files.setAttribute(file, "unix:uid", 65534); // who builds are outside
       }
@@ -273,12 +273,12 @@ final class HostileBuildTest {
   private List<String> line(Start start, String script) throws Exception {
     Writable.make(folder);
     Path run = Files.createTempDirectory(folder, "run");
-    FilePermissions.enterable(run);
+    FilePermissions.makeTraversable(run);
     List<Sandbox> forms =
         start.form.sandboxes(
             Map.of("PATH", Sandbox.TRUSTED_PATH),
             limits,
-            FilePermissions.folder(run.resolve("program")));
+            FilePermissions.createPublicFolder(run.resolve("program")));
     Needed.require(!forms.isEmpty(), start.form.toString());
     SeccompFilter.giveUp();
     forms.getFirst().prepare();
@@ -301,7 +301,7 @@ final class HostileBuildTest {
             ExecutionProperties.USUAL);
     line.addAll(
         new UnprivilegedSandbox(HostMounts.of(List.of()), forms.getFirst(), limits, start.root)
-            .commandLine(box, FilePermissions.folder(run.resolve("it's a box"))));
+            .commandLine(box, FilePermissions.createPublicFolder(run.resolve("it's a box"))));
     return line;
   }
 
@@ -311,9 +311,9 @@ final class HostileBuildTest {
 
   private static List<String> output(List<String> line) throws Exception {
     Map<String, String> environment = Map.of("PATH", Sandbox.TRUSTED_PATH);
-    ChildProcess.Ended ended =
+    ChildProcess.ProcessResult ended =
         new ChildProcess(line, environment, Path.of("/"), "", Duration.ofMinutes(1)).run();
-    assertThat(ended.exitCode()).as(ended.errors()).isZero();
-    return ended.output().lines().toList();
+    assertThat(ended.exitCode()).as(ended.stderr()).isZero();
+    return ended.stdout().lines().toList();
   }
 }

@@ -64,10 +64,10 @@ final class LandlockSandboxTest {
 
   @Test
   void version1IsRefusedWithTheReason() throws Exception {
-    ChildProcess.Ended ended =
+    ChildProcess.ProcessResult ended =
         run(confined(new Start(1, /* root= */ false), folder, List.of(), List.of("true")), folder);
     assertThat(ended.exitCode()).isNotZero();
-    assertThat(ended.errors()).contains("version 1 cannot rename files");
+    assertThat(ended.stderr()).contains("version 1 cannot rename files");
   }
 
   @Test
@@ -99,7 +99,7 @@ final class LandlockSandboxTest {
           }
         }
       }
-      FilePermissions.enterable(folder);
+      FilePermissions.makeTraversable(folder);
       // Root's build may then pass file modes, as it does for a Python in root's home.
       FilePermissions.set(outside, "rwx------");
       List<String> command =
@@ -109,14 +109,14 @@ final class LandlockSandboxTest {
               outside.toString(),
               "" + other.pid(),
               "" + port.getLocalPort());
-      ChildProcess.Ended ended =
+      ChildProcess.ProcessResult ended =
           run(
               start.isPresent()
                   ? confined(start.get(), work, List.of(shown), command)
                   : asUser(/* root= */ false, command),
               work);
-      assertThat(ended.exitCode()).as(ended.errors()).isZero();
-      return ended.output().lines().toList();
+      assertThat(ended.exitCode()).as(ended.stderr()).isZero();
+      return ended.stdout().lines().toList();
     } finally {
       other.destroyForcibly();
     }
@@ -124,7 +124,7 @@ final class LandlockSandboxTest {
 
   private List<String> confined(Start start, Path work, List<Path> shown, List<String> command)
       throws IOException {
-    FilePermissions.enterable(folder);
+    FilePermissions.makeTraversable(folder);
     SandboxLimits limits = SandboxLimits.ofThisMachine();
     SandboxSpec box =
         SandboxSpec.of(
@@ -136,7 +136,7 @@ final class LandlockSandboxTest {
     LandlockSandbox sandbox =
         new LandlockSandbox(
             Path.of("/usr/bin/python3"),
-            FilePermissions.folder(folder.resolve("program")),
+            FilePermissions.createPublicFolder(folder.resolve("program")),
             Map.of(),
             limits,
             start.version);
@@ -144,7 +144,7 @@ final class LandlockSandboxTest {
     return asUser(
         start.root,
         new UnprivilegedSandbox(HostMounts.of(List.of()), sandbox, limits, start.root)
-            .commandLine(box, FilePermissions.folder(folder.resolve("scratch"))));
+            .commandLine(box, FilePermissions.createPublicFolder(folder.resolve("scratch"))));
   }
 
   private static List<String> asUser(boolean root, List<String> command) {
@@ -155,7 +155,7 @@ final class LandlockSandboxTest {
         : Stream.concat(demotion.stream(), command.stream()).toList();
   }
 
-  private static ChildProcess.Ended run(List<String> line, Path in) throws Exception {
+  private static ChildProcess.ProcessResult run(List<String> line, Path in) throws Exception {
     return new ChildProcess(
             line, Map.of("PATH", Sandbox.TRUSTED_PATH), in, "", Duration.ofMinutes(1))
         .run();

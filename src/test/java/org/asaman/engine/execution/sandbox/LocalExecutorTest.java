@@ -280,7 +280,7 @@ final class LocalExecutorTest {
     tree.file("a/b/c", deep);
     Digest root = tree.store(store);
     assertThat(MerkleTreeBuilder.isWhole(root, store)).isTrue();
-    Files.delete(store.path(deep));
+    Files.delete(store.verifiedPath(deep));
     assertThat(MerkleTreeBuilder.isWhole(root, store)).isFalse();
   }
 
@@ -317,7 +317,7 @@ final class LocalExecutorTest {
         new ActionResult(List.of(), 0, store.put("log".getBytes(UTF_8)), "none", 7);
     cache.put(action, result);
     assertThat(cache.get(action)).contains(result);
-    Files.delete(store.path(result.log()));
+    Files.delete(store.verifiedPath(result.log()));
     assertThat(cache.get(action)).isEmpty();
   }
 

@@ -68,10 +68,10 @@ final class PrefixTest {
   }
 
   private static void command(String... words) throws Exception {
-    ChildProcess.Ended ended =
+    ChildProcess.ProcessResult ended =
         new ChildProcess(List.of(words), System.getenv(), Path.of("/"), "", Duration.ofMinutes(2))
             .run();
-    assertThat(ended.exitCode()).as(ended.output()).isZero();
+    assertThat(ended.exitCode()).as(ended.stdout()).isZero();
   }
 
   private String run(SandboxKind choice, Interpreter python, String script) throws Exception {

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.host.process.ExecutionContext.Shown;
+import org.asaman.engine.host.process.ExecutionContext.Mount;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.HostRoot;
@@ -39,7 +39,7 @@ class RootfsExecutionContextTest {
             "root",
             SandboxKind.AUTO,
             System.getenv());
-    shown = store.temporaryFolder("shown");
+    shown = store.createTempFolder("shown");
     Files.writeString(shown.resolve("old"), "of the host");
     Files.createSymbolicLink(shown.resolve("link"), Path.of("/nowhere"));
   }
@@ -49,8 +49,8 @@ class RootfsExecutionContextTest {
     store.close();
   }
 
-  private ChildProcess.Ended run(String script) throws IOException, TimeoutException {
-    Map<String, String> environment = Map.of("HERE", system.inside(shown).toString());
+  private ChildProcess.ProcessResult run(String script) throws IOException, TimeoutException {
+    Map<String, String> environment = Map.of("HERE", system.toGuestPath(shown).toString());
     ChildProcess process =
         new ChildProcess(
             List.of("sh", "-euc", "cd $HERE\n" + script),
@@ -58,12 +58,12 @@ class RootfsExecutionContextTest {
             Path.of("/"),
             "input",
             Duration.ofMinutes(1));
-    return system.run(process, List.of(Shown.writable(shown)));
+    return system.run(process, List.of(Mount.writable(shown)));
   }
 
   @Test
   void whatAProgramChangesAndPrintsComesBack() throws Exception {
-    ChildProcess.Ended ended =
+    ChildProcess.ProcessResult ended =
         run(
             """
             read -r word || :
@@ -71,7 +71,7 @@ class RootfsExecutionContextTest {
             cp old new; rm old; mkdir -p a/b; echo 1 > a/b/c; chmod 700 a/b/c
             exit 3
             """);
-    assertThat(ended).isEqualTo(new ChildProcess.Ended(3, "input\n", "error\n"));
+    assertThat(ended).isEqualTo(new ChildProcess.ProcessResult(3, "input\n", "error\n"));
     assertThat(shown.resolve("new")).hasContent("of the host");
     assertThat(shown.resolve("old")).doesNotExist();
     assertThat(shown.resolve("a/b/c")).hasContent("1").isExecutable();
@@ -88,8 +88,8 @@ class RootfsExecutionContextTest {
 
   @Test
   void aLinkInThePlaceOfTheFolderChangesNothing() throws Exception {
-    ChildProcess.Ended ended = run("cd /tmp; mv $HERE /tmp/away; cp -P /tmp/away/link $HERE");
-    assertThat(ended.exitCode()).as(ended.errors()).isZero();
+    ChildProcess.ProcessResult ended = run("cd /tmp; mv $HERE /tmp/away; cp -P /tmp/away/link $HERE");
+    assertThat(ended.exitCode()).as(ended.stderr()).isZero();
     assertThat(shown.resolve("old")).hasContent("of the host");
   }
 
@@ -102,6 +102,6 @@ class RootfsExecutionContextTest {
           case $options in rw*) [ -c "$point" ] || echo "${rest%% *}" ;; esac
         done < /proc/self/mountinfo
         """;
-    assertThat(run(writable).output().lines()).isNotEmpty().isSubsetOf("tmpfs", "devpts");
+    assertThat(run(writable).stdout().lines()).isNotEmpty().isSubsetOf("tmpfs", "devpts");
   }
 }

@@ -52,20 +52,20 @@ final class SystemLibrariesTest {
   /// A root whose database this machine's programs read.
   private record Small(Path root) implements ExecutionContext {
     @Override
-    public ChildProcess.Ended run(ChildProcess process, List<Shown> shown)
+    public ChildProcess.ProcessResult run(ChildProcess process, List<Mount> shown)
         throws IOException, TimeoutException {
       Map<String, String> environment = new HashMap<>(process.environment());
       environment.put("DPKG_ADMINDIR", root.resolve("var/lib/dpkg").toString());
-      return new ChildProcess(process.command(), environment, root, "", process.limit()).run();
+      return new ChildProcess(process.command(), environment, root, "", process.timeout()).run();
     }
 
     @Override
-    public Path inside(Path shown) {
+    public Path toGuestPath(Path shown) {
       return shown;
     }
 
     @Override
-    public Path outside(Path seen) {
+    public Path toHostPath(Path seen) {
       return new RootfsDirectory(root, Digest.ofUtf8("small")).at(seen.toString());
     }
 
@@ -75,7 +75,7 @@ final class SystemLibrariesTest {
     }
 
     @Override
-    public String identity() {
+    public String fingerprint() {
       return "small";
     }
   }

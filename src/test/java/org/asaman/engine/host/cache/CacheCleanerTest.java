@@ -10,7 +10,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import org.asaman.engine.host.cache.CacheCleaner.Repaired;
+import org.asaman.engine.host.cache.CacheCleaner.RepairResult;
 import org.asaman.engine.host.cache.CacheCleaner.Size;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.project.FolderListing;
@@ -18,180 +18,181 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class CacheCleanerTest {
-  private static final Duration EVER = Duration.ofDays(20_000);
-  private static final int BLOCK = 4096;
+  private static final Duration NO_AGE_LIMIT = Duration.ofDays(20_000);
+  private static final int BLOCK_BYTES = 4096;
 
   @TempDir Path folder;
 
   @Test
-  void whatWasUsedLongestAgoGoesFirst() throws Exception {
+  void evictsLeastRecentlyUsedFirst() throws Exception {
     try (CacheStore store = CacheStore.open(folder)) {
       Digest first = put(store, "first");
       Digest second = put(store, "second");
       Digest third = put(store, "third");
 
-      Size removed = store.cleaning().prune(EVER, 2 * BLOCK);
+      Size removedSize = store.cleaner().prune(NO_AGE_LIMIT, 2 * BLOCK_BYTES);
 
-      assertThat(removed).isEqualTo(new Size(1, BLOCK));
+      assertThat(removedSize).isEqualTo(new Size(1, BLOCK_BYTES));
       assertThat(List.of(first, second, third).stream().map(store::has))
           .containsExactly(false, true, true);
-      assertThat(store.cleaning().prune(Duration.ZERO, Long.MAX_VALUE).count()).isEqualTo(2);
-      assertThat(store.cleaning().sizes()).containsEntry("cas", Size.NONE);
+      assertThat(store.cleaner().prune(Duration.ZERO, Long.MAX_VALUE).count()).isEqualTo(2);
+      assertThat(store.cleaner().sizesBySection()).containsEntry("cas", Size.NONE);
     }
   }
 
   @Test
-  void whatRunningCommandsUseStays() throws Exception {
-    try (CacheStore running = CacheStore.open(folder);
+  void keepsEntriesUsedByActiveRuns() throws Exception {
+    try (CacheStore activeStore = CacheStore.open(folder);
         CacheStore store = CacheStore.open(folder)) {
-      Digest used = put(running, "used");
+      Digest usedBlob = put(activeStore, "used");
       Digest key = Digest.ofUtf8("question");
-      running.cache(key, used);
-      Path made = Files.createDirectory(running.temporaryFolder("made").resolve("tree"));
-      Path tree = running.keepFolder(made, "trees", "tree");
+      activeStore.putValue(key, usedBlob);
+      Path tempTree = Files.createDirectory(activeStore.createTempFolder("made").resolve("tree"));
+      Path tree = activeStore.commitFolder(tempTree, "trees", "tree");
 
-      assertThat(store.cleaning().prune(Duration.ZERO, 0)).isEqualTo(Size.NONE);
-      assertThat(store.cleaning().repair()).isEqualTo(new Repaired(0, 1));
+      assertThat(store.cleaner().prune(Duration.ZERO, 0)).isEqualTo(Size.NONE);
+      assertThat(store.cleaner().repair()).isEqualTo(new RepairResult(0, 1));
 
-      assertThat(running.cachedDigest(key)).contains(used);
-      assertThat(running.read(used)).asString().isEqualTo("used");
+      assertThat(activeStore.findDigest(key)).contains(usedBlob);
+      assertThat(activeStore.read(usedBlob)).asString().isEqualTo("used");
       assertThat(tree).isDirectory();
     }
   }
 
   @Test
-  void oneProcessAfterTheOtherCleansWhileOthersWork() throws Exception {
-    JavaProcess java = JavaProcess.in(folder);
+  void prunesSafelyWhileAnotherProcessUsesCache() throws Exception {
+    JavaProcess launcher = JavaProcess.prepareIn(folder);
     Path root = folder.resolve("store");
-    Process user = java.start(/* ordinary= */ false, StoreUser.class, root, 300);
-    int removed = 0;
-    while (user.isAlive()) {
+    Process client = launcher.start(/* unprivileged= */ false, CacheStressProgram.class, root, 300);
+    int removedCount = 0;
+    while (client.isAlive()) {
       try (CacheStore store = CacheStore.open(root)) {
-        removed += store.cleaning().prune(Duration.ZERO, 0).count();
+        removedCount += store.cleaner().prune(Duration.ZERO, 0).count();
       }
     }
-    JavaProcess.finish(user);
-    assertThat(removed).isPositive();
+    JavaProcess.assertSucceeds(client);
+    assertThat(removedCount).isPositive();
   }
 
   @Test
-  void whatARunThatBeganInTheFutureUsesStays() throws Exception {
-    try (CacheStore running = CacheStore.open(folder);
+  void keepsEntriesWhenRunStartTimeIsInFuture() throws Exception {
+    try (CacheStore activeStore = CacheStore.open(folder);
         CacheStore store = CacheStore.open(folder)) {
-      Digest used = put(running, "used");
-      for (Path lock : FolderListing.globUntracked(folder.resolve("tmp"), "*.lock")) {
+      Digest usedBlob = put(activeStore, "used");
+      for (Path lockFile : FolderListing.globUntracked(folder.resolve("tmp"), "*.lock")) {
         Process _ =
-            new ProcessBuilder("touch", "-d", "tomorrow", lock.toString()).start().onExit().get();
+            new ProcessBuilder("touch", "-d", "tomorrow", lockFile.toString()).start().onExit().get();
       }
-      assertThat(store.cleaning().prune(Duration.ZERO, 0)).isEqualTo(Size.NONE);
-      assertThat(running.has(used)).isTrue();
+      assertThat(store.cleaner().prune(Duration.ZERO, 0)).isEqualTo(Size.NONE);
+      assertThat(activeStore.has(usedBlob)).isTrue();
     }
   }
 
   @Test
-  void whatIsNoneOfItsOwnIsLeftAlone() throws Exception {
+  void pruneIgnoresStrayFiles() throws Exception {
     try (CacheStore store = CacheStore.open(folder)) {
       Digest _ = put(store, "content");
-      Path stray = Files.writeString(folder.resolve("cas/.DS_Store"), "x");
-      assertThat(store.cleaning().prune(Duration.ZERO, 0).count()).isEqualTo(1);
-      assertThat(stray).exists();
+      Path strayFile = Files.writeString(folder.resolve("cas/.DS_Store"), "x");
+      assertThat(store.cleaner().prune(Duration.ZERO, 0).count()).isEqualTo(1);
+      assertThat(strayFile).exists();
     }
   }
 
   @Test
-  void anInterruptedThreadIsNoFaultOfTheStore() {
+  void sizeLimitCheckToleratesInterrupt() {
     try (CacheStore store = CacheStore.open(folder)) {
       Thread.currentThread().interrupt();
-      store.keepLimit(/* idle= */ true);
+      store.enforceSizeLimit(/* idle= */ true);
       assertThat(Thread.interrupted()).isTrue();
     }
     assertThat(folder.resolve("tmp")).isEmptyDirectory();
   }
 
   @Test
-  void damageIsFoundAndRemoved() throws Exception {
+  void repairRemovesOnlyCorruptBlobs() throws Exception {
     try (CacheStore store = CacheStore.open(folder)) {
-      Digest whole = put(store, "whole");
-      Digest damaged = put(store, "damaged");
-      Path file = store.path(damaged);
+      Digest intactBlob = put(store, "whole");
+      Digest corruptBlob = put(store, "damaged");
+      Path file = store.verifiedPath(corruptBlob);
       Files.delete(file);
       Files.writeString(file, "damages");
 
-      assertThat(store.cleaning().repair()).isEqualTo(new Repaired(1, 0));
+      assertThat(store.cleaner().repair()).isEqualTo(new RepairResult(1, 0));
 
-      assertThat(store.has(damaged)).isFalse();
-      assertThat(store.read(whole)).asString().isEqualTo("whole");
+      assertThat(store.has(corruptBlob)).isFalse();
+      assertThat(store.read(intactBlob)).asString().isEqualTo("whole");
     }
   }
 
   @Test
-  void anAnswerThatWasDamagedIsNone() throws IOException {
+  void treatsCorruptValueAsCacheMiss() throws IOException {
     try (CacheStore store = CacheStore.open(folder)) {
       Digest key = Digest.ofUtf8("question");
-      store.cache(key, "answer".getBytes(UTF_8));
-      assertThat(store.cached(key))
-          .hasValueSatisfying(a -> assertThat(a).asString().isEqualTo("answer"));
+      store.putValue(key, "answer".getBytes(UTF_8));
+      assertThat(store.findValue(key))
+          .hasValueSatisfying(value -> assertThat(value).asString().isEqualTo("answer"));
       Path file = folder.resolve("ac").resolve(key.hash().substring(0, 2)).resolve(key.hash());
-      byte[] stored = Files.readAllBytes(file);
-      for (int length : List.of(0, 5, 32, stored.length - 1)) {
-        Files.write(file, java.util.Arrays.copyOf(stored, length));
-        assertThat(store.cached(key)).as("%d bytes", length).isEmpty();
+      byte[] entryBytes = Files.readAllBytes(file);
+      for (int length : List.of(0, 5, 32, entryBytes.length - 1)) {
+        Files.write(file, java.util.Arrays.copyOf(entryBytes, length));
+        assertThat(store.findValue(key)).as("%d bytes", length).isEmpty();
       }
-      stored[stored.length - 1] ^= 1;
-      Files.write(file, stored);
-      assertThat(store.cached(key)).isEmpty();
+      entryBytes[entryBytes.length - 1] ^= 1;
+      Files.write(file, entryBytes);
+      assertThat(store.findValue(key)).isEmpty();
     }
   }
 
   @Test
-  void aRunKeepsTheLimitOnceADay() throws Exception {
-    Digest content;
+  void enforcesSizeLimitOncePerDay() throws Exception {
+    Digest digest;
     try (CacheStore store = CacheStore.open(folder)) {
-      content = put(store, "content");
-      assertThat(store.cleaning().limit()).isEqualTo(20_000_000_000L);
-      store.cleaning().limit(0);
+      digest = put(store, "content");
+      assertThat(store.cleaner().readSizeLimit()).isEqualTo(20_000_000_000L);
+      store.cleaner().writeSizeLimit(0);
     }
     CacheStore.open(folder).close();
     try (CacheStore store = CacheStore.open(folder)) {
-      assertThat(store.has(content)).isTrue();
+      assertThat(store.has(digest)).isTrue();
       FileTime yesterday = FileTime.from(Instant.now().minus(Duration.ofHours(25)));
       Files.setLastModifiedTime(folder.resolve("limit"), yesterday);
     }
     try (CacheStore store = CacheStore.open(folder)) {
-      assertThat(store.has(content)).isFalse();
-      assertThat(store.cleaning().limit()).isZero();
+      assertThat(store.has(digest)).isFalse();
+      assertThat(store.cleaner().readSizeLimit()).isZero();
     }
   }
 
-  /// The clock of file systems is coarse.
+  /// Stores a blob after a short sleep, so that it gets a distinct timestamp despite the file
+  /// system's coarse clock.
   private static Digest put(CacheStore store, String content) throws InterruptedException {
     Thread.sleep(20);
     return store.put(content.getBytes(UTF_8));
   }
 
   @Test
-  void aFileIsFreedOnlyWithItsLastName() throws Exception {
+  void prunesUntilLastHardLinkIsRemoved() throws Exception {
     try (CacheStore store = CacheStore.open(folder)) {
-      Path unpacked = Files.createDirectory(folder.resolve("trees/package"));
+      Path packageFolder = Files.createDirectory(folder.resolve("trees/package"));
       Path root = Files.createDirectory(folder.resolve("roots/root"));
-      Files.createLink(root.resolve("cc"), Files.writeString(unpacked.resolve("cc"), "shared"));
+      Files.createLink(root.resolve("cc"), Files.writeString(packageFolder.resolve("cc"), "shared"));
 
-      assertThat(store.cleaning().prune(Duration.ofDays(1), BLOCK / 2))
-          .isEqualTo(new Size(2, BLOCK));
+      assertThat(store.cleaner().prune(Duration.ofDays(1), BLOCK_BYTES / 2))
+          .isEqualTo(new Size(2, BLOCK_BYTES));
     }
   }
 
   @Test
-  void aFileWithSeveralNamesCountsOnce() throws Exception {
+  void countsHardLinkedFileOnce() throws Exception {
     try (CacheStore store = CacheStore.open(folder)) {
-      Path one = Files.createDirectory(folder.resolve("trees/one"));
-      Path two = Files.createDirectory(folder.resolve("trees/two"));
-      Files.createLink(two.resolve("a.py"), Files.writeString(one.resolve("a.py"), "shared"));
-      store.place(put(store, "blob"), one.resolve("b.py"));
+      Path firstTree = Files.createDirectory(folder.resolve("trees/one"));
+      Path secondTree = Files.createDirectory(folder.resolve("trees/two"));
+      Files.createLink(secondTree.resolve("a.py"), Files.writeString(firstTree.resolve("a.py"), "shared"));
+      store.materialize(put(store, "blob"), firstTree.resolve("b.py"));
 
-      assertThat(store.cleaning().sizes())
-          .containsEntry("trees", new Size(2, BLOCK + BLOCK / 2))
-          .containsEntry("cas", new Size(1, BLOCK / 2));
+      assertThat(store.cleaner().sizesBySection())
+          .containsEntry("trees", new Size(2, BLOCK_BYTES + BLOCK_BYTES / 2))
+          .containsEntry("cas", new Size(1, BLOCK_BYTES / 2));
     }
   }
 }

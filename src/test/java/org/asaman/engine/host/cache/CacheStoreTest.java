@@ -40,36 +40,36 @@ final class CacheStoreTest {
   @TempDir Path folder;
 
   @Test
-  void contentIsFoundUnderItsSha256InTheLayoutOfADiskCache() throws IOException {
+  void storesBlobsBySha256InBazelLayout() throws IOException {
     try (CacheStore store = CacheStore.open(folder)) {
       Digest digest = store.put("hello".getBytes(UTF_8));
       assertThat(digest.hash())
           .isEqualTo("2cf24dba5fb0a30e26e83b2ac5b9e29e1b161e5c1fa7425e73043362938b9824");
-      assertThat(store.path(digest)).isEqualTo(folder.resolve("cas/2c/" + digest.hash()));
+      assertThat(store.verifiedPath(digest)).isEqualTo(folder.resolve("cas/2c/" + digest.hash()));
       assertThat(store.read(digest)).asString().isEqualTo("hello");
-      assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(store.path(digest))))
+      assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(store.verifiedPath(digest))))
           .isEqualTo("r--r--r--");
     }
   }
 
   @ParameterizedTest
   @EnumSource
-  void contentAndAnswersAreKeptWithThePathsOfEverySystem(PathStyle style) throws IOException {
+  void persistsBlobsAndValuesOnEveryOs(PathStyle style) throws IOException {
     Path root = style.newFolder().resolve("store");
     Digest key = Digest.ofUtf8("question");
     try (CacheStore store = CacheStore.open(root)) {
-      Path file = Files.writeString(store.temporaryFolder("made").resolve("file"), "hello");
+      Path file = Files.writeString(store.createTempFolder("made").resolve("file"), "hello");
       Digest digest = store.putFile(file);
-      store.cache(key, digest);
-      store.cache(key, digest);
+      store.putValue(key, digest);
+      store.putValue(key, digest);
     }
     assertThat(root.resolve("tmp")).isEmptyDirectory();
     try (CacheStore store = CacheStore.open(root)) {
-      Digest digest = store.cachedDigest(key).orElseThrow();
+      Digest digest = store.findDigest(key).orElseThrow();
       assertThat(store.read(digest)).asString().isEqualTo("hello");
-      Path folder = store.temporaryFolder("placed");
-      store.place(digest, folder.resolve("plain"));
-      store.place(digest, folder.resolve("program"), /* executable= */ true);
+      Path folder = store.createTempFolder("placed");
+      store.materialize(digest, folder.resolve("plain"));
+      store.materialize(digest, folder.resolve("program"), /* executable= */ true);
       assertThat(folder.resolve("plain")).content().isEqualTo("hello");
       assertThat(folder.resolve("program")).content().isEqualTo("hello");
       assertThat(FilePermissions.isExecutable(folder.resolve("program")))
@@ -79,7 +79,7 @@ final class CacheStoreTest {
 
   @ParameterizedTest
   @EnumSource
-  void aWholeFileTakesThePlaceOfAnotherOnEverySystem(PathStyle style) throws IOException {
+  void atomicWriteReplacesFileOnEveryOs(PathStyle style) throws IOException {
     Path file = Files.writeString(style.newFolder().resolve("file"), "old");
     AtomicFile.write(file, out -> out.write("new".getBytes(UTF_8)));
     assertThat(file).content().isEqualTo("new");
@@ -87,76 +87,77 @@ final class CacheStoreTest {
   }
 
   @Test
-  void aLinkInThePlaceOfAnUnfinishedFileIsNotFollowed() throws IOException {
+  void atomicWriteDoesNotFollowSwappedInSymlink() throws IOException {
     Path secret = Files.createFile(folder.resolve("secret"));
     FilePermissions.set(secret, "rw-------");
-    Path shared = Writable.folder(folder.resolve("shared"));
+    Path sharedFolder = Writable.folder(folder.resolve("shared"));
     try {
-      AtomicFile.publish(
-          shared.resolve("file"),
+      AtomicFile.writeWorldReadable(
+          sharedFolder.resolve("file"),
           _ -> {
-            Path unfinished = only(only(shared));
-            Files.delete(unfinished);
-            Files.createSymbolicLink(unfinished, secret);
+            Path tempFile = onlyChild(onlyChild(sharedFolder));
+            Files.delete(tempFile);
+            Files.createSymbolicLink(tempFile, secret);
           });
     } catch (IOException _) {
-      // Some systems refuse to change a link's mode, others change the link's own.
+      // Some systems reject chmod on a symlink, and others change the link itself. Both are safe.
     }
     assertThat(mode(secret)).isEqualTo("rw-------");
   }
 
-  /// Whoever may write to the folder can do so at any moment, also while the content is written.
+  /// Anyone with write access to the parent folder can swap the temporary folder during the write.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void whatOthersPutInThePlaceOfAnUnfinishedFileIsNotLookedAt(boolean link) throws IOException {
+  void atomicWriteIgnoresSwappedTempFolder(boolean useSymlink) throws IOException {
     Path secret = Files.createFile(folder.resolve("secret"));
     FilePermissions.set(secret, "rw-------");
-    Path shared = Writable.folder(folder.resolve("shared"));
-    AtomicFile.publish(
-        shared.resolve("file"),
+    Path sharedFolder = Writable.folder(folder.resolve("shared"));
+    AtomicFile.writeWorldReadable(
+        sharedFolder.resolve("file"),
         out -> {
-          Path closed = only(shared);
-          Path unfinished = only(closed);
-          Files.move(closed, folder.resolve("aside"));
-          Files.createDirectory(closed);
+          Path tempFolder = onlyChild(sharedFolder);
+          Path tempFile = onlyChild(tempFolder);
+          Files.move(tempFolder, folder.resolve("aside"));
+          Files.createDirectory(tempFolder);
           Path _ =
-              link
-                  ? Files.createSymbolicLink(unfinished, secret)
-                  : Files.createLink(unfinished, secret);
+              useSymlink
+                  ? Files.createSymbolicLink(tempFile, secret)
+                  : Files.createLink(tempFile, secret);
           out.write("content".getBytes(UTF_8));
         });
     assertThat(mode(secret)).isEqualTo("rw-------");
-    assertThat(shared.resolve("file")).hasContent("content");
-    assertThat(mode(shared.resolve("file"))).isEqualTo("rw-r--r--");
+    assertThat(sharedFolder.resolve("file")).hasContent("content");
+    assertThat(mode(sharedFolder.resolve("file"))).isEqualTo("rw-r--r--");
   }
 
   @Test
-  void aFolderThatOthersPutInThePlaceOfAnUnfinishedFileStays() throws IOException {
-    Path shared = Files.createDirectory(folder.resolve("shared"));
-    FilePermissions.set(shared, "rwxrwxrwx");
-    Path work = Files.createDirectory(shared.resolve("work"));
-    Files.writeString(work.resolve("thesis"), "years of work");
-    AtomicFile.publish(
-        shared.resolve("file"),
+  void atomicWriteDoesNotDeleteSwappedInFolder() throws IOException {
+    Path sharedFolder = Files.createDirectory(folder.resolve("shared"));
+    FilePermissions.set(sharedFolder, "rwxrwxrwx");
+    Path victimFolder = Files.createDirectory(sharedFolder.resolve("work"));
+    Files.writeString(victimFolder.resolve("thesis"), "years of work");
+    AtomicFile.writeWorldReadable(
+        sharedFolder.resolve("file"),
         out -> {
-          Path closed;
-          try (Stream<Path> entries = Files.list(shared)) {
-            closed = entries.filter(entry -> !entry.equals(work)).findFirst().orElseThrow();
+          Path tempFolder;
+          try (Stream<Path> entries = Files.list(sharedFolder)) {
+            tempFolder = entries.filter(entry -> !entry.equals(victimFolder)).findFirst().orElseThrow();
           }
-          Files.move(closed, folder.resolve("aside"));
-          Files.move(work, closed);
+          Files.move(tempFolder, folder.resolve("aside"));
+          Files.move(victimFolder, tempFolder);
           out.write("content".getBytes(UTF_8));
         });
-    assertThat(shared.resolve("file")).hasContent("content");
-    try (Stream<Path> files = Files.walk(shared)) {
+    assertThat(sharedFolder.resolve("file")).hasContent("content");
+    try (Stream<Path> files = Files.walk(sharedFolder)) {
       assertThat(files).anyMatch(file -> file.endsWith("thesis"));
     }
     assertThat(folder.resolve("aside")).isEmptyDirectory();
   }
 
-  /// The file system in memory has an owner of its own.
+  /// Folders on the in-memory file system are not owned by the current user, so they never count as
+  /// private.
   @Test
-  void noModeIsSetInAFolderThatIsNotSurelyTheWritersOwn() throws IOException {
+  void atomicReplaceSkipsChmodIfTempFolderIsNotPrivate() throws IOException {
     Path file = Files.createFile(PathStyle.LINUX.newFolder().resolve("file"));
     Writable.make(file);
     AtomicFile.replace(file, out -> out.write("new".getBytes(UTF_8)));
@@ -165,7 +166,7 @@ final class CacheStoreTest {
   }
 
   @Test
-  void aLinkIsNeitherFollowedNorTakenForTheFileThatIsReplaced() throws IOException {
+  void atomicReplaceRejectsSymlink() throws IOException {
     Path secret = Files.writeString(folder.resolve("secret"), "secret");
     Path link = Files.createSymbolicLink(folder.resolve("link"), secret);
     assertThatThrownBy(() -> AtomicFile.replace(link, out -> out.write(1)))
@@ -174,17 +175,17 @@ final class CacheStoreTest {
     assertThat(secret).content().isEqualTo("secret");
   }
 
-  private static Path only(Path folder) throws IOException {
+  private static Path onlyChild(Path folder) throws IOException {
     try (Stream<Path> entries = Files.list(folder)) {
       return entries.toList().getFirst();
     }
   }
 
   @Test
-  void alteredContentIsRefusedAndRemoved() throws IOException {
+  void rejectsAndDeletesCorruptBlob() throws IOException {
     try (CacheStore store = CacheStore.open(folder)) {
       Digest digest = store.put("hello".getBytes(UTF_8));
-      Path path = store.path(digest);
+      Path path = store.verifiedPath(digest);
       Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-r--r--"));
       Files.writeString(path, "jello");
       assertThatThrownBy(() -> store.read(digest))
@@ -194,9 +195,9 @@ final class CacheStoreTest {
     }
   }
 
-  /// The contents share the first two digits of their hashes, so that all need the same new folder.
+  /// All blobs have hashes starting with `00`, so the threads race to create the same subfolder.
   @Test
-  void manyThreadsMayStoreIntoOneNewFolderAtOnce() throws Exception {
+  void supportsConcurrentPutsIntoNewSubfolder() throws Exception {
     List<byte[]> contents =
         IntStream.range(0, 100_000)
             .mapToObj(n -> Integer.toString(n).getBytes(UTF_8))
@@ -205,17 +206,17 @@ final class CacheStoreTest {
             .toList();
     for (int round = 0; round < 50; round++) {
       try (CacheStore store = CacheStore.open(folder.resolve("store-" + round));
-          ExecutorService threads = Executors.newFixedThreadPool(contents.size())) {
-        CyclicBarrier start = new CyclicBarrier(contents.size());
+          ExecutorService executor = Executors.newFixedThreadPool(contents.size())) {
+        CyclicBarrier barrier = new CyclicBarrier(contents.size());
         List<Callable<Digest>> puts =
             contents.stream()
                 .<Callable<Digest>>map(content ->
                     () -> {
-                      start.await();
+                      barrier.await();
                       return store.put(content);
                     })
                 .toList();
-        for (Future<Digest> put : threads.invokeAll(puts)) {
+        for (Future<Digest> put : executor.invokeAll(puts)) {
           assertThat(store.has(put.get())).isTrue();
         }
       }
@@ -223,71 +224,71 @@ final class CacheStoreTest {
   }
 
   @Test
-  void rememberedValuesAreReplacedWhole() {
+  void overwritesCachedValue() {
     try (CacheStore store = CacheStore.open(folder)) {
       Digest key = Digest.ofUtf8("question");
-      assertThat(store.cached(key)).isEmpty();
-      store.cache(key, "one".getBytes(UTF_8));
-      store.cache(key, "two".getBytes(UTF_8));
-      assertThat(store.cached(key))
-          .hasValueSatisfying(v -> assertThat(v).asString().isEqualTo("two"));
+      assertThat(store.findValue(key)).isEmpty();
+      store.putValue(key, "one".getBytes(UTF_8));
+      store.putValue(key, "two".getBytes(UTF_8));
+      assertThat(store.findValue(key))
+          .hasValueSatisfying(value -> assertThat(value).asString().isEqualTo("two"));
     }
   }
 
   @Test
-  void whatAKilledRunLeftIsSweptAndWhatALiveRunUsesIsKept() throws IOException {
+  void deletesTempFoldersOfKilledRunsOnly() throws IOException {
     CacheStore.open(folder).close();
-    Path left = Files.createDirectories(folder.resolve("tmp/dead/some/where"));
-    Files.writeString(left.resolve("half-written"), "x");
+    Path abandonedFolder = Files.createDirectories(folder.resolve("tmp/dead/some/where"));
+    Files.writeString(abandonedFolder.resolve("half-written"), "x");
     Files.createFile(folder.resolve("tmp/dead.lock"));
     try (CacheStore first = CacheStore.open(folder)) {
-      Path used = first.temporaryFolder("build");
+      Path activeFolder = first.createTempFolder("build");
       try (CacheStore second = CacheStore.open(folder)) {
         assertThat(second.root()).isEqualTo(first.root());
         assertThat(folder.resolve("tmp/dead")).doesNotExist();
-        assertThat(used).isDirectory();
+        assertThat(activeFolder).isDirectory();
       }
     }
     assertThat(List.of(folder.resolve("tmp").toFile().list())).isEmpty();
   }
 
   @Test
-  void foldersDeeperThanAPathCanBeLongAreRemoved() throws IOException {
+  void deletesTreeDeeperThanMaxPathLength() throws IOException {
     try (CacheStore store = CacheStore.open(folder)) {
-      Path left = store.temporaryFolder("build");
-      nest(left, 50);
-      store.discard(left);
-      assertThat(left).doesNotExist();
+      Path tempFolder = store.createTempFolder("build");
+      createDeepTree(tempFolder, 50);
+      store.discard(tempFolder);
+      assertThat(tempFolder).doesNotExist();
     }
   }
 
   @Test
-  void foldersThatForbidToChangeThemAreRemoved() throws IOException {
+  void deletesReadOnlyFolders() throws IOException {
     try (CacheStore store = CacheStore.open(folder)) {
-      Path left = store.temporaryFolder("build");
-      Path hidden = Files.createDirectories(left.resolve("a/b/c"));
-      Files.createFile(hidden.resolve("file"));
-      for (Path path : List.of(hidden, left.resolve("a/b"), left.resolve("a"), left)) {
+      Path tempFolder = store.createTempFolder("build");
+      Path nestedFolder = Files.createDirectories(tempFolder.resolve("a/b/c"));
+      Files.createFile(nestedFolder.resolve("file"));
+      for (Path path : List.of(nestedFolder, tempFolder.resolve("a/b"), tempFolder.resolve("a"), tempFolder)) {
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("r-xr-xr-x"));
       }
-      store.discard(left);
-      assertThat(left).doesNotExist();
+      store.discard(tempFolder);
+      assertThat(tempFolder).doesNotExist();
     }
   }
 
   @Test
-  void whateverAKilledRunLeftTheStoreCanBeOpened() throws IOException {
+  void deletesDeepTreeLeftByKilledRun() throws IOException {
     CacheStore.open(folder).close();
-    nest(Files.createDirectories(folder.resolve("tmp/dead")), 50);
+    createDeepTree(Files.createDirectories(folder.resolve("tmp/dead")), 50);
     Files.createFile(folder.resolve("tmp/dead.lock"));
     try (CacheStore _ = CacheStore.open(folder)) {
       assertThat(folder.resolve("tmp/dead")).doesNotExist();
     }
   }
 
-  /// Nobody ever writes to the pipe: whoever opens it waits for ever.
+  /// The FIFO has no writer, so opening it would block forever.
   @Test
-  void whatIsNoRegularFileIsRefusedAtOnce() throws Exception {
+  void rejectsNonRegularFilesWithoutBlocking() throws Exception {
     Path pipe = folder.resolve("pipe");
     assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
     Path socket = folder.resolve("socket");
@@ -296,7 +297,7 @@ final class CacheStoreTest {
       server.bind(UnixDomainSocketAddress.of(socket));
       Path link =
           Files.createSymbolicLink(
-              folder.resolve("link"), store.path(store.put(folder.toString().getBytes(UTF_8))));
+              folder.resolve("link"), store.verifiedPath(store.put(folder.toString().getBytes(UTF_8))));
       for (Path path : List.of(pipe, socket, link, Path.of("/dev/zero"), folder)) {
         assertTimeoutPreemptively(
             Duration.ofMinutes(1),
@@ -309,77 +310,77 @@ final class CacheStoreTest {
   }
 
   @Test
-  void onlyItsOwnerMayEnterAStoreWhateverTheUmaskIs() throws Exception {
-    Path made = folder.resolve("made");
-    Path was = Writable.folder(folder.resolve("was"));
-    for (Path store : List.of(made, was)) {
-      CacheStore.open(store).close();
-      assertThat(mode(store)).isEqualTo("rwx------");
-      try (Stream<Path> parts = Files.list(store)) {
-        for (Path part : parts.filter(Files::isDirectory).toList()) {
-          assertThat(mode(part)).as(part.toString()).isEqualTo("rwx------");
+  void makesCacheFoldersOwnerOnly() throws Exception {
+    Path newFolder = folder.resolve("made");
+    Path existingFolder = Writable.folder(folder.resolve("was"));
+    for (Path cacheRoot : List.of(newFolder, existingFolder)) {
+      CacheStore.open(cacheRoot).close();
+      assertThat(mode(cacheRoot)).isEqualTo("rwx------");
+      try (Stream<Path> sections = Files.list(cacheRoot)) {
+        for (Path section : sections.filter(Files::isDirectory).toList()) {
+          assertThat(mode(section)).as(section.toString()).isEqualTo("rwx------");
         }
       }
-      assertThat(store.resolve("trees")).isDirectory();
+      assertThat(cacheRoot.resolve("trees")).isDirectory();
     }
   }
 
-  /// `--store PROJECT` once deleted what a project had in its own `tmp`. Other programs mark their
-  /// caches too.
+  /// Using a project folder as the cache would delete files in the project's own `tmp`. A
+  /// `CACHEDIR.TAG` written by another program must not make the folder acceptable.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aFolderThatAsamanDidNotMakeIsRefusedUntouched(boolean marked) throws Exception {
-    Path project = FilePermissions.folder(folder.resolve("project"));
-    Path planted = plantedIn(project.resolve("tmp"));
-    if (marked) {
+  void rejectsNonCacheFolderWithoutModifyingIt(boolean hasForeignTag) throws Exception {
+    Path project = FilePermissions.createPublicFolder(folder.resolve("project"));
+    Path canaryFile = createAbandonedRunFile(project.resolve("tmp"));
+    if (hasForeignTag) {
       Files.writeString(
           project.resolve("CACHEDIR.TAG"), "Signature: 8a477f597d28d172789f06886806bc55\n");
     }
-    assertRefused(project, "it is not empty, and asaman did not make it); choose a new folder");
-    assertThat(planted).exists();
+    assertRejected(project, "it is not empty, and asaman did not make it); choose a new folder");
+    assertThat(canaryFile).exists();
     assertThat(mode(project)).isEqualTo("rwxr-xr-x");
     assertThat(mode(project.resolve("tmp"))).isNotEqualTo("rwx------");
   }
 
   @Test
-  void aStoreOfTheFirstVersionIsNeitherBelievedNorDeleted() throws Exception {
-    Path old = folder.resolve("any-name");
+  void ignoresButPreservesLegacyCacheContent() throws Exception {
+    Path legacyRoot = folder.resolve("any-name");
     Digest key = Digest.ofUtf8("question");
-    try (CacheStore first = CacheStore.open(old)) {
-      first.cache(key, new byte[] {1});
+    try (CacheStore first = CacheStore.open(legacyRoot)) {
+      first.putValue(key, new byte[] {1});
     }
-    try (var entries = Files.newDirectoryStream(old, Files::isRegularFile)) {
+    try (var entries = Files.newDirectoryStream(legacyRoot, Files::isRegularFile)) {
       for (Path file : entries) {
-        Files.delete(file); // the first version had only folders here
+        Files.delete(file); // A legacy cache has no top-level files.
       }
     }
-    FilePermissions.set(old, "rwxrwxrwx");
-    try (CacheStore upgraded = CacheStore.open(old)) {
-      assertThat(upgraded.cached(key)).isEmpty();
-      upgraded.cache(key, new byte[] {2});
+    FilePermissions.set(legacyRoot, "rwxrwxrwx");
+    try (CacheStore upgradedStore = CacheStore.open(legacyRoot)) {
+      assertThat(upgradedStore.findValue(key)).isEmpty();
+      upgradedStore.putValue(key, new byte[] {2});
     }
-    assertThat(mode(old)).isEqualTo("rwx------");
-    assertThat(old.resolve("ac")).isNotEmptyDirectory();
+    assertThat(mode(legacyRoot)).isEqualTo("rwx------");
+    assertThat(legacyRoot.resolve("ac")).isNotEmptyDirectory();
 
-    RecursiveDeleter.of(old.resolve("ac"));
-    RecursiveDeleter.of(old.resolve("cas"));
-    try (CacheStore tidied = CacheStore.open(old)) {
-      assertThat(tidied.cached(key).orElseThrow()).containsExactly(2);
+    RecursiveDeleter.delete(legacyRoot.resolve("ac"));
+    RecursiveDeleter.delete(legacyRoot.resolve("cas"));
+    try (CacheStore reopenedStore = CacheStore.open(legacyRoot)) {
+      assertThat(reopenedStore.findValue(key).orElseThrow()).containsExactly(2);
     }
   }
 
   @Test
-  void aStoreThatTheFirstVersionOnlyOpenedIsUsed() throws Exception {
-    Path old = folder.resolve("unused");
-    Files.createDirectories(old.resolve("tmp"));
-    try (CacheStore upgraded = CacheStore.open(old)) {
-      assertThat(upgraded.root()).hasParent(old);
+  void createsCacheInsideEmptyLegacyCache() throws Exception {
+    Path legacyRoot = folder.resolve("unused");
+    Files.createDirectories(legacyRoot.resolve("tmp"));
+    try (CacheStore upgradedStore = CacheStore.open(legacyRoot)) {
+      assertThat(upgradedStore.root()).hasParent(legacyRoot);
     }
   }
 
-  /// As a new disk has it, and a folder that Git is to keep.
+  /// A new disk contains `lost+found`, and an otherwise empty folder in git contains `.gitkeep`.
   @Test
-  void aFolderThatIsMeantToBeEmptyBecomesAStore() throws Exception {
+  void treatsFolderWithOnlyPlaceholdersAsEmpty() throws Exception {
     Files.createDirectory(folder.resolve("lost+found"));
     Files.createFile(folder.resolve(".gitkeep"));
     CacheStore.open(folder).close();
@@ -387,125 +388,126 @@ final class CacheStoreTest {
   }
 
   @Test
-  void aStoreThatOthersMayWriteToIsRefusedUntouched() throws Exception {
-    Path store = folder.resolve("store");
-    CacheStore.open(store).close();
-    Path planted = plantedIn(store.resolve("tmp"));
+  void rejectsCacheWritableByOtherUsers() throws Exception {
+    Path cacheRoot = folder.resolve("store");
+    CacheStore.open(cacheRoot).close();
+    Path canaryFile = createAbandonedRunFile(cacheRoot.resolve("tmp"));
     for (int mode : new int[] {0777, 01777, 02777}) {
-      Files.setAttribute(store, "unix:mode", mode);
-      assertRefused(
-          store, "other users can write to it); if you trust them, run chmod go-w " + store + ";");
+      Files.setAttribute(cacheRoot, "unix:mode", mode);
+      assertRejected(
+          cacheRoot, "other users can write to it); if you trust them, run chmod go-w " + cacheRoot + ";");
     }
-    assertThat(planted).exists();
+    assertThat(canaryFile).exists();
   }
 
   @Test
-  void aTemporaryFolderThatIsALinkIsRefusedUntouched() throws Exception {
-    Path store = folder.resolve("store");
-    CacheStore.open(store).close();
-    Path planted = plantedIn(folder.resolve("private"));
-    Files.delete(store.resolve("tmp"));
-    Files.createSymbolicLink(store.resolve("tmp"), folder.resolve("private"));
-    assertRefused(store, "tmp in it is a link");
-    assertThat(planted).exists();
+  void rejectsSymlinkedTmpFolder() throws Exception {
+    Path cacheRoot = folder.resolve("store");
+    CacheStore.open(cacheRoot).close();
+    Path canaryFile = createAbandonedRunFile(folder.resolve("private"));
+    Files.delete(cacheRoot.resolve("tmp"));
+    Files.createSymbolicLink(cacheRoot.resolve("tmp"), folder.resolve("private"));
+    assertRejected(cacheRoot, "tmp in it is a link");
+    assertThat(canaryFile).exists();
   }
 
   @Test
-  void aStoreOfAnotherUserIsRefusedUntouched() throws Exception {
-    Path theirs = folder.resolve("theirs");
-    CacheStore.open(theirs).close();
-    Path planted = plantedIn(theirs.resolve("tmp"));
-    OtherUser.owns(theirs);
-    assertRefused(
-        theirs,
+  void rejectsCacheOwnedByAnotherUser() throws Exception {
+    Path otherUsersCache = folder.resolve("theirs");
+    CacheStore.open(otherUsersCache).close();
+    Path canaryFile = createAbandonedRunFile(otherUsersCache.resolve("tmp"));
+    OtherUser.owns(otherUsersCache);
+    assertRejected(
+        otherUsersCache,
         "it belongs to another user); choose a new folder with --cache-dir or XDG_CACHE_HOME");
-    assertThat(planted).exists();
+    assertThat(canaryFile).exists();
   }
 
   @Test
-  void aLinkLeadsToAStoreIfItIsNotAnotherUsers() throws Exception {
-    Path store = Files.createDirectory(folder.resolve("store"));
-    Path link = Files.createSymbolicLink(folder.resolve("link"), store);
-    try (CacheStore opened = CacheStore.open(link)) {
-      assertThat(opened.root()).isEqualTo(store);
+  void followsCacheSymlinkUnlessOwnedByAnotherUser() throws Exception {
+    Path cacheRoot = Files.createDirectory(folder.resolve("store"));
+    Path link = Files.createSymbolicLink(folder.resolve("link"), cacheRoot);
+    try (CacheStore store = CacheStore.open(link)) {
+      assertThat(store.root()).isEqualTo(cacheRoot);
     }
     OtherUser.owns(link);
-    assertRefused(link, "it is another user's link");
+    assertRejected(link, "it is another user's link");
   }
 
-  /// CI systems make such folders, so they are told and not refused.
+  /// CI systems create parent folders that other users can write to, so these are reported rather
+  /// than rejected.
   @Test
-  void whereOthersCanExchangeANewStoreIsKnown() throws Exception {
-    Path above = Writable.folder(folder.resolve("above"));
-    assertThat(exposed(folder.resolve("store"))).isEmpty();
-    assertThat(exposed(above.resolve("one/store"))).contains(above);
-    assertThat(exposed(above.resolve("one/store"))).as("it is no new one").isEmpty();
-    Files.setAttribute(above, "unix:mode", 01777);
-    assertThat(exposed(above.resolve("two/store"))).isEmpty();
-    OtherUser.owns(above);
-    assertThat(exposed(above.resolve("three/store"))).contains(above);
+  void reportsUnsafeParentFolderOfNewCache() throws Exception {
+    Path ancestor = Writable.folder(folder.resolve("above"));
+    assertThat(unsafeAncestorOf(folder.resolve("store"))).isEmpty();
+    assertThat(unsafeAncestorOf(ancestor.resolve("one/store"))).contains(ancestor);
+    assertThat(unsafeAncestorOf(ancestor.resolve("one/store"))).as("it is no new one").isEmpty();
+    Files.setAttribute(ancestor, "unix:mode", 01777);
+    assertThat(unsafeAncestorOf(ancestor.resolve("two/store"))).isEmpty();
+    OtherUser.owns(ancestor);
+    assertThat(unsafeAncestorOf(ancestor.resolve("three/store"))).contains(ancestor);
   }
 
-  private static Optional<Path> exposed(Path store) {
-    try (CacheStore opened = CacheStore.open(store)) {
-      return opened.exposed();
+  private static Optional<Path> unsafeAncestorOf(Path cacheRoot) {
+    try (CacheStore store = CacheStore.open(cacheRoot)) {
+      return store.unsafeAncestor();
     }
   }
 
-  /// What looks like a killed run's, and so is deleted where a store is opened.
-  private static Path plantedIn(Path temporary) throws IOException {
-    Path planted = Files.createDirectories(temporary.resolve("x"));
-    Files.createFile(temporary.resolve("x.lock"));
-    return Files.createFile(planted.resolve("file"));
+  /// Creates a file that looks like a killed run's leftover, which opening the cache would delete.
+  private static Path createAbandonedRunFile(Path tempRoot) throws IOException {
+    Path runFolder = Files.createDirectories(tempRoot.resolve("x"));
+    Files.createFile(tempRoot.resolve("x.lock"));
+    return Files.createFile(runFolder.resolve("file"));
   }
 
-  private static void assertRefused(Path store, String why) {
-    assertThatThrownBy(() -> CacheStore.open(store))
+  private static void assertRejected(Path cacheRoot, String expectedMessage) {
+    assertThatThrownBy(() -> CacheStore.open(cacheRoot))
         .isInstanceOf(AsamanException.class)
-        .hasMessageContaining(why);
+        .hasMessageContaining(expectedMessage);
   }
 
   private static String mode(Path path) throws IOException {
     return PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
   }
 
-  /// Makes so many folders within each other, each of a long name.
-  private static void nest(Path parent, int depth) throws IOException {
+  /// Creates `depth` nested folders with long names.
+  private static void createDeepTree(Path parent, int depth) throws IOException {
     Path top = Files.createDirectory(parent.resolve("0"));
     for (int i = 1; i < depth; i++) {
-      Path above = Files.createDirectory(parent.resolve("" + i));
-      Files.move(top, above.resolve("n".repeat(200)));
-      top = above;
+      Path wrapper = Files.createDirectory(parent.resolve("" + i));
+      Files.move(top, wrapper.resolve("n".repeat(200)));
+      top = wrapper;
     }
   }
 
   @Test
-  void aRunCanWaitUntilADiscardedFolderHasGivenUpItsLinks(@TempDir Path work) throws IOException {
+  void waitsUntilAsyncDeletionRemovesHardLinks(@TempDir Path workFolder) throws IOException {
     try (CacheStore store = CacheStore.open(folder)) {
-      Path installed = Files.createFile(work.resolve("installed"));
-      Path cache = store.temporaryFolder("uv");
-      for (int link = 0; link < 500; link++) {
-        Files.createLink(cache.resolve("link" + link), installed);
+      Path installedFile = Files.createFile(workFolder.resolve("installed"));
+      Path cache = store.createTempFolder("uv");
+      for (int i = 0; i < 500; i++) {
+        Files.createLink(cache.resolve("link" + i), installedFile);
       }
-      store.discardLater(cache);
+      store.discardAsync(cache);
       store.awaitDiscards();
-      assertThat(Files.getAttribute(installed, "unix:nlink")).isEqualTo(1);
+      assertThat(Files.getAttribute(installedFile, "unix:nlink")).isEqualTo(1);
     }
   }
 
   @Test
-  void eachUseOfABlobGetsItsOwnMode(@TempDir Path work) throws IOException {
-    try (CacheStore own = CacheStore.open(work.resolve("store"))) {
+  void setsExecutableBitPerMaterializedFile(@TempDir Path workFolder) throws IOException {
+    try (CacheStore store = CacheStore.open(workFolder.resolve("store"))) {
       // Older caches have executable blobs.
-      Digest executable = own.put(new byte[5000]);
-      FilePermissions.readOnly(own.path(executable), /* executable= */ true);
-      for (Digest program : List.of(executable, own.put(new byte[6000]))) {
-        Path uses = own.temporaryFolder("uses");
-        own.place(program, uses.resolve("before"));
-        own.place(program, uses.resolve("program"), /* executable= */ true);
-        own.place(program, uses.resolve("after"));
+      Digest executableBlob = store.put(new byte[5000]);
+      FilePermissions.makeReadOnly(store.verifiedPath(executableBlob), /* executable= */ true);
+      for (Digest digest : List.of(executableBlob, store.put(new byte[6000]))) {
+        Path targetFolder = store.createTempFolder("uses");
+        store.materialize(digest, targetFolder.resolve("before"));
+        store.materialize(digest, targetFolder.resolve("program"), /* executable= */ true);
+        store.materialize(digest, targetFolder.resolve("after"));
         for (String name : List.of("before", "program", "after")) {
-          assertThat(FilePermissions.isExecutable(uses.resolve(name)))
+          assertThat(FilePermissions.isExecutable(targetFolder.resolve(name)))
               .isEqualTo(name.equals("program"));
         }
       }

@@ -15,26 +15,26 @@ class HostFileCacheTest {
   @TempDir Path folder;
 
   @Test
-  void storesAKnownFileAgainIfItIsLostOrHasChanged() throws Exception {
+  void storesFileAgainAfterEvictionOrModification() throws Exception {
     Path file = Files.writeString(folder.resolve("demo.tar.gz"), "first");
     Path link = Files.createSymbolicLink(folder.resolve("link.tar.gz"), file);
-    while (HostFileCache.identity(file).isEmpty()) {
-      Thread.sleep(100); // a new file is never remembered
+    while (HostFileCache.fingerprint(file).isEmpty()) {
+      Thread.sleep(100); // The digest of a just-written file is never cached.
     }
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
-      Digest first = HostFileCache.remembered(store).digest(file);
+      Digest originalDigest = HostFileCache.backedBy(store).digest(file);
       assertThat(store.read(HostFileCache.put(file, store))).asString(UTF_8).isEqualTo("first");
-      assertThat(HostFileCache.put(file, store)).isEqualTo(first);
+      assertThat(HostFileCache.put(file, store)).isEqualTo(originalDigest);
 
-      Files.delete(store.path(first));
+      Files.delete(store.verifiedPath(originalDigest));
       assertThat(store.read(HostFileCache.put(file, store))).asString(UTF_8).isEqualTo("first");
 
-      assertThat(HostFileCache.remembered(store).digest(link)).isEqualTo(first);
+      assertThat(HostFileCache.backedBy(store).digest(link)).isEqualTo(originalDigest);
       assertThatThrownBy(() -> HostFileCache.put(link, store))
           .hasMessageContaining("not a regular file");
 
-      FileTime time = Files.getLastModifiedTime(file);
-      Files.setLastModifiedTime(Files.writeString(file, "other"), time);
+      FileTime mtime = Files.getLastModifiedTime(file);
+      Files.setLastModifiedTime(Files.writeString(file, "other"), mtime);
       assertThat(store.read(HostFileCache.put(file, store))).asString(UTF_8).isEqualTo("other");
     }
   }

@@ -14,55 +14,58 @@ import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Problem;
 
-/// Programs of the tests as processes of their own, which need nothing but the store.
+/// Runs a test helper's `main` method in a separate JVM, with only the cache code and its
+/// dependencies on the class path.
 ///
-/// @param classes a copy that every user may read
-public record JavaProcess(Path classes) {
-  private static final String LIBRARY = "commons-io.jar";
-  private static final List<String> ORDINARY =
+/// @param classesFolder a copy of the class files that every user can read
+public record JavaProcess(Path classesFolder) {
+  private static final String COMMONS_IO_JAR = "commons-io.jar";
+  private static final List<String> RUN_AS_NOBODY =
       List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "--");
 
-  public static JavaProcess in(Path folder) throws Exception {
-    Path classes = folder.resolve("classes");
-    for (Class<?> each :
+  public static JavaProcess prepareIn(Path folder) throws Exception {
+    Path classesFolder = folder.resolve("classes");
+    for (Class<?> type :
         List.of(
             CacheStore.class, Digest.class, Problem.class, OperatingSystem.class, JavaProcess.class)) {
-      Path root = Path.of(each.getProtectionDomain().getCodeSource().getLocation().toURI());
-      copy(root, root.resolve(each.getPackageName().replace('.', '/')), classes);
+      Path root = Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
+      copyPackage(root, root.resolve(type.getPackageName().replace('.', '/')), classesFolder);
     }
     Files.copy(
         Path.of(IORunnable.class.getProtectionDomain().getCodeSource().getLocation().toURI()),
-        classes.resolve(LIBRARY));
-    return new JavaProcess(classes);
+        classesFolder.resolve(COMMONS_IO_JAR));
+    return new JavaProcess(classesFolder);
   }
 
-  private static void copy(Path root, Path from, Path to) throws IOException {
-    try (Stream<Path> files = Files.walk(from)) {
+  private static void copyPackage(Path root, Path packageFolder, Path targetRoot) throws IOException {
+    try (Stream<Path> files = Files.walk(packageFolder)) {
       for (Path file :
           files.filter(Files::isRegularFile).sorted(Comparator.naturalOrder()).toList()) {
-        Path target = to.resolve(root.relativize(file).toString());
+        Path target = targetRoot.resolve(root.relativize(file).toString());
         Files.createDirectories(target.getParent());
         Files.copy(file, target);
       }
     }
   }
 
-  /// Starts a program as this user, or where that is root as one without any rights.
-  public Process start(boolean ordinary, Class<?> program, Object... arguments) throws IOException {
-    List<String> line = new ArrayList<>();
-    if (ordinary && Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0)) {
-      line.addAll(ORDINARY);
+  /// Starts a JVM that runs `mainClass`.
+  ///
+  /// @param unprivileged true to run as `nobody` if the tests are running as root
+  public Process start(boolean unprivileged, Class<?> mainClass, Object... arguments) throws IOException {
+    List<String> command = new ArrayList<>();
+    if (unprivileged && Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0)) {
+      command.addAll(RUN_AS_NOBODY);
     }
-    line.add(Path.of(System.getProperty("java.home"), "bin/java").toString());
-    line.addAll(List.of("-Xmx256m", "--enable-native-access=ALL-UNNAMED"));
-    line.addAll(List.of("-cp", classes + ":" + classes.resolve(LIBRARY), program.getName()));
-    Stream.of(arguments).map(Object::toString).forEach(line::add);
-    return new ProcessBuilder(line).redirectErrorStream(true).start();
+    command.add(Path.of(System.getProperty("java.home"), "bin/java").toString());
+    command.addAll(List.of("-Xmx256m", "--enable-native-access=ALL-UNNAMED"));
+    command.addAll(List.of("-cp", classesFolder + ":" + classesFolder.resolve(COMMONS_IO_JAR), mainClass.getName()));
+    Stream.of(arguments).map(Object::toString).forEach(command::add);
+    return new ProcessBuilder(command).redirectErrorStream(true).start();
   }
 
-  /// Waits until a program has ended well.
-  public static void finish(Process process) throws Exception {
-    String said = new String(process.getInputStream().readAllBytes());
-    assertThat(process.waitFor()).as(said).isZero();
+  /// Waits for the process to exit, and asserts that its exit code is 0.
+  public static void assertSucceeds(Process process) throws Exception {
+    String output = new String(process.getInputStream().readAllBytes());
+    assertThat(process.waitFor()).as(output).isZero();
   }
 }

@@ -13,40 +13,40 @@ final class RunTempDirectoryTest {
   @TempDir Path folder;
 
   @Test
-  void anotherProcessKeepsWhatThisOneUsesThoughItOpenedTheStoreTwice() throws Exception {
-    Path shared = folder.resolve("store");
-    try (CacheStore first = CacheStore.open(shared)) {
-      Path used = first.temporaryFolder("used");
-      try (CacheStore _ = CacheStore.open(shared)) {}
-      JavaProcess.finish(
-          JavaProcess.in(folder).start(/* ordinary= */ false, StoreUser.class, shared, 1));
-      assertThat(used).isDirectory();
+  void keepsLockWhenProcessOpensCacheTwice() throws Exception {
+    Path cacheRoot = folder.resolve("store");
+    try (CacheStore store = CacheStore.open(cacheRoot)) {
+      Path activeFolder = store.createTempFolder("used");
+      try (CacheStore _ = CacheStore.open(cacheRoot)) {}
+      JavaProcess.assertSucceeds(
+          JavaProcess.prepareIn(folder).start(/* unprivileged= */ false, CacheStressProgram.class, cacheRoot, 1));
+      assertThat(activeFolder).isDirectory();
     }
-    assertThat(shared.resolve("tmp")).isEmptyDirectory();
+    assertThat(cacheRoot.resolve("tmp")).isEmptyDirectory();
   }
 
   @Test
-  void manyProcessesShareAStore() throws Exception {
-    JavaProcess java = JavaProcess.in(folder);
-    List<Process> users = new ArrayList<>();
+  void supportsConcurrentProcessesSharingCache() throws Exception {
+    JavaProcess launcher = JavaProcess.prepareIn(folder);
+    List<Process> clients = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
-      users.add(java.start(/* ordinary= */ false, StoreUser.class, folder.resolve("store"), 100));
+      clients.add(launcher.start(/* unprivileged= */ false, CacheStressProgram.class, folder.resolve("store"), 100));
     }
-    for (Process user : users) {
-      JavaProcess.finish(user);
+    for (Process client : clients) {
+      JavaProcess.assertSucceeds(client);
     }
     assertThat(folder.resolve("store/tmp")).isEmptyDirectory();
   }
 
   @Test
-  void whatAKilledProcessLeftIsSwept() throws Exception {
+  void deletesTempFolderOfKilledProcess() throws Exception {
     Path parent = Files.createDirectory(folder.resolve("tmp"));
-    Path left = Files.createFile(parent.resolve("left.lock"));
-    Path work = Files.createDirectory(parent.resolve("left"));
-    try (RunTempDirectory live = RunTempDirectory.open(parent)) {
-      assertThat(live.newFolder("used")).exists();
-      assertThat(left).doesNotExist();
-      assertThat(work).doesNotExist();
+    Path staleLockFile = Files.createFile(parent.resolve("left.lock"));
+    Path staleFolder = Files.createDirectory(parent.resolve("left"));
+    try (RunTempDirectory tempDirectory = RunTempDirectory.open(parent)) {
+      assertThat(tempDirectory.createFolder("used")).exists();
+      assertThat(staleLockFile).doesNotExist();
+      assertThat(staleFolder).doesNotExist();
     }
     assertThat(parent).isEmptyDirectory();
   }

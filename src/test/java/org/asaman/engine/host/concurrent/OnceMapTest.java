@@ -10,24 +10,24 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class OnceMapTest {
-  private final OnceMap<String, Integer> once = new OnceMap<>();
-  private final AtomicInteger runs = new AtomicInteger();
+  private final OnceMap<String, Integer> map = new OnceMap<>();
+  private final AtomicInteger callCount = new AtomicInteger();
 
   @Test
-  void theWorkIsDoneOncePerKey() {
-    assertThat(once.get("a", runs::incrementAndGet)).isEqualTo(1);
-    assertThat(once.get("a", runs::incrementAndGet)).isEqualTo(1);
-    assertThat(once.get("b", runs::incrementAndGet)).isEqualTo(2);
+  void computesOncePerKey() {
+    assertThat(map.get("a", callCount::incrementAndGet)).isEqualTo(1);
+    assertThat(map.get("a", callCount::incrementAndGet)).isEqualTo(1);
+    assertThat(map.get("b", callCount::incrementAndGet)).isEqualTo(2);
   }
 
   @Test
-  void aFailureStandsForAllWhoAsk() {
+  void cachesFailures() {
     for (int i = 0; i < 2; i++) {
       assertThatThrownBy(() ->
-              once.get(
+              map.get(
                   "a",
                   () -> {
-                    throw new IllegalArgumentException("run " + runs.incrementAndGet());
+                    throw new IllegalArgumentException("run " + callCount.incrementAndGet());
                   }))
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessage("run 1");
@@ -35,14 +35,14 @@ class OnceMapTest {
   }
 
   @Test
-  void theWorkOfAnInterruptedThreadIsDoneByTheNext() throws Exception {
-    CountDownLatch started = new CountDownLatch(1);
-    FutureTask<Integer> first =
+  void retriesWhenComputingThreadIsInterrupted() throws Exception {
+    CountDownLatch startLatch = new CountDownLatch(1);
+    FutureTask<Integer> firstCall =
         new FutureTask<>(() ->
-            once.get(
+            map.get(
                 "a",
                 () -> {
-                  started.countDown();
+                  startLatch.countDown();
                   try {
                     new CountDownLatch(1).await();
                     return -1;
@@ -51,17 +51,17 @@ class OnceMapTest {
                     throw new CancellationException();
                   }
                 }));
-    Thread thread = Thread.ofVirtual().start(first);
-    started.await();
-    FutureTask<Integer> second = new FutureTask<>(() -> once.get("a", () -> 7));
-    Thread waiting = Thread.ofVirtual().start(second);
-    while (waiting.getState() != Thread.State.WAITING) {
+    Thread computingThread = Thread.ofVirtual().start(firstCall);
+    startLatch.await();
+    FutureTask<Integer> secondCall = new FutureTask<>(() -> map.get("a", () -> 7));
+    Thread waitingThread = Thread.ofVirtual().start(secondCall);
+    while (waitingThread.getState() != Thread.State.WAITING) {
       Thread.onSpinWait();
     }
 
-    thread.interrupt();
+    computingThread.interrupt();
 
-    assertThatThrownBy(first::get).hasCauseInstanceOf(CancellationException.class);
-    assertThat(second.get()).isEqualTo(7);
+    assertThatThrownBy(firstCall::get).hasCauseInstanceOf(CancellationException.class);
+    assertThat(secondCall.get()).isEqualTo(7);
   }
 }

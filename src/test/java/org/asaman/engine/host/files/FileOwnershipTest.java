@@ -16,51 +16,52 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class FileOwnershipTest {
   @TempDir Path folder;
-  private Path named;
-  private Path file;
+  private Path requirementsFile;
+  private Path configFile;
 
   @BeforeEach
-  void write() throws IOException {
-    named = Files.createFile(folder.resolve("requirements.txt"));
-    file = Files.createFile(folder.resolve("asaman.toml"));
+  void createFiles() throws IOException {
+    requirementsFile = Files.createFile(folder.resolve("requirements.txt"));
+    configFile = Files.createFile(folder.resolve("asaman.toml"));
   }
 
-  /// A folder of one's own, a checkout that a group shares, and one that a container or a CI job
-  /// has from another user.
+  /// The modes represent a user's own folder, a checkout shared by a group, and a checkout that a
+  /// container or CI job gets from another user.
   @ParameterizedTest
   @ValueSource(ints = {0755, 02775, 0777})
-  void whoWorksTogetherIsNotBothered(int mode) throws IOException {
+  void acceptsAnyOwnerInNonStickyFolder(int mode) throws IOException {
     Files.setAttribute(folder, "unix:mode", mode);
-    Files.setAttribute(file, "unix:mode", 0666);
-    OtherUser.owns(file);
-    assertThatNoException().isThrownBy(() -> FileOwnership.require(file, named));
+    Files.setAttribute(configFile, "unix:mode", 0666);
+    OtherUser.owns(configFile);
+    assertThatNoException().isThrownBy(() -> FileOwnership.requireTrusted(configFile, requirementsFile));
     OtherUser.owns(folder);
-    assertThatNoException().isThrownBy(() -> FileOwnership.require(file, named));
+    assertThatNoException().isThrownBy(() -> FileOwnership.requireTrusted(configFile, requirementsFile));
   }
 
   @Test
-  void aFolderOfAStrangersIsRefusedWhereEveryoneMayMakeOne() throws IOException {
-    Path theirs = Files.createDirectory(folder.resolve("theirs"));
-    Path inside = Files.createFile(theirs.resolve("file"));
-    OtherUser.owns(theirs);
-    assertThatNoException().isThrownBy(() -> FileOwnership.require(inside, named));
+  void rejectsOtherUsersSubfolderInStickyFolder() throws IOException {
+    Path otherUsersFolder = Files.createDirectory(folder.resolve("theirs"));
+    Path nestedFile = Files.createFile(otherUsersFolder.resolve("file"));
+    OtherUser.owns(otherUsersFolder);
+    assertThatNoException().isThrownBy(() -> FileOwnership.requireTrusted(nestedFile, requirementsFile));
     Files.setAttribute(folder, "unix:mode", 01777);
-    assertRefused(inside, "lies in " + theirs + ", which belongs to ");
-    assertThatNoException().isThrownBy(() -> FileOwnership.require(inside, theirs));
+    assertRejected(nestedFile, "lies in " + otherUsersFolder + ", which belongs to ");
+    assertThatNoException().isThrownBy(() -> FileOwnership.requireTrusted(nestedFile, otherUsersFolder));
   }
 
-  /// Whoever may write to a file may also make a hard link to it, which has the file's owner.
+  /// Anyone who can write to a file can also plant a hard link to it, and that link has the file's
+  /// trusted owner.
   @Test
-  void aFileThatOthersMayWriteToIsRefusedWhereOwnersCount() throws IOException {
+  void rejectsWorldWritableFileInStickyFolder() throws IOException {
     Files.setAttribute(folder, "unix:mode", 01777);
-    assertThatNoException().isThrownBy(() -> FileOwnership.require(file, named));
-    Files.setAttribute(file, "unix:mode", 0666);
-    assertRefused(file, "other users can write to it");
+    assertThatNoException().isThrownBy(() -> FileOwnership.requireTrusted(configFile, requirementsFile));
+    Files.setAttribute(configFile, "unix:mode", 0666);
+    assertRejected(configFile, "other users can write to it");
   }
 
-  private void assertRefused(Path refused, String why) {
-    assertThatThrownBy(() -> FileOwnership.require(refused, named))
+  private void assertRejected(Path path, String expectedMessage) {
+    assertThatThrownBy(() -> FileOwnership.requireTrusted(path, requirementsFile))
         .isInstanceOf(AsamanException.class)
-        .hasMessageContaining(refused + ": " + why);
+        .hasMessageContaining(path + ": " + expectedMessage);
   }
 }

@@ -1,7 +1,7 @@
 package org.asaman.engine.host.files;
 
 import org.asaman.engine.host.cache.JavaProcess;
-import org.asaman.engine.host.cache.Survivor;
+import org.asaman.engine.host.cache.SymlinkRaceSimulator;
 import java.nio.file.Path;
 import org.asaman.testing.Writable;
 import org.junit.jupiter.api.io.TempDir;
@@ -13,13 +13,13 @@ final class RecursiveDeleterTest {
 
   @TempDir Path folder;
 
-  /// As this user, and as one without any rights.
+  /// Runs once as the current user and once as an unprivileged user.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void whatASurvivorOfABuildSwapsForALinkIsNotFollowed(boolean ordinary) throws Exception {
-    FilePermissions.enterable(folder);
-    Path work = Writable.folder(folder.resolve("work"));
-    Process survivor = JavaProcess.in(folder).start(ordinary, Survivor.class, work, ROUNDS);
-    JavaProcess.finish(survivor);
+  void doesNotFollowSymlinkSwappedInDuringDeletion(boolean unprivileged) throws Exception {
+    FilePermissions.makeTraversable(folder);
+    Path workFolder = Writable.folder(folder.resolve("work"));
+    Process process = JavaProcess.prepareIn(folder).start(unprivileged, SymlinkRaceSimulator.class, workFolder, ROUNDS);
+    JavaProcess.assertSucceeds(process);
   }
 }

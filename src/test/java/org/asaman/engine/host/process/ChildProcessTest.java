@@ -18,60 +18,60 @@ import org.junit.jupiter.api.io.TempDir;
 class ChildProcessTest {
   @TempDir Path folder;
 
-  private ChildProcess shell(String script, String input, Duration limit) {
+  private ChildProcess shell(String script, String input, Duration timeout) {
     return new ChildProcess(
-        List.of("/bin/sh", "-c", script), Map.of("GIVEN", "yes"), folder, input, limit);
+        List.of("/bin/sh", "-c", script), Map.of("GIVEN", "yes"), folder, input, timeout);
   }
 
   @Test
-  void givesBothStreamsAndTheExitCode() throws Exception {
-    var ended = shell("cat; echo wrong >&2; exit 3", "in", Duration.ofSeconds(30)).run();
+  void capturesStdoutStderrAndExitCode() throws Exception {
+    var result = shell("cat; echo wrong >&2; exit 3", "in", Duration.ofSeconds(30)).run();
 
-    assertThat(ended).isEqualTo(new ChildProcess.Ended(3, "in", "wrong\n"));
+    assertThat(result).isEqualTo(new ChildProcess.ProcessResult(3, "in", "wrong\n"));
   }
 
   @Test
-  void theProgramSeesOnlyTheGivenEnvironmentAndFolder() throws Exception {
-    var ended = shell("pwd -P; env", "", Duration.ofSeconds(30)).run();
+  void usesOnlyGivenEnvironmentAndWorkingDirectory() throws Exception {
+    var result = shell("pwd -P; env", "", Duration.ofSeconds(30)).run();
 
-    assertThat(ended.output().lines())
+    assertThat(result.stdout().lines())
         .contains(folder.toRealPath().toString(), "GIVEN=yes")
         .noneMatch(line -> line.startsWith("HOME=") || line.startsWith("PATH="));
   }
 
   @Test
-  void muchInputThatNobodyReadsDoesNotBlock() throws Exception {
-    var ended = shell("exec 0<&-; echo done", "x".repeat(1 << 20), Duration.ofSeconds(30)).run();
+  void doesNotBlockOnLargeUnreadStdin() throws Exception {
+    var result = shell("exec 0<&-; echo done", "x".repeat(1 << 20), Duration.ofSeconds(30)).run();
 
-    assertThat(ended.output()).isEqualTo("done\n");
+    assertThat(result.stdout()).isEqualTo("done\n");
   }
 
   @Test
-  void aMissingProgramIsAnIoException() {
-    var missing =
+  void throwsIoExceptionForMissingExecutable() {
+    var missingProgram =
         new ChildProcess(List.of("/no/such"), Map.of(), folder, "", Duration.ofSeconds(30));
 
-    assertThatThrownBy(missing::run).isInstanceOf(IOException.class);
+    assertThatThrownBy(missingProgram::run).isInstanceOf(IOException.class);
   }
 
   @Test
-  void isKilledWithItsChildrenWhenItsTimeIsUp() throws Exception {
-    var slow = shell("sleep 600 & echo $! > child; wait", "", Duration.ofSeconds(1));
+  void killsProcessTreeOnTimeout() throws Exception {
+    var slowProcess = shell("sleep 600 & echo $! > child; wait", "", Duration.ofSeconds(1));
 
-    assertThatThrownBy(slow::run).isInstanceOf(TimeoutException.class);
-    assertEnds(Long.parseLong(Files.readString(folder.resolve("child")).strip()));
+    assertThatThrownBy(slowProcess::run).isInstanceOf(TimeoutException.class);
+    assertExits(Long.parseLong(Files.readString(folder.resolve("child")).strip()));
   }
 
   @Test
-  void isKilledWhenTheAskingThreadIsInterrupted() throws Exception {
-    var slow =
+  void killsProcessWhenCallerIsInterrupted() throws Exception {
+    var slowProcess =
         shell(
             "echo $$ > started.tmp; mv started.tmp started; exec sleep 600",
             "",
             Duration.ofHours(1));
     FutureTask<Boolean> task =
         new FutureTask<>(() -> {
-          assertThatThrownBy(slow::run).isInstanceOf(CancellationException.class);
+          assertThatThrownBy(slowProcess::run).isInstanceOf(CancellationException.class);
           return Thread.currentThread().isInterrupted();
         });
     Thread thread = Thread.ofVirtual().start(task);
@@ -82,10 +82,10 @@ class ChildProcessTest {
     thread.interrupt();
 
     assertThat(task.get()).isTrue();
-    assertEnds(Long.parseLong(Files.readString(folder.resolve("started")).strip()));
+    assertExits(Long.parseLong(Files.readString(folder.resolve("started")).strip()));
   }
 
-  private static void assertEnds(long processId) throws Exception {
+  private static void assertExits(long processId) throws Exception {
     var handle = ProcessHandle.of(processId);
     if (handle.isPresent()) {
       assertThat(handle.get().onExit()).succeedsWithin(Duration.ofSeconds(30));

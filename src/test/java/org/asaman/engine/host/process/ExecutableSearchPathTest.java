@@ -14,34 +14,34 @@ class ExecutableSearchPathTest {
   @TempDir Path folder;
 
   @Test
-  void theFirstProgramOfThatNameIsFoundInAbsoluteFoldersOnly() throws IOException {
+  void findsExecutablesOnlyInAbsolutePathEntries() throws IOException {
     Files.writeString(Files.createDirectory(folder.resolve("text")).resolve("tool"), "");
     Files.createDirectories(folder.resolve("folders/tool"));
     Path tool = Files.createDirectory(folder.resolve("programs")).resolve("tool");
     assertThat(Files.writeString(tool, "").toFile().setExecutable(true)).isTrue();
-    Path relative = Path.of("").toAbsolutePath().relativize(folder.resolve("programs"));
-    String before = relative + "::no\0folder:" + folder + "/text:" + folder + "/folders";
+    Path relativeFolder = Path.of("").toAbsolutePath().relativize(folder.resolve("programs"));
+    String unusableEntries = relativeFolder + "::no\0folder:" + folder + "/text:" + folder + "/folders";
 
-    assertThat(ExecutableSearchPath.of(Map.of("PATH", before)).find("tool")).isEmpty();
-    assertThat(ExecutableSearchPath.of(Map.of("PATH", before)).places("tool"))
-        .contains(relative.resolve("tool"));
-    assertThat(ExecutableSearchPath.of(Map.of("PATH", before + ":" + folder + "/programs")).find("tool"))
+    assertThat(ExecutableSearchPath.of(Map.of("PATH", unusableEntries)).find("tool")).isEmpty();
+    assertThat(ExecutableSearchPath.of(Map.of("PATH", unusableEntries)).candidates("tool"))
+        .contains(relativeFolder.resolve("tool"));
+    assertThat(ExecutableSearchPath.of(Map.of("PATH", unusableEntries + ":" + folder + "/programs")).find("tool"))
         .contains(tool);
     assertThat(ExecutableSearchPath.of(Map.of()).find("tool")).isEmpty();
   }
 
   @Test
-  void onWindowsProgramsHaveEndingsAndPythonAnotherName() throws IOException {
-    Path programs = PathStyle.WINDOWS.newFolder();
-    Path python = Files.createFile(programs.resolve("python.exe"));
-    Path tool = Files.createFile(programs.resolve("Tool.CMD"));
-    Files.createFile(programs.resolve("text"));
-    ExecutableSearchPath path =
-        ExecutableSearchPath.of(Map.of("PATH", "C:\\nowhere;" + programs + ";sub"), programs.getFileSystem());
+  void triesExtensionsAndPythonAliasOnWindows() throws IOException {
+    Path binFolder = PathStyle.WINDOWS.newFolder();
+    Path python = Files.createFile(binFolder.resolve("python.exe"));
+    Path tool = Files.createFile(binFolder.resolve("Tool.CMD"));
+    Files.createFile(binFolder.resolve("text"));
+    ExecutableSearchPath searchPath =
+        ExecutableSearchPath.of(Map.of("PATH", "C:\\nowhere;" + binFolder + ";sub"), binFolder.getFileSystem());
 
-    assertThat(path.find("python3")).contains(python);
-    assertThat(path.find("tool.cmd")).contains(tool);
-    assertThat(path.find("tool")).contains(tool);
-    assertThat(path.find("text")).isEmpty();
+    assertThat(searchPath.find("python3")).contains(python);
+    assertThat(searchPath.find("tool.cmd")).contains(tool);
+    assertThat(searchPath.find("tool")).contains(tool);
+    assertThat(searchPath.find("text")).isEmpty();
   }
 }

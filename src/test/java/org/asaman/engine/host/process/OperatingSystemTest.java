@@ -10,18 +10,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class OperatingSystemTest {
   @Test
-  void findsTheVariablesOfWindowsHoweverTheyAreWritten() {
-    Map<String, String> given = Map.of("Path", "C:\\Windows");
-    assertThat(OperatingSystem.WINDOWS.variables(given)).containsEntry("PATH", "C:\\Windows");
-    assertThat(OperatingSystem.LINUX.variables(given)).isEqualTo(given);
+  void uppercasesVariableNamesOnlyOnWindows() {
+    Map<String, String> environment = Map.of("Path", "C:\\Windows");
+    assertThat(OperatingSystem.WINDOWS.normalizeEnvironment(environment)).containsEntry("PATH", "C:\\Windows");
+    assertThat(OperatingSystem.LINUX.normalizeEnvironment(environment)).isEqualTo(environment);
   }
 
   @Test
-  void keepsCachesWhereEachSystemHasThem() {
+  void usesStandardCacheFolderOfEachOs() {
     Map<String, String> variables = Map.of("HOME", "/me", "LOCALAPPDATA", "/local");
-    assertThat(OperatingSystem.LINUX.caches(variables)).contains(Path.of("/me/.cache"));
-    assertThat(OperatingSystem.MACOS.caches(variables)).contains(Path.of("/me/Library/Caches"));
-    assertThat(OperatingSystem.WINDOWS.caches(variables))
+    assertThat(OperatingSystem.LINUX.cacheHome(variables)).contains(Path.of("/me/.cache"));
+    assertThat(OperatingSystem.MACOS.cacheHome(variables)).contains(Path.of("/me/Library/Caches"));
+    assertThat(OperatingSystem.WINDOWS.cacheHome(variables))
         .as("also in Git Bash, which sets HOME")
         .contains(Path.of("/local"));
   }
@@ -39,14 +39,14 @@ class OperatingSystemTest {
         "a\\b",
         "what?"
       })
-  void knowsTheNamesThatWindowsReserves(String name) {
-    assertThat(OperatingSystem.WINDOWS.allowsName(name)).isFalse();
-    assertThat(OperatingSystem.MACOS.allowsName(name)).isTrue();
+  void rejectsReservedFileNamesOnlyOnWindows(String name) {
+    assertThat(OperatingSystem.WINDOWS.isValidFileName(name)).isFalse();
+    assertThat(OperatingSystem.MACOS.isValidFileName(name)).isTrue();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"null.py", "auxiliary", "com10", ".gitignore", "a b.txt", "é"})
-  void allowsOtherNames(String name) {
-    assertThat(OperatingSystem.WINDOWS.allowsName(name)).isTrue();
+  void acceptsOrdinaryFileNamesOnWindows(String name) {
+    assertThat(OperatingSystem.WINDOWS.isValidFileName(name)).isTrue();
   }
 }

@@ -20,58 +20,58 @@ import org.junit.jupiter.api.io.TempDir;
 final class WorkerProcessPoolTest {
   @TempDir Path folder;
 
-  /// Each task is a line of shell.
-  private WorkerProcessPool pool(Duration limit) {
+  /// Creates a pool whose workers run each task as a shell command.
+  private WorkerProcessPool createPool(Duration timeout) {
     String script = "echo $$ >> workers; while read -r task; do eval \"$task\"; echo; done";
     return new WorkerProcessPool(
         new ChildProcess(
-            List.of("/bin/sh", "-c", script), Map.of("PATH", "/usr/bin:/bin"), folder, "", limit));
+            List.of("/bin/sh", "-c", script), Map.of("PATH", "/usr/bin:/bin"), folder, "", timeout));
   }
 
-  private List<String> started() throws IOException {
+  private List<String> readWorkerPids() throws IOException {
     return Files.readAllLines(folder.resolve("workers"));
   }
 
   private Optional<ProcessHandle> firstWorker() throws IOException {
-    return ProcessHandle.of(Long.parseLong(started().getFirst()));
+    return ProcessHandle.of(Long.parseLong(readWorkerPids().getFirst()));
   }
 
   @Test
-  void aWorkerTakesSeveralTasksAndEndsWhenIdle() throws Exception {
-    WorkerProcessPool pool = pool(Duration.ofMinutes(5));
+  void reusesWorkerUntilIdleTimeout() throws Exception {
+    WorkerProcessPool pool = createPool(Duration.ofMinutes(5));
     assertThat(pool.run("word=kept\n")).isTrue();
     assertThat(pool.run("echo $word > said\n")).isTrue();
 
     assertThat(folder.resolve("said")).hasContent("kept");
-    assertThat(started()).hasSize(1);
+    assertThat(readWorkerPids()).hasSize(1);
     while (firstWorker().isPresent()) {
       Thread.sleep(50);
     }
     assertThat(pool.run(":\n")).isTrue();
-    assertThat(started()).hasSize(2);
+    assertThat(readWorkerPids()).hasSize(2);
   }
 
   @Test
-  void aWorkerThatDiesFailsOnlyItsTask() throws IOException {
-    WorkerProcessPool pool = pool(Duration.ofMinutes(5));
+  void startsNewWorkerAfterOneDies() throws IOException {
+    WorkerProcessPool pool = createPool(Duration.ofMinutes(5));
     assertThat(pool.run("exit\n")).isFalse();
     assertThat(pool.run(":\n")).isTrue();
-    assertThat(started()).hasSize(2);
+    assertThat(readWorkerPids()).hasSize(2);
   }
 
   @Test
-  void aWorkerIsKilledWhenItsTimeIsUp() throws IOException {
+  void killsWorkerOnTimeout() throws IOException {
 
-    assertThat(pool(Duration.ofMillis(200)).run("exec sleep 3017\n")).isFalse();
+    assertThat(createPool(Duration.ofMillis(200)).run("exec sleep 3017\n")).isFalse();
     assertThat(ProcessHandle.current().children())
         .noneMatch(child -> child.info().commandLine().orElse("").endsWith("sleep 3017"));
   }
 
   @Test
-  void anInterruptKillsTheWorker() throws Exception {
+  void killsWorkerOnInterrupt() throws Exception {
     FutureTask<Boolean> staysInterrupted =
         new FutureTask<>(() -> {
-          assertThatThrownBy(() -> pool(Duration.ofMinutes(5)).run(": > began; sleep 300\n"))
+          assertThatThrownBy(() -> createPool(Duration.ofMinutes(5)).run(": > began; sleep 300\n"))
               .isInstanceOf(CancellationException.class);
           return Thread.interrupted();
         });

@@ -41,7 +41,7 @@ class CredentialProviderTest {
     "https://files.example:8443/foo.whl,",
     "https://stranger.example/foo.whl,",
   })
-  void onlyPlacesThatTheUserNamedGetALogin(String url, String login) throws IOException {
+  void sendsCredentialsOnlyToConfiguredOrNetrcHosts(String url, String expectedCredentials) throws IOException {
     Path netrc =
         Files.writeString(folder.resolve("netrc"), NETRC.replace("3:/@ +%", "\"3:/@ +%\""));
     IndexConfiguration configuration =
@@ -55,6 +55,6 @@ class CredentialProviderTest {
             configuration
                 .credentials(Map.of("NETRC", netrc.toString()))
                 .authorization(URI.create(url), URI.create(url)))
-        .isEqualTo(Optional.ofNullable(login).map(HttpProxy::basic));
+        .isEqualTo(Optional.ofNullable(expectedCredentials).map(HttpProxy::basicAuthHeader));
   }
 }

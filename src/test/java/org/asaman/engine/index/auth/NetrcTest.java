@@ -12,14 +12,14 @@ import org.junit.jupiter.api.io.TempDir;
 class NetrcTest {
   @TempDir Path folder;
 
-  private Netrc netrc(String text) throws IOException {
-    return Netrc.of(Map.of("NETRC", Files.writeString(folder.resolve("netrc"), text).toString()));
+  private Netrc parseNetrc(String text) throws IOException {
+    return Netrc.load(Map.of("NETRC", Files.writeString(folder.resolve("netrc"), text).toString()));
   }
 
   @Test
-  void readsLoginsInAnyLayout() throws IOException {
+  void parsesCommentsQuotesAndMultilineEntries() throws IOException {
     Netrc netrc =
-        netrc(
+        parseNetrc(
             """
             # machine commented login no password no
             machine One.example login me password p#1
@@ -30,41 +30,41 @@ class NetrcTest {
             machine three.example login token
             """);
 
-    assertThat(netrc.login("one.EXAMPLE")).contains("me:p#1");
-    assertThat(netrc.login("two.example")).contains("my name:a \"b\"");
-    assertThat(netrc.login("three.example")).contains("token:");
-    assertThat(netrc.login("commented")).isEmpty();
+    assertThat(netrc.credentialsOrDefault("one.EXAMPLE")).contains("me:p#1");
+    assertThat(netrc.credentialsOrDefault("two.example")).contains("my name:a \"b\"");
+    assertThat(netrc.credentialsOrDefault("three.example")).contains("token:");
+    assertThat(netrc.credentialsOrDefault("commented")).isEmpty();
   }
 
   @Test
-  void theDefaultIsForEveryOtherHost() throws IOException {
-    Netrc netrc = netrc("machine a login x password y default login d password e");
+  void usesDefaultEntryForUnlistedHosts() throws IOException {
+    Netrc netrc = parseNetrc("machine a login x password y default login d password e");
 
-    assertThat(netrc.login("a")).contains("x:y");
-    assertThat(netrc.login("b")).contains("d:e");
+    assertThat(netrc.credentialsOrDefault("a")).contains("x:y");
+    assertThat(netrc.credentialsOrDefault("b")).contains("d:e");
   }
 
   @Test
   void skipsMacros() throws IOException {
     Netrc netrc =
-        netrc("macdef init\nmachine evil login a password b\n\nmachine good login c password d\n");
+        parseNetrc("macdef init\nmachine evil login a password b\n\nmachine good login c password d\n");
 
-    assertThat(netrc.login("evil")).isEmpty();
-    assertThat(netrc.login("good")).contains("c:d");
+    assertThat(netrc.credentialsOrDefault("evil")).isEmpty();
+    assertThat(netrc.credentialsOrDefault("good")).contains("c:d");
   }
 
   @Test
-  void liesInTheHomeOfTheEnvironment() throws IOException {
+  void findsNetrcInHomeFolder() throws IOException {
     Files.writeString(folder.resolve(".netrc"), "machine h login a password b");
 
-    assertThat(Netrc.of(Map.of("HOME", folder.toString())).login("h")).contains("a:b");
-    assertThat(Netrc.of(Map.of()).login("h")).isEmpty();
+    assertThat(Netrc.load(Map.of("HOME", folder.toString())).credentialsOrDefault("h")).contains("a:b");
+    assertThat(Netrc.load(Map.of()).credentialsOrDefault("h")).isEmpty();
   }
 
   @Test
-  void aFileThatIsNoTextCountsAsNone() throws IOException {
+  void ignoresFileWithInvalidUtf8() throws IOException {
     Path file = Files.write(folder.resolve("netrc"), new byte[] {(byte) 0xff, (byte) 0xfe});
 
-    assertThat(Netrc.of(Map.of("NETRC", file.toString())).login("h")).isEmpty();
+    assertThat(Netrc.load(Map.of("NETRC", file.toString())).credentialsOrDefault("h")).isEmpty();
   }
 }

@@ -20,78 +20,78 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Which authorities count, on systems that have some and on one that has none.
+/// Tests which CA certificates are trusted, on systems with and without their own CA bundle.
 class CaCertificatesTest {
-  private static String one;
-  private static String two;
+  private static String firstPem;
+  private static String secondPem;
 
   @BeforeAll
-  static void makeCertificates(@TempDir Path folder) throws Exception {
-    one = Files.readString(Tls.create(folder).certificate());
+  static void createCertificates(@TempDir Path folder) throws Exception {
+    firstPem = Files.readString(Tls.create(folder).certificate());
     Files.delete(folder.resolve("identity.p12"));
-    two = Files.readString(Tls.create(folder).certificate());
+    secondPem = Files.readString(Tls.create(folder).certificate());
   }
 
-  private static X509Certificate certificate(String pem) throws Exception {
+  private static X509Certificate parseCertificate(String pem) throws Exception {
     return (X509Certificate)
         CertificateFactory.getInstance("X.509")
             .generateCertificate(
                 new ByteArrayInputStream(pem.replaceFirst("#.*\n", "").getBytes()));
   }
 
-  private static List<X509Certificate> authorities(
-      CaCertificates trust, Map<String, String> environment, Path folder) {
-    return List.of(trust.checker(environment, folder.getFileSystem()).getAcceptedIssuers());
+  private static List<X509Certificate> acceptedIssuers(
+      CaCertificates caCertificates, Map<String, String> environment, Path folder) {
+    return List.of(caCertificates.createTrustManager(environment, folder.getFileSystem()).getAcceptedIssuers());
   }
 
   @ParameterizedTest
   @EnumSource
-  void pipsComeBeforeTheEnvironmentsAndThoseBeforeTheSystems(PathStyle style) throws Exception {
+  void prefersPipSettingThenEnvironmentThenSystem(PathStyle style) throws Exception {
     Path folder = style.newFolder();
-    Path system = folder.getRoot().resolve("etc/ssl/cert.pem");
-    Files.createDirectories(system.getParent());
-    Files.writeString(system, two);
-    Path named = Files.writeString(folder.resolve("named.pem"), one);
-    Map<String, String> environment = Map.of("REQUESTS_CA_BUNDLE", named.toString());
-    CaCertificates pips = new CaCertificates(Optional.of(system), Optional.empty());
+    Path systemBundle = folder.getRoot().resolve("etc/ssl/cert.pem");
+    Files.createDirectories(systemBundle.getParent());
+    Files.writeString(systemBundle, secondPem);
+    Path environmentBundle = Files.writeString(folder.resolve("named.pem"), firstPem);
+    Map<String, String> environment = Map.of("REQUESTS_CA_BUNDLE", environmentBundle.toString());
+    CaCertificates pipCertificates = new CaCertificates(Optional.of(systemBundle), Optional.empty());
 
-    assertThat(authorities(pips, environment, folder)).containsExactly(certificate(two));
-    assertThat(authorities(CaCertificates.USUAL, environment, folder))
-        .containsExactly(certificate(one));
-    assertThat(authorities(CaCertificates.USUAL, Map.of(), folder))
-        .isEqualTo(style == PathStyle.WINDOWS ? List.of() : List.of(certificate(two)));
+    assertThat(acceptedIssuers(pipCertificates, environment, folder)).containsExactly(parseCertificate(secondPem));
+    assertThat(acceptedIssuers(CaCertificates.DEFAULT, environment, folder))
+        .containsExactly(parseCertificate(firstPem));
+    assertThat(acceptedIssuers(CaCertificates.DEFAULT, Map.of(), folder))
+        .isEqualTo(style == PathStyle.WINDOWS ? List.of() : List.of(parseCertificate(secondPem)));
   }
 
   @Test
-  void theStoreOfTheSystemCountsBesideWhatPipBringsAlong() throws Exception {
+  void combinesWindowsTrustStoreWithPipBundle() throws Exception {
     Path folder = PathStyle.WINDOWS.newFolder();
-    Path bundled = Files.writeString(folder.resolve("cacert.pem"), two);
-    CaCertificates trust = new CaCertificates(Optional.empty(), Optional.of(bundled));
+    Path pipBundle = Files.writeString(folder.resolve("cacert.pem"), secondPem);
+    CaCertificates caCertificates = new CaCertificates(Optional.empty(), Optional.of(pipBundle));
 
-    assertThat(authorities(trust, Map.of(), folder)).containsExactly(certificate(two));
-    List<Certificate> store = List.of(certificate(one));
-    assertThat(trust.checker(Map.of(), folder.getFileSystem(), () -> store).getAcceptedIssuers())
-        .containsExactlyInAnyOrder(certificate(one), certificate(two));
+    assertThat(acceptedIssuers(caCertificates, Map.of(), folder)).containsExactly(parseCertificate(secondPem));
+    List<Certificate> systemStore = List.of(parseCertificate(firstPem));
+    assertThat(caCertificates.createTrustManager(Map.of(), folder.getFileSystem(), () -> systemStore).getAcceptedIssuers())
+        .containsExactlyInAnyOrder(parseCertificate(firstPem), parseCertificate(secondPem));
     assertThat(
-            trust
-                .checker(
-                    Map.of("SSL_CERT_FILE", bundled.toString()),
+            caCertificates
+                .createTrustManager(
+                    Map.of("SSL_CERT_FILE", pipBundle.toString()),
                     folder.getFileSystem(),
-                    () -> store)
+                    () -> systemStore)
                 .getAcceptedIssuers())
-        .containsExactly(certificate(two));
+        .containsExactly(parseCertificate(secondPem));
   }
 
   @Test
-  void withoutAnyAuthorityEveryServerIsRefusedForThatReason() throws Exception {
-    Path empty = PathStyle.LINUX.newFolder();
-    TrustedHosts none =
+  void rejectsServersWhenNoCaCertificatesExist() throws Exception {
+    Path emptyFolder = PathStyle.LINUX.newFolder();
+    TrustedHosts trustManager =
         new TrustedHosts(
-            Optional.of(CaCertificates.USUAL.checker(Map.of(), empty.getFileSystem())));
-    X509Certificate[] chain = {certificate(one)};
+            Optional.of(CaCertificates.DEFAULT.createTrustManager(Map.of(), emptyFolder.getFileSystem())));
+    X509Certificate[] chain = {parseCertificate(firstPem)};
 
     assertThatThrownBy(() ->
-            none.checkServerTrusted(
+            trustManager.checkServerTrusted(
                 chain,
                 "RSA",
                 javax.net.ssl.SSLContext.getDefault().createSSLEngine("127.0.0.1", 443)))

@@ -15,20 +15,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HttpProxyTest {
   private static final URI PROXY = URI.create("http://proxy:3128");
 
-  private static Optional<URI> of(Map<String, String> environment, String url) {
-    return new HttpProxy(Optional.empty(), environment).of(URI.create(url));
+  private static Optional<URI> proxyFor(Map<String, String> environment, String url) {
+    return new HttpProxy(Optional.empty(), environment).proxyFor(URI.create(url));
   }
 
   @Test
-  void theSchemeChoosesTheVariableAndLowerCaseWins() {
+  void selectsProxyVariableBySchemePreferringLowerCase() {
     Map<String, String> environment =
         Map.of(
             "https_proxy", "http://proxy:3128", "HTTPS_PROXY", "http://other", "HTTP_PROXY", "p");
 
-    assertThat(of(environment, "https://h/")).contains(PROXY);
-    assertThat(of(environment, "http://h/")).contains(URI.create("http://p"));
-    assertThat(of(Map.of("ALL_PROXY", "proxy:3128"), "http://h/")).contains(PROXY);
-    assertThat(of(Map.of(), "http://h/")).isEmpty();
+    assertThat(proxyFor(environment, "https://h/")).contains(PROXY);
+    assertThat(proxyFor(environment, "http://h/")).contains(URI.create("http://p"));
+    assertThat(proxyFor(Map.of("ALL_PROXY", "proxy:3128"), "http://h/")).contains(PROXY);
+    assertThat(proxyFor(Map.of(), "http://h/")).isEmpty();
   }
 
   @ParameterizedTest
@@ -50,31 +50,31 @@ class HttpProxyTest {
     "'', http://example.com/, false",
     "',', http://example.com/, false",
   })
-  void noProxyNamesExceptions(String noProxy, String url, boolean excepted) {
+  void bypassesProxyForHostsInNoProxy(String noProxy, String url, boolean expectBypass) {
     Map<String, String> environment = Map.of("http_proxy", "proxy:3128", "no_proxy", noProxy);
 
-    assertThat(of(environment, url).isEmpty()).isEqualTo(excepted);
+    assertThat(proxyFor(environment, url).isEmpty()).isEqualTo(expectBypass);
   }
 
   @Test
-  void theConfiguredProxyHasNoExceptions() {
+  void configuredProxyIgnoresNoProxyVariable() {
     HttpProxy proxy = new HttpProxy(Optional.of(PROXY), Map.of("no_proxy", "*"));
 
-    assertThat(proxy.of(URI.create("https://h/"))).contains(PROXY);
+    assertThat(proxy.proxyFor(URI.create("https://h/"))).contains(PROXY);
   }
 
   @Test
-  void credentialsComeFromTheAddress() {
-    assertThat(Urls.login(URI.create("http://u:p%40ss@proxy")).map(HttpProxy::basic))
+  void readsCredentialsFromProxyUrl() {
+    assertThat(Urls.credentials(URI.create("http://u:p%40ss@proxy")).map(HttpProxy::basicAuthHeader))
         .contains("Basic dTpwQHNz");
-    assertThat(Urls.login(PROXY)).isEmpty();
+    assertThat(Urls.credentials(PROXY)).isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(
       strings = {"socks5://u:secret@h:1", "https://u:secret@h", "http://u:secret@a b", ":"})
-  void refusesOtherKindsInOneLine(String text) {
-    assertThatThrownBy(() -> HttpProxy.address(text))
+  void rejectsUnsupportedProxyUrlWithoutLeakingPassword(String text) {
+    assertThatThrownBy(() -> HttpProxy.parseUrl(text))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("proxy")
         .hasMessageNotContaining("secret");

@@ -24,8 +24,8 @@ class UrlsTest {
     "http://h/a|b^c`, http://h/a%7Cb%5Ec%60",
     "http://h/x#sha256=00#11, http://h/x#sha256=00%2311",
   })
-  void escapesWhatHasNoPlaceInAnAddress(String text, String url) {
-    assertThat(Urls.parse(text)).isEqualTo(URI.create(url));
+  void percentEncodesIllegalCharacters(String text, String expectedUrl) {
+    assertThat(Urls.parse(text)).isEqualTo(URI.create(expectedUrl));
   }
 
   @ParameterizedTest
@@ -35,22 +35,22 @@ class UrlsTest {
     "https://us%40er:se%3Acret@host/, https://host/",
     "file:///a%20b/c, /a b/c",
   })
-  void neverShowsCredentials(String url, String shown) {
-    assertThat(Urls.shown(URI.create(url))).isEqualTo(shown).doesNotContain("secret");
+  void redactsCredentials(String url, String expected) {
+    assertThat(Urls.redact(URI.create(url))).isEqualTo(expected).doesNotContain("secret");
   }
 
   @ParameterizedTest
   @ValueSource(
       strings = {
         "http://user:secret@@host/",
-        "http://user:sec/ret@host/", // no password may hold a slash unescaped
+        "http://user:sec/ret@host/", // A slash in a password must be escaped.
         "http://user:secret@bad_host!/",
         "http://user:secret@[::/",
         "ftp://user:secret@host/",
         "svn+ssh://user:secret@host/",
       })
-  void refusesWhatIsNoUsableAddressWithoutShowingCredentials(String text) {
-    assertThatThrownBy(() -> Urls.location(text))
+  void rejectsInvalidUrlWithoutLeakingCredentials(String text) {
+    assertThatThrownBy(() -> Urls.parseUrlOrPath(text))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageNotContaining("sec");
   }
@@ -72,25 +72,25 @@ class UrlsTest {
         "file:///dev/stdin",
         "a"
       })
-  void whatMayBeThisMachineIsNotAskedForOthers(String address) {
-    assertThat(IndexClient.stated(Optional.of(URI.create(address))))
+  void ignoresUntrustedUrlUnlessRemoteHttps(String url) {
+    assertThat(IndexClient.stated(Optional.of(URI.create(url))))
         .isEqualTo(URI.create("file:///nowhere/"));
   }
 
   @Test
-  void otherMachinesAreAskedOverHttps() {
-    URI address = URI.create("https://files.example.org/a.tar.gz");
-    assertThat(IndexClient.stated(Optional.of(address))).isEqualTo(address);
+  void acceptsRemoteHttpsUrl() {
+    URI url = URI.create("https://files.example.org/a.tar.gz");
+    assertThat(IndexClient.stated(Optional.of(url))).isEqualTo(url);
   }
 
   @Test
-  void takesAPathAsALocation() {
-    assertThat(Urls.location("/srv/simple index")).isEqualTo(Path.of("/srv/simple index").toUri());
-    assertThat(Urls.location("rel")).isEqualTo(Path.of("rel").toAbsolutePath().toUri());
+  void convertsLocalPathToFileUrl() {
+    assertThat(Urls.parseUrlOrPath("/srv/simple index")).isEqualTo(Path.of("/srv/simple index").toUri());
+    assertThat(Urls.parseUrlOrPath("rel")).isEqualTo(Path.of("rel").toAbsolutePath().toUri());
   }
 
   @Test
-  void anOriginIsSchemeHostAndPort() {
+  void normalizesOriginToSchemeHostAndPort() {
     assertThat(Urls.origin(URI.create("HTTPS://u@Host/x"))).isEqualTo("https://host:443");
     assertThat(Urls.origin(URI.create("http://host:8080/"))).isEqualTo("http://host:8080");
   }
@@ -102,14 +102,14 @@ class UrlsTest {
   }
 
   @Test
-  void whatMayBeToldHoldsNoCredentialsAndNoPathOfThisMachine() {
+  void publicUrlOmitsCredentialsAndLocalPaths() {
     assertThat(IndexClient.publicUrl(URI.create("https://u:secret@h/a/b.zip?token=secret#x")))
         .contains(URI.create("https://h/a/b.zip"));
     assertThat(IndexClient.publicUrl(URI.create("file:///home/me/b.zip"))).isEmpty();
   }
 
   @Test
-  void anIndexEndsWithASlash() {
+  void addsTrailingSlashToIndexUrl() {
     assertThat(IndexUrl.of("http://h/simple").url()).isEqualTo(URI.create("http://h/simple/"));
     assertThat(IndexUrl.of("http://u:secret@h/simple")).hasToString("http://h/simple/");
   }
@@ -123,8 +123,8 @@ class UrlsTest {
     "http://localhost:8080/simple/a/, http://127.0.0.1:80/a.zip, true",
     "file:///wheels/index.html, http://127.0.0.1:80/a.zip, true"
   })
-  void noPageFromElsewhereHasAServiceOfThisMachineCalled(String page, String link, boolean leads) {
-    assertThat(Urls.link(URI.create(page), link).isPresent()).isEqualTo(leads);
-    assertThat(Urls.mayLead(URI.create(page), URI.create(link))).isEqualTo(leads);
+  void rejectsLinksFromRemotePagesToLocalhost(String page, String link, boolean isAllowed) {
+    assertThat(Urls.resolveLink(URI.create(page), link).isPresent()).isEqualTo(isAllowed);
+    assertThat(Urls.isLinkAllowed(URI.create(page), URI.create(link))).isEqualTo(isAllowed);
   }
 }

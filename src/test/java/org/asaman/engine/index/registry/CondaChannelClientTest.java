@@ -28,7 +28,7 @@ final class CondaChannelClientTest {
   @ValueSource(strings = {"http://%s/elsewhere/", "http://%s/elsewhere", "/elsewhere/"})
   void shardsAtAFullAddressGetTheLoginOfTheMirror(String address, @TempDir Path cache)
       throws IOException {
-    try (FakeIndex mirror = new FakeIndex().requiring(HttpProxy.basic("user:secret"));
+    try (FakeIndex mirror = new FakeIndex().requiring(HttpProxy.basicAuthHeader("user:secret"));
         CacheStore store = CacheStore.open(cache)) {
       String shards = address.replace("%s", mirror.authority());
       ByteArrayOutputStream index = new ByteArrayOutputStream();

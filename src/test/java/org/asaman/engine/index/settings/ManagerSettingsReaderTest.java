@@ -59,7 +59,7 @@ class ManagerSettingsReaderTest {
     return new IndexClient(
         options,
         () ->
-            PipConfiguration.of(Optional.empty(), environment, HostFileCache.read())
+            PipConfiguration.of(Optional.empty(), environment, HostFileCache.disabled())
                 .with(options, open::index),
         environment);
   }
@@ -160,8 +160,8 @@ class ManagerSettingsReaderTest {
 
   private void run(Map<String, String> variables, String input, String... command)
       throws Exception {
-    ChildProcess.Ended ended =
+    ChildProcess.ProcessResult ended =
         new ChildProcess(List.of(command), variables, folder, input, Duration.ofMinutes(3)).run();
-    assertThat(ended.exitCode()).as(ended.errors()).isZero();
+    assertThat(ended.exitCode()).as(ended.stderr()).isZero();
   }
 }

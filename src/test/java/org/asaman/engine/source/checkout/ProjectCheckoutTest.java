@@ -165,7 +165,7 @@ final class ProjectCheckoutTest {
             "",
             Duration.ofMinutes(1))
         .run()
-        .output()
+        .stdout()
         .strip();
   }
 

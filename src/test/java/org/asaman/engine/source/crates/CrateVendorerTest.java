@@ -340,7 +340,7 @@ class CrateVendorerTest {
                     store,
                     SandboxKind.AUTO,
                     List.of(python.basePrefix(), python.prefix()),
-                    SystemToolchain.find(environment, HostFileCache.read()),
+                    SystemToolchain.find(environment, HostFileCache.disabled()),
                     environment),
             python.binary().toString(),
             python.libraryPath(),

@@ -103,7 +103,7 @@ class SourceFetcherTest {
     Digest tree = unpacked.facts(file, PackageConfig.NONE, "").tree();
     for (Digest lost :
         List.of(tree, new MerkleTreeStore(store).file(tree, "pyproject.toml").orElseThrow())) {
-      Files.delete(store.path(lost));
+      Files.delete(store.verifiedPath(lost));
       assertThat(unpacked.facts(file, PackageConfig.NONE, "").tree()).isEqualTo(tree);
       assertThat(store.has(lost)).isTrue();
     }

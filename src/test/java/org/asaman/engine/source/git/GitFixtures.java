@@ -20,11 +20,11 @@ public final class GitFixtures {
         new ArrayList<>(
             List.of("git", "-c", "user.name=test", "-c", "user.email=test@example.org"));
     command.addAll(List.of(arguments));
-    ChildProcess.Ended result =
+    ChildProcess.ProcessResult result =
         new ChildProcess(
                 command, Map.of("PATH", System.getenv("PATH")), folder, "", Duration.ofMinutes(1))
             .run();
-    assertThat(result.exitCode()).as(result.errors()).isZero();
+    assertThat(result.exitCode()).as(result.stderr()).isZero();
   }
 
   public static void commitAll(Path folder) throws IOException, TimeoutException {

@@ -131,7 +131,7 @@ class GitRemoteClientTest {
   @Test
   void recognizesRateLimitMessageOfNewerGit() {
     String error = "fatal: rate limited by 'https://code.example/o/r/', please try again later";
-    assertThat(new GitServerResponse(new ChildProcess.Ended(128, "", error)).kind())
+    assertThat(new GitServerResponse(new ChildProcess.ProcessResult(128, "", error)).kind())
         .isEqualTo(GitServerResponse.Kind.THROTTLED);
   }
 

@@ -40,7 +40,7 @@ class SourceTarballTest {
       SourceTarball packed = SourceTarball.read("a-1.tar.gz", sdist, store).orElseThrow();
       sh(
           "mkdir out; LC_ALL=C tar -C out -xmf '"
-              + store.path(packed.tar())
+              + store.verifiedPath(packed.tar())
               + "'; diff -r --no-dereference a-1 out; test -x out/run; test ! -x out/setup.py");
       assertThat(store.has(packed.files().file("setup.py").orElseThrow())).isTrue();
       assertThat(store.has(packed.files().file("run").orElseThrow())).isFalse();

@@ -191,7 +191,7 @@ final class SourceTreeEditorTest {
             "",
             Duration.ofMinutes(1))
         .run()
-        .output();
+        .stdout();
   }
 
   private static String text(Random random) {

@@ -17,7 +17,7 @@ final class CondaFileLocatorTest {
   @Test
   void rejectsAllFilesOfCorruptPackage(@TempDir Path cache) throws IOException {
     try (CacheStore store = CacheStore.open(cache)) {
-      Path folder = store.temporaryFolder("package");
+      Path folder = store.createTempFolder("package");
       MerkleTreeBuilder tree = new MerkleTreeBuilder();
       List<String> names = List.of("damaged", "sound");
       for (String name : names) {

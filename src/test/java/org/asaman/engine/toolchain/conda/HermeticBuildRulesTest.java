@@ -30,7 +30,7 @@ final class HermeticBuildRulesTest {
     return rules
         .defaults(Platform.BUILD_HOST)
         .mergeWithUserConfig(
-            FileOwnership.settings(folder.resolve("r.txt")).forPackage(release.name(), release.version()),
+            FileOwnership.readConfigBeside(folder.resolve("r.txt")).forPackage(release.name(), release.version()),
             InstallerSettings.NONE,
             release);
   }

@@ -173,7 +173,7 @@ final class CondaPinResolverTest {
       IndexClient index = createIndex(store, "--no-index --find-links " + folder);
       SourcePackage source =
           new SourceFetcher(store, index, _ -> Prereleases.IF_NEEDED, Version.parse("3.11"))
-              .get(new SdistRequest.File(sdist, FileOwnership.settings(folder.resolve("r.txt"))));
+              .get(new SdistRequest.File(sdist, FileOwnership.readConfigBeside(folder.resolve("r.txt"))));
       PinnedToolchain sharedToolchain = toolchainProvider.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
       PackagePins pins =
           new CondaPinResolver(
@@ -248,14 +248,14 @@ final class CondaPinResolverTest {
     Path library = materializeLibxml("libone");
     assertThat(Files.isSameFile(library, materializeLibxml("libstore"))).isTrue();
 
-    FilePermissions.readable(library);
+    FilePermissions.makeWorldReadable(library);
     Files.writeString(library, "X");
     assertThat(materializeLibxml("libone")).hasContent("2");
     assertThat(materializeLibxml("libstore")).hasContent("2");
     library = materializeLibxml("font");
     assertThat(library).hasContent("2");
 
-    FilePermissions.readable(library);
+    FilePermissions.makeWorldReadable(library);
     Files.writeString(library, "");
     assertThat(materializeLibxml("libdraw")).hasContent("2");
   }
