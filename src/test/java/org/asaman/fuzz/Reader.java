@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Map;
-import org.asaman.engine.index.PageFuzz;
+import org.asaman.engine.index.IndexPageFuzzTarget;
 import org.asaman.engine.lock.file.BuildLockReader;
 import org.asaman.engine.execution.remote.ResultFuzz;
 import org.asaman.formats.archive.ArchiveFuzz;
@@ -73,8 +73,8 @@ enum Reader {
   }),
   ELF(ElfFuzz::read),
   MACHINE_CODE(MachineFuzz::read),
-  INDEX_JSON(data -> PageFuzz.read("application/vnd.pypi.simple.v1+json", data)),
-  INDEX_HTML(data -> PageFuzz.read("text/html", data)),
+  INDEX_JSON(data -> IndexPageFuzzTarget.parse("application/vnd.pypi.simple.v1+json", data)),
+  INDEX_HTML(data -> IndexPageFuzzTarget.parse("text/html", data)),
   TAR(data -> ArchiveFuzz.tar(data, Folder.PATH)),
   ZIP(data -> ArchiveFuzz.zip(data, Folder.PATH)),
   WHEEL(data -> ValidatedWheel.open(write("tool-1.0-py3-none-any.whl", data), ArchiveLimits.DEFAULT).close()),

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.DefaultIndex;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.PipConfiguration;
-import org.asaman.engine.index.UsualIndex;
+import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.host.cache.HostFileCache;
 
 /// What tests need of the machine.
@@ -44,6 +44,6 @@ public final class Needed {
   /// The indexes that this machine is configured to use.
   public static IndexConfiguration configuredIndex() {
     return PipConfiguration.of("python3", System.getenv())
-        .with(UsualIndex.OPTIONS, new DefaultIndex(uv(), HostFileCache.disabled()));
+        .resolve(IndexOptionsFixture.DEFAULT, new DefaultIndex(uv(), HostFileCache.disabled()));
   }
 }

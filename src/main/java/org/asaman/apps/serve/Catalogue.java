@@ -115,7 +115,7 @@ final class Catalogue {
     }
     Optional<IndexProjectListing> project;
     try {
-      project = index.latest(name);
+      project = index.refreshProject(name);
     } catch (AsamanException e) {
       // An index that is down for a while takes nothing from those who use this one.
       IndexProjectListing old = before.offer().map(Offer::project).orElseThrow(() -> e);
@@ -125,7 +125,7 @@ final class Catalogue {
     if (files.addAndGet(more) > MOST_FILES) {
       files.set(0);
       entries.clear();
-      index.forget();
+      index.clearCache();
     }
     project = project.map(this::trusted);
     project.filter(_ -> wheels.waiting() < LONGEST_QUEUE).ifPresent(this::askForNewest);
@@ -137,10 +137,10 @@ final class Catalogue {
   private IndexProjectListing trusted(IndexProjectListing listed) {
     return new IndexProjectListing(
         listed.name(),
-        listed.from(),
+        listed.location(),
         listed.files().stream()
             .filter(file -> !file.filename().contains("%"))
-            .map(file -> policy == ServePolicy.WARN ? file : file.withoutMetadata())
+            .map(file -> policy == ServePolicy.WARN ? file : file.withoutMetadataHash())
             .toList(),
         listed.status());
   }
@@ -157,7 +157,7 @@ final class Catalogue {
                     .map(wheel -> wheel.withHash(file))
                     .orElse(file))
             .toList();
-    IndexProjectListing project = withBuilt(new IndexProjectListing(listed.name(), listed.from(), hashed, listed.status()));
+    IndexProjectListing project = withBuilt(new IndexProjectListing(listed.name(), listed.location(), hashed, listed.status()));
     return new Offer(
         project, known, unproven.objections(project, known), new ConcurrentHashMap<>());
   }
@@ -172,7 +172,7 @@ final class Catalogue {
           .filter(_ -> all.stream().noneMatch(file -> file.filename().equals(wheel.filename())))
           .ifPresent(source -> all.add(wheel.listedLike(source)));
     }
-    return new IndexProjectListing(listed.name(), listed.from(), all, listed.status());
+    return new IndexProjectListing(listed.name(), listed.location(), all, listed.status());
   }
 
   private void askForNewest(IndexProjectListing project) {
@@ -191,7 +191,7 @@ final class Catalogue {
   private List<String> askForNewest(IndexProjectListing project, SpecifierSet wanted, int priority) {
     List<Version> versions =
         project.files().stream()
-            .filter(file -> file.yanked().isEmpty() && file.isFor(verifier.python()))
+            .filter(file -> file.yanked().isEmpty() && file.supportsPython(verifier.python()))
             .flatMap(file -> file.version(project.name()).stream())
             .toList();
     return wanted

@@ -62,10 +62,10 @@ record Downloads(
 
   /// What a wheel needs, if the index has it, with the hash that it states.
   private Optional<byte[]> metadata(DistributionFile file) {
-    return file.metadata()
+    return file.metadataHash()
         .flatMap(hash ->
             index
-                .read(URI.create(file.url() + METADATA), LARGEST_METADATA)
+                .fetchBytes(URI.create(file.url() + METADATA), LARGEST_METADATA)
                 .filter(content -> Hash.sha256(Digest.of(content).hash()).equals(hash)));
   }
 
@@ -96,7 +96,7 @@ record Downloads(
     }
     if (content.isEmpty() && policy == ServePolicy.STRICT) {
       // Not a byte goes out that is not checked.
-      content = Optional.of(index.downloadKnown(project, file, store));
+      content = Optional.of(index.downloadPinned(project, file, store));
     }
     if (content.isPresent()) {
       Answers.send(checked.computeIfAbsent(content.get(), store::verifiedPath), request, answer);
@@ -104,7 +104,7 @@ record Downloads(
       file.size().ifPresent(answer::contentLength);
       answer.send();
     } else {
-      index.copy(
+      index.streamAndCache(
           file,
           () -> {
             file.size().ifPresent(answer::contentLength);

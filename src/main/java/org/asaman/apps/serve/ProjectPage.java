@@ -97,7 +97,7 @@ record ProjectPage(byte[] packed, String tag) {
     project
         .status()
         .ifPresent(status -> {
-          ObjectNode told = page.putObject("project-status").put("status", status.word());
+          ObjectNode told = page.putObject("project-status").put("status", status.marker());
           if (!status.reason().isEmpty()) {
             told.put("reason", status.reason());
           }
@@ -118,7 +118,7 @@ record ProjectPage(byte[] packed, String tag) {
       file.size().ifPresent(size -> entry.put("size", size));
       file.uploadTime().ifPresent(time -> entry.put("upload-time", time.toString()));
       file.requiresPython().ifPresent(pythons -> entry.put("requires-python", pythons));
-      file.metadata()
+      file.metadataHash()
           .ifPresent(hash -> entry.putObject("core-metadata").put(hash.algorithm(), hash.hex()));
       file.provenance()
           .flatMap(IndexClient::publicUrl)
@@ -138,7 +138,7 @@ record ProjectPage(byte[] packed, String tag) {
         project
             .status()
             .map(told ->
-                meta("project-status", told.word()) + meta("project-status-reason", told.reason()))
+                meta("project-status", told.marker()) + meta("project-status-reason", told.reason()))
             .orElse("");
     return html(
         project.name().value(),
@@ -174,7 +174,7 @@ record ProjectPage(byte[] packed, String tag) {
         + "\""
         + attribute("data-requires-python", file.requiresPython())
         + attribute("data-yanked", yanked(file, yanked))
-        + attribute("data-core-metadata", file.metadata().map(ProjectPage::pair))
+        + attribute("data-core-metadata", file.metadataHash().map(ProjectPage::pair))
         + attribute(
             "data-provenance",
             file.provenance().flatMap(IndexClient::publicUrl).map(URI::toString))

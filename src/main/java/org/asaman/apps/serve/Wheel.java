@@ -97,7 +97,7 @@ public record Wheel(
   /// Gives its hash to a file of its name for which the index states none. Downloads must have it.
   public DistributionFile withHash(DistributionFile file) {
     return file.sha256().isEmpty() && file.filename().equals(filename)
-        ? file.with(Hash.sha256(sha256))
+        ? file.withHash(Hash.sha256(sha256))
         : file;
   }
 

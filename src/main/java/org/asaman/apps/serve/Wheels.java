@@ -312,7 +312,7 @@ where state = 'done' and report not like '%"not-proven"%'
           file.requiresPython(),
           file.yanked(),
           /* provenance= */ Optional.empty(),
-          /* metadata= */ Optional.empty());
+          /* metadataHash= */ Optional.empty());
     }
   }
 

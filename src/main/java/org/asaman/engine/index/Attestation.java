@@ -18,77 +18,85 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// What the index states of how a file was published (PEP 740). No signature is checked here.
+/// The publisher and source of a file, according to its attestation on the index (PEP 740). This
+/// class does not verify signatures.
 ///
-/// @param publisher such as `GitHub psf/requests`
-/// @param repository the address in the certificate, or else that of the publisher
-/// @param commit the one that started the workflow
+/// @param publisher the trusted publisher, such as `GitHub psf/requests`
+/// @param repository the repository URL in the signing certificate, or else one derived from the
+///   publisher
+/// @param commit the commit that triggered the publishing workflow
 public record Attestation(String publisher, Optional<String> repository, Optional<String> commit) {
-  /// Sigstore's extensions "Source Repository URI" and "Source Repository Digest".
-  private static final String REPOSITORY = "1.3.6.1.4.1.57264.1.12";
+  // The OIDs of Sigstore's certificate extensions "Source Repository URI" and "Source Repository
+  // Digest".
+  private static final String REPOSITORY_OID = "1.3.6.1.4.1.57264.1.12";
 
-  private static final String COMMIT = "1.3.6.1.4.1.57264.1.13";
-  private static final int OCTETS = 4;
-  private static final int TEXT = 12;
+  private static final String COMMIT_OID = "1.3.6.1.4.1.57264.1.13";
+  private static final int DER_OCTET_STRING = 4;
+  private static final int DER_UTF8_STRING = 12;
 
-  /// @throws AsamanException if the provenance is malformed, or about another file
-  static Attestation of(byte[] provenance, DistributionFile file) {
+  /// Parses the first attestation in a file's provenance JSON.
+  ///
+  /// @throws AsamanException if the provenance is malformed or describes another file
+  static Attestation parse(byte[] provenance, DistributionFile file) {
     try {
       JsonNode bundle = JsonMapper.shared().readTree(provenance).at("/attestation_bundles/0");
       if (!bundle.at("/publisher/kind").isString()) {
-        throw unusable(file, "names no publisher");
+        throw invalidProvenance(file, "names no publisher");
       }
       JsonNode statement = bundle.at("/attestations/0/envelope/statement");
-      if (!statement.isMissingNode() && !isAbout(statement.asString(""), file)) {
-        throw unusable(file, "is about another file");
+      if (!statement.isMissingNode() && !hasSubject(statement.asString(""), file)) {
+        throw invalidProvenance(file, "is about another file");
       }
-      return ofBundle(bundle);
+      return parseBundle(bundle);
     } catch (JacksonException | IllegalArgumentException _) {
-      throw unusable(file, "is malformed");
+      throw invalidProvenance(file, "is malformed");
     }
   }
 
-  private static AsamanException unusable(DistributionFile file, String why) {
-    return AsamanException.badFile(file.filename(), "its provenance " + why, "");
+  private static AsamanException invalidProvenance(DistributionFile file, String reason) {
+    return AsamanException.badFile(file.filename(), "its provenance " + reason, "");
   }
 
-  /// The digest decides, or an uploader could shed an attestation by the spelling of a name.
-  private static boolean isAbout(String statement, DistributionFile file) {
+  /// Returns true if the file is the only subject of a Base64-encoded in-toto statement. Compares
+  /// by SHA-256 if the index lists one, because an uploader could otherwise detach an attestation
+  /// by spelling the file name differently.
+  private static boolean hasSubject(String statement, DistributionFile file) {
     JsonNode subjects =
         JsonMapper.shared().readTree(Base64.getMimeDecoder().decode(statement)).path("subject");
     return subjects.size() == 1
         && file.sha256()
             .map(subjects.at("/0/digest/sha256").asString("")::equalsIgnoreCase)
             .orElseGet(
-                () -> words(subjects.at("/0/name").asString("")).equals(words(file.filename())));
+                () -> sortedNameParts(subjects.at("/0/name").asString("")).equals(sortedNameParts(file.filename())));
   }
 
-  /// Signers normalise the project's name, and sort the tags of a wheel.
-  private static List<String> words(String filename) {
+  /// Splits a file name into sorted, lowercase parts for comparison, because signers normalize the
+  /// project name and sort a wheel's tags.
+  private static List<String> sortedNameParts(String filename) {
     return Stream.of(filename.toLowerCase(Locale.ROOT).split("[-_.]+")).sorted().toList();
   }
 
-  private static Attestation ofBundle(JsonNode bundle) {
+  private static Attestation parseBundle(JsonNode bundle) {
     String publisher =
         Stream.of("kind", "repository", "email")
-            .map(name -> bundle.path("publisher").path(name).asString(""))
+            .map(field -> bundle.path("publisher").path(field).asString(""))
             .filter(text -> !text.isEmpty())
             .collect(Collectors.joining(" "));
     Optional<X509Certificate> certificate =
-        certificate(bundle.at("/attestations/0/verification_material/certificate").asString(""));
-    Optional<String> certified = certificate.flatMap(one -> extension(one, REPOSITORY));
+        parseCertificate(bundle.at("/attestations/0/verification_material/certificate").asString(""));
+    Optional<String> certifiedRepository = certificate.flatMap(cert -> readExtension(cert, REPOSITORY_OID));
     return new Attestation(
         publisher,
-        certified.or(() ->
+        certifiedRepository.or(() ->
             Optional.of(publisher)
                 .filter(name -> name.matches("Git(Hub|Lab) \\S+"))
                 .map(name -> "https://" + name.replace(" ", ".com/"))),
-        certified
-            .flatMap(_ -> extension(certificate.orElseThrow(), COMMIT))
-            .filter(id -> id.matches("[0-9a-f]{40}|[0-9a-f]{64}")));
+        certifiedRepository
+            .flatMap(_ -> readExtension(certificate.orElseThrow(), COMMIT_OID))
+            .filter(commitId -> commitId.matches("[0-9a-f]{40}|[0-9a-f]{64}")));
   }
 
-  private static Optional<X509Certificate> certificate(String base64) {
+  private static Optional<X509Certificate> parseCertificate(String base64) {
     try {
       return Optional.of(
           (X509Certificate)
@@ -100,15 +108,16 @@ public record Attestation(String publisher, Optional<String> repository, Optiona
     }
   }
 
-  private static Optional<String> extension(X509Certificate certificate, String id) {
-    return Optional.ofNullable(certificate.getExtensionValue(id))
-        .flatMap(value -> inside(value, OCTETS))
-        .flatMap(value -> inside(value, TEXT))
-        .map(text -> new String(text, UTF_8));
+  private static Optional<String> readExtension(X509Certificate certificate, String oid) {
+    return Optional.ofNullable(certificate.getExtensionValue(oid))
+        .flatMap(value -> unwrapDer(value, DER_OCTET_STRING))
+        .flatMap(value -> unwrapDer(value, DER_UTF8_STRING))
+        .map(bytes -> new String(bytes, UTF_8));
   }
 
-  /// The content of one DER value: a tag, a length of one or more bytes, and the rest.
-  private static Optional<byte[]> inside(byte[] value, int tag) {
+  /// Strips the tag and the length bytes from a DER value. Returns empty if the value has another
+  /// tag or is truncated.
+  private static Optional<byte[]> unwrapDer(byte[] value, int tag) {
     if (value.length < 2 || value[0] != tag) {
       return Optional.empty();
     }

@@ -16,10 +16,13 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Version;
 
-/// A file of a project as an index lists it; nothing of it is proved until it is downloaded.
+/// A wheel, sdist or other file as an index lists it. All properties are unverified claims until
+/// the file is downloaded.
 ///
-/// `yanked` holds the reason, which may be empty; `provenance` is where the index has attestations
-/// (PEP 740); `metadata` is the hash of the METADATA that it has beside a wheel (PEP 714).
+/// @param yanked present if the file is yanked, and holds the reason, which may be an empty string
+/// @param provenance the URL of the file's attestations (PEP 740)
+/// @param metadataHash the hash of the METADATA file that the index serves next to a wheel (PEP
+///   714)
 public record DistributionFile(
     String filename,
     URI url,
@@ -29,19 +32,20 @@ public record DistributionFile(
     Optional<String> requiresPython,
     Optional<String> yanked,
     Optional<URI> provenance,
-    Optional<Hash> metadata) {
+    Optional<Hash> metadataHash) {
 
-  /// The name of what an address without a file name leads to.
-  private static final String NAMELESS = "file";
+  /// The file name to use if a URL does not end in a valid one.
+  private static final String FALLBACK_FILENAME = "file";
 
-  /// @throws IllegalArgumentException if the name is not one of a file
+  /// @throws IllegalArgumentException if `filename` is a path or is otherwise invalid
   public DistributionFile {
-    if (!isFileName(filename)) {
+    if (!isValidFileName(filename)) {
       throw new IllegalArgumentException("'" + filename + "' is not the name of a file");
     }
   }
 
-  /// A file that is not chosen among others.
+  /// Creates a file without the properties that only matter for choosing among candidates, such as
+  /// `requires-python`.
   public DistributionFile(
       String filename,
       URI url,
@@ -60,19 +64,20 @@ public record DistributionFile(
         Optional.empty());
   }
 
-  /// A file whose upload time and size are unknown.
+  /// Creates a file whose upload time and size are unknown.
   public DistributionFile(String filename, URI url, List<Hash> hashes) {
     this(filename, url, hashes, Optional.empty(), OptionalLong.empty());
   }
 
-  /// A file that no index lists, or about which one says no more than its address.
+  /// Creates a file from its URL alone. Takes the name from the path, and any hashes from the
+  /// fragment.
   public static DistributionFile of(URI url) {
     String name = Urls.fileName(url);
     return new DistributionFile(
-        isFileName(name) ? name : NAMELESS, Urls.withoutFragment(url), fragmentHashes(url));
+        isValidFileName(name) ? name : FALLBACK_FILENAME, Urls.withoutFragment(url), parseFragmentHashes(url));
   }
 
-  /// The SHA-256 that the index states, if it does.
+  /// Returns the SHA-256 in hex, if the index lists one.
   public Optional<String> sha256() {
     return hashes.stream()
         .filter(hash -> hash.algorithm().equals("sha256"))
@@ -80,13 +85,14 @@ public record DistributionFile(
         .findFirst();
   }
 
-  /// Whether it can be installed for a Python, as far as the index tells it.
-  public boolean isFor(Version python) {
-    return requiresPython.map(text -> SdistFinder.allows(text, python)).orElse(true);
+  /// Returns true unless the file's `requires-python` excludes this Python version.
+  public boolean supportsPython(Version python) {
+    return requiresPython.map(specifier -> SdistFinder.allowsPython(specifier, python)).orElse(true);
   }
 
-  /// The same file, for those who read its metadata in it.
-  public DistributionFile withoutMetadata() {
+  /// Returns a copy that advertises no separate METADATA file, so that installers read the metadata
+  /// from the wheel itself.
+  public DistributionFile withoutMetadataHash() {
     return new DistributionFile(
         filename,
         url,
@@ -99,34 +105,35 @@ public record DistributionFile(
         Optional.empty());
   }
 
-  /// The same file at another address.
-  public DistributionFile at(URI other) {
+  public DistributionFile withUrl(URI newUrl) {
     return new DistributionFile(
-        filename, other, hashes, uploadTime, size, requiresPython, yanked, provenance, metadata);
+        filename, newUrl, hashes, uploadTime, size, requiresPython, yanked, provenance, metadataHash);
   }
 
-  /// Whether the index states one of these hashes; without any listed every file will do.
-  public boolean has(List<Hash> listed) {
-    return listed.isEmpty() || hashes.stream().anyMatch(listed::contains);
+  /// Returns true if the index lists one of `allowedHashes` for this file, or if `allowedHashes` is
+  /// empty.
+  public boolean hasAnyHash(List<Hash> allowedHashes) {
+    return allowedHashes.isEmpty() || hashes.stream().anyMatch(allowedHashes::contains);
   }
 
-  /// Whether it may be the file that has one of these hashes: the index says so, or states none
-  /// that would decide it.
-  public boolean mayHave(List<Hash> listed) {
-    for (Hash hash : listed) {
-      if (hashes.contains(hash) || !states(hash.algorithm())) {
+  /// Like [#hasAnyHash], but also returns true if only a download can tell, because an allowed hash
+  /// uses an algorithm that the index does not list.
+  public boolean mayHaveAnyHash(List<Hash> allowedHashes) {
+    for (Hash hash : allowedHashes) {
+      if (hashes.contains(hash) || !hasHashAlgorithm(hash.algorithm())) {
         return true;
       }
     }
-    return listed.isEmpty();
+    return allowedHashes.isEmpty();
   }
 
-  /// Whether a requirement lists this file: by its name or, if it names no files, by its hash.
-  public boolean isPermittedBy(RequirementLine line) {
-    return line.files().isEmpty() ? mayHave(line.hashes()) : !line.hashesOf(filename).isEmpty();
+  /// Returns true if a requirement allows this file. Matches by file name if the requirement lists
+  /// files, and otherwise by hash.
+  public boolean isPermittedBy(RequirementLine requirement) {
+    return requirement.files().isEmpty() ? mayHaveAnyHash(requirement.hashes()) : !requirement.hashesOf(filename).isEmpty();
   }
 
-  private boolean states(String algorithm) {
+  private boolean hasHashAlgorithm(String algorithm) {
     for (Hash hash : hashes) {
       if (hash.algorithm().equals(algorithm)) {
         return true;
@@ -135,16 +142,18 @@ public record DistributionFile(
     return false;
   }
 
-  /// What its bytes must be, as far as its SHA-256 and size are known.
-  public Optional<Digest> content() {
+  /// Returns the expected digest, if both the SHA-256 and the size are known.
+  public Optional<Digest> digest() {
     return size.isEmpty()
         ? Optional.empty()
         : sha256().map(hash -> new Digest(hash, size.getAsLong()));
   }
 
-  /// Its version, if its name is that of a wheel or an sdist of the project.
+  /// Parses the version from the file name. Returns empty unless the file is a wheel or sdist of
+  /// `project`.
   public Optional<Version> version(ProjectName project) {
-    String[] parts = filename.split("-", 3); // PEP 427: in a wheel neither part holds a dash
+    // PEP 427: a wheel's project name and version contain no dashes.
+    String[] parts = filename.split("-", 3);
     return !isWheel()
         ? SdistCandidate.of(this, project).map(SdistCandidate::version)
         : parts.length == 3 && ProjectName.normalise(parts[0]).equals(project.value())
@@ -152,7 +161,7 @@ public record DistributionFile(
             : Optional.empty();
   }
 
-  public boolean isOf(Release release) {
+  public boolean belongsTo(Release release) {
     return version(release.name()).equals(Optional.of(release.version()));
   }
 
@@ -160,14 +169,15 @@ public record DistributionFile(
     return filename.endsWith(".whl");
   }
 
-  /// Without credentials.
+  /// Returns the file name and the URL, without credentials.
   @Override
   public String toString() {
     return filename + " at " + Urls.redact(url);
   }
 
-  /// A file's name, as an index may give it: not a path.
-  public static boolean isFileName(String name) {
+  /// Returns true if a name from an index is a plain file name, without path separators or control
+  /// characters.
+  public static boolean isValidFileName(String name) {
     for (int i = 0; i < name.length(); i++) {
       char c = name.charAt(i);
       if (c == '/' || c == '\\' || Character.isISOControl(c)) {
@@ -177,31 +187,32 @@ public record DistributionFile(
     return !name.isEmpty() && !name.equals(".") && !name.equals("..") && name.length() <= 255;
   }
 
-  /// The hashes in `#sha256=...`; md5 and other weak ones count as none.
-  private static List<Hash> fragmentHashes(URI url) {
+  /// Parses the hashes in a URL fragment such as `#sha256=...`. Ignores MD5 and other weak
+  /// algorithms.
+  private static List<Hash> parseFragmentHashes(URI url) {
     return Stream.of(Objects.requireNonNullElse(url.getRawFragment(), "").split("&"))
         .map(part -> part.split("=", 2))
         .filter(part -> part.length == 2)
-        .flatMap(part -> hash(part[0], part[1]).stream())
+        .flatMap(part -> tryParseHash(part[0], part[1]).stream())
         .toList();
   }
 
-  /// Empty for an algorithm that is not used, and for what is no hash.
-  static Optional<Hash> hash(String algorithm, String hex) {
+  /// Parses a hash. Returns empty if the algorithm is unsupported or the hex value is malformed.
+  static Optional<Hash> tryParseHash(String algorithm, String hex) {
     return ExceptionTranslator.parse(() -> Hash.parse(algorithm + ":" + hex));
   }
 
-  /// The same file, which must have this hash too.
-  public DistributionFile with(Hash known) {
+  /// Returns a copy with one more hash that a download must match.
+  public DistributionFile withHash(Hash hash) {
     return new DistributionFile(
         filename,
         url,
-        Stream.concat(Stream.of(known), hashes.stream()).distinct().toList(),
+        Stream.concat(Stream.of(hash), hashes.stream()).distinct().toList(),
         uploadTime,
         size,
         requiresPython,
         yanked,
         provenance,
-        metadata);
+        metadataHash);
   }
 }

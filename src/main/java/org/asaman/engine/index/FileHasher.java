@@ -18,19 +18,19 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 
-/// Computes the hashes of files, and compares them with what is expected.
+/// Hashes files with several algorithms in one pass, and verifies them against expected hashes.
 public final class FileHasher {
-  /// All that a requirements file may use.
+  /// The hash algorithms that a requirements file may use.
   static final List<String> ALGORITHMS = List.of("sha256", "sha384", "sha512");
 
   private final SortedMap<String, MessageDigest> digests = new TreeMap<>();
 
   FileHasher(Collection<String> algorithms) {
-    algorithms.forEach(name -> digests.computeIfAbsent(name, Digest::by));
+    algorithms.forEach(algorithm -> digests.computeIfAbsent(algorithm, Digest::by));
   }
 
-  /// Hashes what is written to a stream.
-  OutputStream watch(OutputStream target) {
+  /// Returns a stream that hashes all bytes as it passes them on to `target`.
+  OutputStream wrap(OutputStream target) {
     OutputStream out = target;
     for (MessageDigest digest : digests.values()) {
       out = new DigestOutputStream(out, digest);
@@ -38,36 +38,35 @@ public final class FileHasher {
     return out;
   }
 
-  /// Returns the hashes of what was written, and starts anew.
+  /// Returns the hashes of the bytes written so far, and resets the hasher.
   List<Hash> finish() {
     return digests.entrySet().stream()
-        .map(one -> new Hash(one.getKey(), HexFormat.of().formatHex(one.getValue().digest())))
+        .map(entry -> new Hash(entry.getKey(), HexFormat.of().formatHex(entry.getValue().digest())))
         .toList();
   }
 
-  /// One hash by each of the algorithms, in their order.
-  public static List<Hash> of(Path file, Collection<String> algorithms) {
-    FileHasher hashes = new FileHasher(algorithms);
-    try (OutputStream all = hashes.watch(OutputStream.nullOutputStream())) {
-      long _ = Files.copy(file, all);
+  /// Returns one hash of the file per algorithm, sorted by algorithm name.
+  public static List<Hash> hashFile(Path file, Collection<String> algorithms) {
+    FileHasher hasher = new FileHasher(algorithms);
+    try (OutputStream out = hasher.wrap(OutputStream.nullOutputStream())) {
+      long _ = Files.copy(file, out);
     } catch (IOException e) {
       throw AsamanException.unreadable(file, e);
     }
-    return hashes.finish();
+    return hasher.finish();
   }
 
-  /// Refuses a file unless it has one of the expected hashes; without any there is nothing to
-  /// check.
-  public static void check(String shown, Path file, List<Hash> expected) {
-    requireAny(shown, expected, of(file, expected.stream().map(Hash::algorithm).toList()));
+  /// Throws unless the file matches one of the expected hashes. An empty list accepts any file.
+  public static void verify(String displayName, Path file, List<Hash> expected) {
+    requireAnyMatch(displayName, expected, hashFile(file, expected.stream().map(Hash::algorithm).toList()));
   }
 
-  static void requireAny(String shown, List<Hash> expected, List<Hash> actual) {
+  static void requireAnyMatch(String displayName, List<Hash> expected, List<Hash> actual) {
     if (!expected.isEmpty() && actual.stream().noneMatch(expected::contains)) {
       List<String> algorithms = expected.stream().map(Hash::algorithm).toList();
       throw new AsamanException(
           new Problem.HashMismatch(
-              shown,
+              displayName,
               expected.stream().map(Hash::toString).toList(),
               actual.stream()
                   .filter(hash -> algorithms.contains(hash.algorithm()))
@@ -76,10 +75,10 @@ public final class FileHasher {
     }
   }
 
-  /// Whether a file has one of these hashes.
-  public static boolean hasAny(Path file, List<Hash> hashes) {
+  /// Returns true if the file matches one of the hashes. Returns false for an empty list.
+  public static boolean matchesAny(Path file, List<Hash> hashes) {
     return !hashes.isEmpty()
         && !Collections.disjoint(
-            hashes, of(file, hashes.stream().map(Hash::algorithm).distinct().toList()));
+            hashes, hashFile(file, hashes.stream().map(Hash::algorithm).distinct().toList()));
   }
 }

@@ -16,42 +16,43 @@ import org.asaman.formats.project.FolderListing;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.snapshot.FileSnapshot;
 
-/// Archives that lie in folders, or that pages link to: pip's `--find-links`.
+/// Lists the archives at `--find-links` locations, which may be folders, HTML pages or single
+/// files.
 final class FindLinksReader {
   private final List<URI> locations;
   private final Supplier<IndexTransport> transport;
-  private final Lazy<List<DistributionFile>> files = new Lazy<>(this::list);
+  private final Lazy<List<DistributionFile>> files = new Lazy<>(this::listAllLocations);
 
   FindLinksReader(List<URI> locations, Supplier<IndexTransport> transport) {
     this.locations = locations;
     this.transport = transport;
   }
 
-  /// The files of a project; those of this machine with their hashes.
-  List<DistributionFile> of(ProjectName project) {
+  /// Returns the wheels and sdists of a project, and computes the hashes of the local ones.
+  List<DistributionFile> findFiles(ProjectName project) {
     return files.get().stream()
         .filter(file -> file.version(project).isPresent())
-        .map(file -> Urls.isFile(file.url()) ? hashed(file) : file)
+        .map(file -> Urls.isFile(file.url()) ? hashLocalFile(file) : file)
         .toList();
   }
 
-  boolean covers(List<URI> others) {
-    return locations.containsAll(others);
+  boolean includesAll(List<URI> otherLocations) {
+    return locations.containsAll(otherLocations);
   }
 
-  List<String> shown() {
+  List<String> displayLocations() {
     return locations.stream().map(Urls::redact).toList();
   }
 
-  private List<DistributionFile> list() {
-    return locations.stream().flatMap(location -> list(location).stream()).toList();
+  private List<DistributionFile> listAllLocations() {
+    return locations.stream().flatMap(location -> listLocation(location).stream()).toList();
   }
 
-  private List<DistributionFile> list(URI location) {
+  private List<DistributionFile> listLocation(URI location) {
     if (Urls.isFile(location)) {
       Path path = Urls.toPath(location);
       if (FileSnapshot.isDirectory(path)) {
-        return folder(path);
+        return listFolder(path);
       }
       if (!FileSnapshot.isRegularFile(path)) {
         throw AsamanException.badFile(path, "not found", "correct --find-links");
@@ -62,19 +63,19 @@ final class FindLinksReader {
     }
     return transport
         .get()
-        .page(location)
+        .fetchPage(location)
         .map(SimpleApiReader.Listing::files)
         .orElseThrow(() -> NetworkErrors.requestError(location, "not found", "correct --find-links"));
   }
 
-  static List<DistributionFile> folder(Path folder) {
+  static List<DistributionFile> listFolder(Path folder) {
     return ExceptionTranslator.read(folder, () -> FolderListing.list(folder)).stream()
         .filter(FileSnapshot::isRegularFile)
         .map(file -> DistributionFile.of(file.toUri()))
         .toList();
   }
 
-  private DistributionFile hashed(DistributionFile file) {
+  private DistributionFile hashLocalFile(DistributionFile file) {
     Path path = Urls.toPath(file.url());
     if (!locations.contains(file.url())) {
       FileOwnership.requireTrusted(path, path.resolveSibling(""));
@@ -82,7 +83,7 @@ final class FindLinksReader {
     return new DistributionFile(
         file.filename(),
         file.url(),
-        FileHasher.of(path, FileHasher.ALGORITHMS),
+        FileHasher.hashFile(path, FileHasher.ALGORITHMS),
         Optional.empty(),
         OptionalLong.of(path.toFile().length()));
   }

@@ -41,30 +41,32 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
-/// Where packages come from: folders and pages of links, and the simple repository API of indexes.
+/// Lists and downloads package files from indexes (the Simple Repository API) and `--find-links`
+/// locations.
 ///
-/// Nothing is touched, not even pip's configuration, before something is asked for. Safe for many
-/// threads; each page is fetched once.
+/// The client is lazy, and does not even read pip's configuration until a request needs it. It is
+/// thread-safe, and caches each project page in memory.
 public final class IndexClient {
-  private static final URI NOWHERE = URI.create("file:///nowhere/");
-  private static final int MOST_PROVENANCE = 8 << 20;
+  private static final URI PLACEHOLDER_URL = URI.create("file:///nowhere/");
+  private static final int MAX_PROVENANCE_BYTES = 8 << 20;
 
   private final Lazy<IndexConfiguration> configuration;
   private final Lazy<IndexTransport> transport;
   private final FindLinksReader findLinks;
   private final boolean noIndex;
-  private volatile ProgressListener downloads = _ -> {};
-  private final ConcurrentMap<IndexUrl, FindLinksReader> flat = new ConcurrentHashMap<>();
-  private final Optional<String> offline;
-  private final KeyedLocks<ProjectName> fetching = new KeyedLocks<>();
-  private final Map<ProjectName, ReleaseFilter> filters = new ConcurrentHashMap<>();
-  private final Map<ProjectName, Map<String, String>> validators = new ConcurrentHashMap<>();
-  private final ConcurrentMap<ProjectName, Lazy<Optional<IndexProjectListing>>> indexed;
-  private final ConcurrentMap<ProjectName, Lazy<List<DistributionFile>>> further =
+  private volatile ProgressListener downloadListener = _ -> {};
+  private final ConcurrentMap<IndexUrl, FindLinksReader> flatIndexReaders = new ConcurrentHashMap<>();
+  private final Optional<String> offlineLocation;
+  private final KeyedLocks<ProjectName> fetchLocks = new KeyedLocks<>();
+  private final Map<ProjectName, ReleaseFilter> releaseFilters = new ConcurrentHashMap<>();
+  private final Map<ProjectName, Map<String, String>> conditionalHeaders = new ConcurrentHashMap<>();
+  private final ConcurrentMap<ProjectName, Lazy<Optional<IndexProjectListing>>> listingCache;
+  private final ConcurrentMap<ProjectName, Lazy<List<DistributionFile>>> laterIndexFiles =
       new ConcurrentHashMap<>();
 
-  /// With what the user said; the configuration, which must hold that too, is asked for when it is
-  /// first needed.
+  /// Creates a client for the user's index options.
+  ///
+  /// @param configuration called on first use. Its result must already include `options`
   public IndexClient(
       IndexOptions options,
       Supplier<IndexConfiguration> configuration,
@@ -72,20 +74,23 @@ public final class IndexClient {
     this(options, configuration, environment, Backoff.DEFAULT, Optional.empty());
   }
 
-  /// Nothing but what `where`, such as `in bundle.tar`, has already given: all else is not found.
-  public static IndexClient none(String where) {
+  /// Returns a client that serves only files that are already cached, and reports all others as not
+  /// found.
+  ///
+  /// @param location the origin of the cached files for error messages, such as `in bundle.tar`
+  public static IndexClient offline(String location) {
     return new IndexClient(
-        IndexOptions.NO_INDEX, IndexConfiguration::of, Map.of(), Backoff.DEFAULT, Optional.of(where));
+        IndexOptions.NO_INDEX, IndexConfiguration::of, Map.of(), Backoff.DEFAULT, Optional.of(location));
   }
 
-  /// Reaches addresses as pip is configured to, and looks for no packages.
+  /// Returns a client that downloads URLs with pip's network settings, but searches no index.
   public static IndexClient withoutIndex(Path python, Map<String, String> environment) {
     return new IndexClient(
         IndexOptions.NO_INDEX,
         () ->
             PipConfiguration.of(python.toString(), environment)
-                .reaching(List.of())
-                .with(IndexOptions.NO_INDEX),
+                .toIndexConfiguration(List.of())
+                .withOptions(IndexOptions.NO_INDEX),
         environment);
   }
 
@@ -93,198 +98,208 @@ public final class IndexClient {
       IndexOptions options,
       Supplier<IndexConfiguration> configuration,
       Map<String, String> environment,
-      Backoff pause,
-      Optional<String> offline) {
-    this.offline = offline;
+      Backoff backoff,
+      Optional<String> offlineLocation) {
+    this.offlineLocation = offlineLocation;
     this.configuration = new Lazy<>(configuration);
     this.transport =
-        new Lazy<>(() -> new IndexTransport(this.configuration.get(), environment, pause, Map.of()));
+        new Lazy<>(() -> new IndexTransport(this.configuration.get(), environment, backoff, Map.of()));
     this.findLinks = new FindLinksReader(options.findLinks(), transport);
     this.noIndex = options.noIndex();
-    this.indexed = new ConcurrentHashMap<>();
+    this.listingCache = new ConcurrentHashMap<>();
   }
 
-  private IndexClient(IndexClient shared) {
-    this.offline = shared.offline;
-    this.configuration = shared.configuration;
-    this.transport = shared.transport;
+  private IndexClient(IndexClient original) {
+    this.offlineLocation = original.offlineLocation;
+    this.configuration = original.configuration;
+    this.transport = original.transport;
     this.findLinks = new FindLinksReader(List.of(), transport);
-    this.noIndex = shared.noIndex;
-    this.downloads = shared.downloads;
-    this.indexed = shared.indexed;
+    this.noIndex = original.noIndex;
+    this.downloadListener = original.downloadListener;
+    this.listingCache = original.listingCache;
   }
 
-  /// Shows the progress of its large downloads.
+  /// Sets the listener for the progress of large downloads, and returns this client.
   public IndexClient reportingTo(ProgressListener listener) {
-    downloads = listener;
+    downloadListener = listener;
     return this;
   }
 
-  /// The indexes without `--find-links`. Both clients share their pages and connections.
-  public IndexClient withoutLinks() {
+  /// Returns a client that ignores `--find-links`, and shares cached pages and connections with
+  /// this one.
+  public IndexClient withoutFindLinks() {
     return new IndexClient(this);
   }
 
-  /// The whole page of a project, if there is just one index and nothing else offers the project.
-  public Optional<IndexProjectListing> onOnlyIndex(ProjectName name) {
-    IndexConfiguration places = configuration.get();
-    boolean only =
-        !places.noIndex()
-            && places.indexes().size() == 1
-            && !places.needsRouting()
-            && !filters.containsKey(name)
-            && findLinks.covers(places.findLinks())
-            && linked(name).isEmpty();
-    return only ? indexed(name) : Optional.empty();
+  /// Returns a project's unfiltered listing, but only if exactly one index is configured and no
+  /// other location offers the project.
+  public Optional<IndexProjectListing> findProjectOnSoleIndex(ProjectName name) {
+    IndexConfiguration config = configuration.get();
+    boolean isSoleSource =
+        !config.noIndex()
+            && config.indexes().size() == 1
+            && !config.needsRouting()
+            && !releaseFilters.containsKey(name)
+            && findLinks.includesAll(config.findLinks())
+            && listFindLinksFiles(name).isEmpty();
+    return isSoleSource ? findProjectOnIndex(name) : Optional.empty();
   }
 
-  /// The files of a project: those found by `--find-links`, then those of the first index that has
-  /// it. No further index is asked: another's project of the same name is another project.
-  public Optional<IndexProjectListing> project(ProjectName name) {
-    List<DistributionFile> files = new ArrayList<>(linked(name));
-    Optional<IndexProjectListing> project = indexed(name);
-    project.ifPresent(found -> files.addAll(found.files()));
-    return files.isEmpty() && project.isEmpty()
+  /// Returns a project's files from `--find-links`, followed by those from the first index that has
+  /// the project. Later indexes are not queried, because the same name there may be an unrelated
+  /// project.
+  public Optional<IndexProjectListing> findProject(ProjectName name) {
+    List<DistributionFile> files = new ArrayList<>(listFindLinksFiles(name));
+    Optional<IndexProjectListing> listing = findProjectOnIndex(name);
+    listing.ifPresent(indexListing -> files.addAll(indexListing.files()));
+    return files.isEmpty() && listing.isEmpty()
         ? Optional.empty()
         : Optional.of(
             new IndexProjectListing(
                 name,
-                project.map(IndexProjectListing::from).orElseGet(this::places),
+                listing.map(IndexProjectListing::location).orElseGet(this::describeLocations),
                 files,
-                project.flatMap(IndexProjectListing::status)));
+                listing.flatMap(IndexProjectListing::status)));
   }
 
-  /// The files of [#project], or none if there is no such project.
-  public List<DistributionFile> files(ProjectName name) {
-    return project(name).map(IndexProjectListing::files).orElse(List.of());
+  /// Returns the files that [#findProject] finds, or an empty list for an unknown project.
+  public List<DistributionFile> listFiles(ProjectName name) {
+    return findProject(name).map(IndexProjectListing::files).orElse(List.of());
   }
 
-  /// The same, as it is now: for those that run for long. What was known stays if nobody answers.
-  public Optional<IndexProjectListing> latest(ProjectName name) {
-    flat.clear();
-    Lazy<Optional<IndexProjectListing>> latest = new Lazy<>(() -> ask(name));
+  /// Like [#findProject], but fetches the page again, as a long-running server must. If the request
+  /// fails, this throws and leaves the cached listing in place.
+  public Optional<IndexProjectListing> refreshProject(ProjectName name) {
+    flatIndexReaders.clear();
+    Lazy<Optional<IndexProjectListing>> freshListing = new Lazy<>(() -> fetchListing(name));
     if (!noIndex) {
       try {
-        Optional<IndexProjectListing> _ = latest.get();
+        Optional<IndexProjectListing> _ = freshListing.get();
       } catch (SetupException e) {
-        throw e.fault(); // a server outlives an expired login
+        // Throw a non-fatal error, so that expired credentials do not stop a server.
+        throw e.fault();
       }
-      indexed.put(name, latest);
-      further.remove(name);
+      listingCache.put(name, freshListing);
+      laterIndexFiles.remove(name);
     }
-    return project(name);
+    return findProject(name);
   }
 
-  /// Throws if the index has locked the project as unsafe.
-  public void refuseQuarantined(ProjectName name) {
-    indexed(name)
+  /// Throws if the index has quarantined the project as unsafe (PEP 792).
+  public void requireNotQuarantined(ProjectName name) {
+    findProjectOnIndex(name)
         .flatMap(IndexProjectListing::status)
-        .filter(status -> status.word().equals("quarantined"))
+        .filter(status -> status.marker().equals("quarantined"))
         .ifPresent(status -> {
           throw new AsamanException(new Problem.Quarantined(name.value(), status.reason()));
         });
   }
 
-  /// The files of a project, whatever [#narrowTo] has said.
-  public List<DistributionFile> allReleases(ProjectName name) {
-    if (filters.remove(name) != null) {
-      indexed.remove(name);
-      further.remove(name);
+  /// Removes the project's [#filterToReleases] filter, and returns its files from all indexes.
+  public List<DistributionFile> listFilesUnfiltered(ProjectName name) {
+    if (releaseFilters.remove(name) != null) {
+      listingCache.remove(name);
+      laterIndexFiles.remove(name);
     }
-    return everywhere(name);
+    return listFilesFromAllIndexes(name);
   }
 
-  /// The headers that ask whether a project's page is still what it was in this run. Empty unless
-  /// one index alone has the project's files.
-  public Map<String, String> validators(ProjectName name) {
-    return onlyPage(name).map(_ -> validators.getOrDefault(name, Map.of())).orElse(Map.of());
+  /// Returns headers such as `If-None-Match`, with which a later run can check whether a project's
+  /// page has changed. Returns an empty map unless a single index supplies all of the project's
+  /// files.
+  public Map<String, String> conditionalHeaders(ProjectName name) {
+    return findSoleIndex(name).map(_ -> conditionalHeaders.getOrDefault(name, Map.of())).orElse(Map.of());
   }
 
-  /// Asks with the [#validators] of an earlier run. A page that has changed is kept for this run.
-  public boolean isUnchanged(ProjectName name, Map<String, String> earlier) {
-    Optional<IndexUrl> only =
-        onlyPage(name).filter(_ -> !earlier.isEmpty() && !indexed.containsKey(name));
-    if (only.isEmpty()) {
+  /// Sends a conditional request with the [#conditionalHeaders] of an earlier run, and returns true
+  /// if the page is unchanged. A changed page is cached for this run.
+  public boolean isPageUnchanged(ProjectName name, Map<String, String> previousHeaders) {
+    Optional<IndexUrl> soleIndex =
+        findSoleIndex(name).filter(_ -> !previousHeaders.isEmpty() && !listingCache.containsKey(name));
+    if (soleIndex.isEmpty()) {
       return false;
     }
-    Optional<SimpleApiReader.Listing> found = page(only.get(), name, earlier);
-    if (found.filter(SimpleApiReader.Listing::unchanged).isPresent()) {
+    Optional<SimpleApiReader.Listing> page = fetchPage(soleIndex.get(), name, previousHeaders);
+    if (page.filter(SimpleApiReader.Listing::notModified).isPresent()) {
       return true;
     }
-    indexed.putIfAbsent(
-        name, new Lazy<>(() -> found.map(listing -> project(only.get(), name, listing))));
+    listingCache.putIfAbsent(
+        name, new Lazy<>(() -> page.map(listing -> recordListing(soleIndex.get(), name, listing))));
     return false;
   }
 
-  /// Whether all files of a project come from indexes on other machines.
+  /// Returns true if all files of a project come from indexes on other machines.
   public boolean isRemote(ProjectName name) {
     return !noIndex
-        && linked(name).isEmpty()
-        && indexes(name).stream()
+        && listFindLinksFiles(name).isEmpty()
+        && indexesFor(name).stream()
             .map(IndexUrl::url)
             .allMatch(url -> Urls.isValidHttpUrl(url) && !Urls.isLocalhost(url));
   }
 
-  private Optional<IndexUrl> onlyPage(ProjectName name) {
-    List<IndexUrl> all = noIndex ? List.of() : indexes(name);
-    return all.stream()
-        .filter(index -> all.size() == 1 && !index.flat() && linked(name).isEmpty())
+  private Optional<IndexUrl> findSoleIndex(ProjectName name) {
+    List<IndexUrl> indexes = noIndex ? List.of() : indexesFor(name);
+    return indexes.stream()
+        .filter(index -> indexes.size() == 1 && !index.flat() && listFindLinksFiles(name).isEmpty())
         .findFirst();
   }
 
-  /// From now on, the pages of these projects may lack the files of other releases.
-  public void narrowTo(List<Release> releases) {
+  /// Allows later listings of these projects to omit the files of all other releases.
+  public void filterToReleases(List<Release> releases) {
     releases.stream()
         .collect(
             Collectors.groupingBy(
                 Release::name, Collectors.mapping(Release::version, Collectors.toList())))
-        .forEach((name, versions) -> filters.put(name, ReleaseFilter.of(versions)));
+        .forEach((name, versions) -> releaseFilters.put(name, ReleaseFilter.of(versions)));
   }
 
-  /// Forgets every page.
-  public void forget() {
-    indexed.clear();
-    flat.clear();
-    further.clear();
+  /// Discards all cached project pages.
+  public void clearCache() {
+    listingCache.clear();
+    flatIndexReaders.clear();
+    laterIndexFiles.clear();
   }
 
-  /// Brings a file into a store, unless it was downloaded before: equal bytes that came about here
-  /// do not show what the index has. Only what is right arrives there: with one of the `expected`
-  /// hashes (if there are any), the index's own, and the size.
-  public Digest download(DistributionFile file, List<Hash> expected, CacheStore store) {
-    Optional<Digest> had =
+  /// Downloads a file into the cache, unless it was downloaded before. Identical bytes that were
+  /// built locally are not reused, because they do not prove what the index serves.
+  ///
+  /// The file is cached only if it matches one of `expectedHashes` (if there are any), and the
+  /// hashes and size that the index lists.
+  public Digest download(DistributionFile file, List<Hash> expectedHashes, CacheStore store) {
+    Optional<Digest> cachedDigest =
         file.hashes().stream().flatMap(hash -> store.findBySha256(hash.hex()).stream()).findFirst();
-    if (had.isPresent()) {
-      FileHasher.check(file.filename(), store.verifiedPath(had.get()), expected);
-      return had.get();
+    if (cachedDigest.isPresent()) {
+      FileHasher.verify(file.filename(), store.verifiedPath(cachedDigest.get()), expectedHashes);
+      return cachedDigest.get();
     }
     try (ScratchFolder folder = store.createScratchFolder("download")) {
       Path target = folder.resolve("file");
-      Digest digest = download(file, expected, target);
+      Digest digest = download(file, expectedHashes, target);
       store.moveIn(target, digest);
       store.indexBySha256(digest);
       return digest;
     }
   }
 
-  Digest download(DistributionFile file, List<Hash> expected, Path target) {
-    if (offline.isPresent()) {
-      throw AsamanException.notFound(file.filename(), offline.get(), "run asaman bundle again");
+  Digest download(DistributionFile file, List<Hash> expectedHashes, Path target) {
+    if (offlineLocation.isPresent()) {
+      throw AsamanException.notFound(file.filename(), offlineLocation.get(), "run asaman bundle again");
     }
-    try (ResumableDownload download = new ResumableDownload(file, expected, target, downloads)) {
+    try (ResumableDownload download = new ResumableDownload(file, expectedHashes, target, downloadListener)) {
       transport.get().get(file.url(), download);
       return download.digest();
     }
   }
 
-  /// The names of the files in a wheel, as far as they can be read. No hash vouches for them.
-  public Optional<List<String>> names(DistributionFile wheel, CacheStore store) {
-    Optional<Digest> had = wheel.sha256().flatMap(store::findBySha256);
-    if (had.isPresent()) {
-      return ZipArchive.listFileNames(store.verifiedPath(had.get()));
+  /// Returns the entry names of a wheel, or empty if they cannot be read. The names may come from a
+  /// partial download, so no hash verifies them.
+  public Optional<List<String>> listWheelEntries(DistributionFile wheel, CacheStore store) {
+    Optional<Digest> cachedDigest = wheel.sha256().flatMap(store::findBySha256);
+    if (cachedDigest.isPresent()) {
+      return ZipArchive.listFileNames(store.verifiedPath(cachedDigest.get()));
     }
     try (ScratchFolder folder = store.createScratchFolder("listing")) {
-      return RemoteZipListing.names(wheel, transport.get(), folder.resolve("wheel"))
+      return RemoteZipListing.fetchEntryNames(wheel, transport.get(), folder.resolve("wheel"))
           .or(() ->
               wheel.size().isPresent()
                   ? Optional.empty()
@@ -292,98 +307,101 @@ public final class IndexClient {
     }
   }
 
-  /// Fetches files of a project while no other thread does, so that a file with a known hash comes
-  /// only once.
-  public <T> T exclusively(ProjectName project, Supplier<T> fetch) {
-    return ParallelTasks.withLock(fetching.forKey(project), fetch);
+  /// Runs `fetch` under a per-project lock, so that concurrent threads download a file with a known
+  /// hash only once.
+  public <T> T withFetchLock(ProjectName project, Supplier<T> fetch) {
+    return ParallelTasks.withLock(fetchLocks.forKey(project), fetch);
   }
 
-  /// Whether no index is asked.
+  /// Returns true if this client queries no index, as with `--no-index`.
   public boolean isOffline() {
     return noIndex;
   }
 
-  /// Downloads a file of which the hashes are known from elsewhere: from its address, or else from
-  /// wherever it is listed now. All of the hashes must be right.
-  public Digest downloadKnown(ProjectName project, DistributionFile file, CacheStore store) {
+  /// Downloads a file whose hashes are already known, as from a lock. If its URL fails, looks for
+  /// the file in `--find-links` and on the index. All hashes must match.
+  public Digest downloadPinned(ProjectName project, DistributionFile file, CacheStore store) {
     try {
       return download(file, file.hashes(), store);
     } catch (AsamanException e) {
       return switch (e.problem()) {
         case Problem.IndexFailed _, Problem.NotFound _ -> {
-          DistributionFile listed = listed(project, file).orElseThrow(() -> nowhere(e));
-          yield download(file.at(listed.url()), file.hashes(), store);
+          DistributionFile relocatedFile = locateFile(project, file).orElseThrow(() -> withNotFoundHint(e));
+          yield download(file.withUrl(relocatedFile.url()), file.hashes(), store);
         }
         default -> throw e;
       };
     }
   }
 
-  private static AsamanException nowhere(AsamanException cause) {
-    return cause.problem() instanceof Problem.NotFound(String what, String where, _, _)
+  private static AsamanException withNotFoundHint(AsamanException cause) {
+    return cause.problem() instanceof Problem.NotFound(String subject, String location, _, _)
         ? new AsamanException(
             new Problem.NotFound(
-                what,
-                where + ", and nowhere else with its hash",
+                subject,
+                location + ", and nowhere else with its hash",
                 "name a folder that has it with --find-links DIR, or run asaman lock again"),
             cause)
         : cause;
   }
 
-  /// The same file where files are looked for now, `--find-links` first; none if the index cannot
-  /// be asked.
-  public Optional<DistributionFile> listed(ProjectName project, DistributionFile wanted) {
+  /// Looks for a pinned file in `--find-links`, and then on the index. Returns empty if neither
+  /// lists it, or if the lookup fails.
+  public Optional<DistributionFile> locateFile(ProjectName project, DistributionFile pinnedFile) {
     // Ignore errors here, so that the user sees why the file's original URL failed.
     return ExceptionTranslator.find(() ->
-        among(linked(project), wanted)
-            .or(() -> indexed(project).flatMap(found -> among(found.files(), wanted))));
+        findMatchingFile(listFindLinksFiles(project), pinnedFile)
+            .or(() -> findProjectOnIndex(project).flatMap(listing -> findMatchingFile(listing.files(), pinnedFile))));
   }
 
-  /// The file that one of the hashes is stated for or, where none is stated, that has the name.
-  private static Optional<DistributionFile> among(
-      List<DistributionFile> files, DistributionFile wanted) {
+  /// Returns the file that shares a hash with `pinnedFile`, or else a file with the same name that
+  /// is listed without hashes.
+  private static Optional<DistributionFile> findMatchingFile(
+      List<DistributionFile> files, DistributionFile pinnedFile) {
     return files.stream()
-        .filter(file -> file.hashes().stream().anyMatch(wanted.hashes()::contains))
+        .filter(file -> file.hashes().stream().anyMatch(pinnedFile.hashes()::contains))
         .findFirst()
         .or(() ->
             files.stream()
                 .filter(file -> file.hashes().isEmpty())
-                .filter(file -> file.filename().equals(wanted.filename()))
+                .filter(file -> file.filename().equals(pinnedFile.filename()))
                 .findFirst());
   }
 
-  /// The publisher in a file's attestation, such as `GitHub psf/requests`.
-  public Optional<String> publisher(DistributionFile file) {
-    return ExceptionTranslator.find(() -> attestation(file, _ -> {}).map(Attestation::publisher));
+  /// Returns the publisher in a file's attestation, such as `GitHub psf/requests`.
+  public Optional<String> fetchPublisher(DistributionFile file) {
+    return ExceptionTranslator.find(() -> fetchAttestation(file, _ -> {}).map(Attestation::publisher));
   }
 
-  /// Empty if the index has none, or it cannot be read.
+  /// Downloads and parses a file's attestation. Returns empty if the index has none, or if it
+  /// cannot be read.
   ///
-  /// @param unusable hears why an attestation that the index lists cannot be used
+  /// @param onInvalid receives the reason why a listed attestation cannot be used
   /// @throws AsamanException if the server keeps failing
-  public Optional<Attestation> attestation(DistributionFile file, Consumer<String> unusable) {
+  public Optional<Attestation> fetchAttestation(DistributionFile file, Consumer<String> onInvalid) {
     try {
       return file.provenance()
           .map(url ->
-              Attestation.of(
-                  read(url, MOST_PROVENANCE)
+              Attestation.parse(
+                  fetchBytes(url, MAX_PROVENANCE_BYTES)
                       .orElseThrow(() ->
                           AsamanException.badFile(Urls.redact(url), "is missing or forbidden", "")),
                   file));
     } catch (AsamanException e) {
       if (e.getCause() instanceof NetworkErrors.ServerBusyException) {
-        throw e; // a passing fault must not change a verdict
+        throw e; // A transient error must not change the result of a verification.
       }
-      unusable.accept(ProblemFormatter.oneLine(e.problem()));
+      onInvalid.accept(ProblemFormatter.oneLine(e.problem()));
       return Optional.empty();
     }
   }
 
-  /// Hands on a file as it comes, and keeps it if it is what the index states. Whoever gets it must
-  /// check it.
+  /// Streams a file to `receiver` while downloading it, and caches it if it matches the hashes on
+  /// the index. The receiver gets unverified bytes, and must check them itself.
   ///
-  /// @param out asked for when the file begins to come; it is closed only if all of it came
-  public void copy(DistributionFile file, Supplier<OutputStream> out, CacheStore store) {
+  /// @param receiver called when the first bytes arrive. Its stream is closed only if the download
+  ///   completes
+  public void streamAndCache(DistributionFile file, Supplier<OutputStream> receiver, CacheStore store) {
     try (ScratchFolder folder = store.createScratchFolder("download")) {
       Path target = folder.resolve("file");
       transport
@@ -397,40 +415,41 @@ public final class IndexClient {
                 }
 
                 @Override
-                public ResponseBodyStream.TimeLimit pace() {
+                public ResponseBodyStream.TimeLimit timeLimit() {
                   return ResponseBodyStream.TimeLimit.FILE_DOWNLOAD;
                 }
 
                 @Override
-                public Void read(HttpResponse answer) throws IOException {
-                  if (answer.isNotFound()) {
-                    throw ResumableDownload.missing(file, answer.url());
+                public Void read(HttpResponse response) throws IOException {
+                  if (response.isNotFound()) {
+                    throw ResumableDownload.notFoundError(file, response.url());
                   }
-                  long most = file.size().orElse(ResumableDownload.MOST_BYTES);
-                  copy(answer.body(), most, out, target);
+                  long maxBytes = file.size().orElse(ResumableDownload.MAX_FILE_BYTES);
+                  tee(response.body(), maxBytes, receiver, target);
                   return null;
                 }
               });
-      FileHasher.check(file.filename(), target, file.hashes());
+      FileHasher.verify(file.filename(), target, file.hashes());
       store.indexBySha256(store.putFile(target));
     }
   }
 
-  /// Another try may help until something was sent.
-  private static void copy(InputStream in, long most, Supplier<OutputStream> receiver, Path target)
+  /// Copies `in` to both `receiver` and `target`. Only the first read throws a retryable
+  /// `IOException`. Later errors are unchecked, because the receiver may already have some bytes.
+  private static void tee(InputStream in, long maxBytes, Supplier<OutputStream> receiver, Path target)
       throws IOException {
     byte[] buffer = new byte[1 << 16];
-    int read = in.read(buffer);
-    try (OutputStream kept = Files.newOutputStream(target)) {
+    int bytesRead = in.read(buffer);
+    try (OutputStream fileOut = Files.newOutputStream(target)) {
       OutputStream out = receiver.get();
       long size = 0;
-      for (; read >= 0; read = in.read(buffer)) {
-        size += read;
-        if (size > most) {
+      for (; bytesRead >= 0; bytesRead = in.read(buffer)) {
+        size += bytesRead;
+        if (size > maxBytes) {
           throw new IOException("more came than the index states");
         }
-        out.write(buffer, 0, read);
-        kept.write(buffer, 0, read);
+        out.write(buffer, 0, bytesRead);
+        fileOut.write(buffer, 0, bytesRead);
       }
       out.close();
     } catch (IOException e) {
@@ -438,159 +457,167 @@ public final class IndexClient {
     }
   }
 
-  /// What an address holds; empty if there is nothing, or if the server will not say.
+  /// Returns the content at a URL, or empty if it is missing or forbidden.
   ///
-  /// @param limit of more bytes only one more comes
-  public Optional<byte[]> read(URI url, int limit) {
+  /// @param maxBytes longer content is truncated to `maxBytes + 1` bytes, so that the caller can
+  ///   detect it
+  public Optional<byte[]> fetchBytes(URI url, int maxBytes) {
     return transport
         .get()
         .get(
             url,
             new IndexTransport.Exchange<>() {
-              // Storage buckets answer so where there is no such file.
+              // Storage buckets respond with 403 for a missing file.
               @Override
-              public boolean takes(int status) {
+              public boolean handlesStatus(int status) {
                 return status == 403;
               }
 
               @Override
-              public Optional<byte[]> read(HttpResponse answer) throws IOException {
-                return answer.isNotFound() || answer.status() == 403
+              public Optional<byte[]> read(HttpResponse response) throws IOException {
+                return response.isNotFound() || response.status() == 403
                     ? Optional.empty()
-                    : Optional.of(answer.body().readNBytes(limit + 1));
+                    : Optional.of(response.body().readNBytes(maxBytes + 1));
               }
             });
   }
 
-  /// An address as it may be told to anyone: without credentials or query; none of a file on this
-  /// machine.
+  /// Returns the URL without credentials and query, so that it is safe to publish. Returns empty
+  /// for a local file.
   public static Optional<URI> publicUrl(URI url) {
     return Urls.isFile(url) ? Optional.empty() : Optional.of(URI.create(Urls.redact(url)));
   }
 
-  /// The address of a file as a record or a recipe of somebody else names it. Only another machine
-  /// is asked for that, and only over https; all else leads nowhere, and the file is looked for by
-  /// its hash where files are looked for anyway.
-  public static URI stated(Optional<URI> address) {
-    return address.filter(Urls::isRemoteHttps).orElse(NOWHERE);
+  /// Returns a URL from someone else's build record or recipe only if it uses HTTPS and names a
+  /// remote host. Otherwise returns a nonexistent placeholder, so that [#downloadPinned] looks for
+  /// the file by hash in the configured locations.
+  public static URI sanitizeUntrustedUrl(Optional<URI> url) {
+    return url.filter(Urls::isRemoteHttps).orElse(PLACEHOLDER_URL);
   }
 
-  /// Where a file is, as a lock may tell it: its public address, or its plain path here.
-  public static URI place(URI url) {
+  /// Returns the form of a URL to write to a lock: without credentials and query, or a plain
+  /// `file:` URL for a local file.
+  public static URI urlForLock(URI url) {
     return Urls.isFile(url) ? Urls.toPath(url).toUri() : URI.create(Urls.redact(url));
   }
 
-  /// Whether an index configured for the project has this address, which is without a login.
-  public boolean hasIndexAt(ProjectName name, String address) {
-    String folder = address.endsWith("/") ? address : address + "/";
-    return !noIndex && indexes(name).stream().anyMatch(index -> index.toString().equals(folder));
+  /// Returns true if `url`, given without credentials, is one of the indexes configured for the
+  /// project.
+  public boolean hasIndexAt(ProjectName name, String url) {
+    String urlWithSlash = url.endsWith("/") ? url : url + "/";
+    return !noIndex && indexesFor(name).stream().anyMatch(index -> index.toString().equals(urlWithSlash));
   }
 
-  /// Whether `--find-links` offers a file of this release.
-  public boolean isLinked(Release release) {
-    return linked(release.name()).stream().anyMatch(file -> file.isOf(release));
+  /// Returns true if `--find-links` offers a file of this release.
+  public boolean isInFindLinks(Release release) {
+    return listFindLinksFiles(release.name()).stream().anyMatch(file -> file.belongsTo(release));
   }
 
-  List<DistributionFile> linked(ProjectName name) {
-    return findLinks.of(name);
+  List<DistributionFile> listFindLinksFiles(ProjectName name) {
+    return findLinks.findFiles(name);
   }
 
-  public Optional<IndexProjectListing> indexed(ProjectName name) {
+  /// Like [#findProject], but ignores `--find-links`.
+  public Optional<IndexProjectListing> findProjectOnIndex(ProjectName name) {
     return noIndex
         ? Optional.empty()
-        : indexed.computeIfAbsent(name, key -> new Lazy<>(() -> ask(key))).get();
+        : listingCache.computeIfAbsent(name, key -> new Lazy<>(() -> fetchListing(key))).get();
   }
 
-  /// Everywhere that is looked, without credentials: for a message, or to tell it from others.
-  public String places() {
-    List<String> places = new ArrayList<>(findLinks.shown());
+  /// Returns a phrase such as `in A, B` that names all searched locations without credentials, for
+  /// messages and cache keys.
+  public String describeLocations() {
+    List<String> locations = new ArrayList<>(findLinks.displayLocations());
     if (!noIndex) {
-      configuration.get().indexes().forEach(index -> places.add(index.toString()));
-      places.addAll(configuration.get().routes().shown());
+      configuration.get().indexes().forEach(index -> locations.add(index.toString()));
+      locations.addAll(configuration.get().router().describeRules());
     }
-    return offline.orElse(
-        places.isEmpty() ? "anywhere, because of --no-index" : "in " + String.join(", ", places));
+    return offlineLocation.orElse(
+        locations.isEmpty() ? "anywhere, because of --no-index" : "in " + String.join(", ", locations));
   }
 
-  /// The files of a project in every place. pip chooses among all of them, not only those of the
-  /// first index.
-  public List<DistributionFile> everywhere(ProjectName name) {
-    List<DistributionFile> files = new ArrayList<>(files(name));
-    indexed(name)
-        .ifPresent(first ->
-            files.addAll(further.computeIfAbsent(name, _ -> new Lazy<>(() -> after(first))).get()));
+  /// Returns a project's files from `--find-links` and every index. pip chooses among all of these,
+  /// and does not stop at the first index.
+  public List<DistributionFile> listFilesFromAllIndexes(ProjectName name) {
+    List<DistributionFile> files = new ArrayList<>(listFiles(name));
+    findProjectOnIndex(name)
+        .ifPresent(firstListing ->
+            files.addAll(laterIndexFiles.computeIfAbsent(name, _ -> new Lazy<>(() -> fetchFromLaterIndexes(firstListing))).get()));
     return files;
   }
 
-  private List<DistributionFile> after(IndexProjectListing first) {
-    return indexes(first.name()).stream()
-        .dropWhile(index -> !first.from().equals("in " + index))
+  private List<DistributionFile> fetchFromLaterIndexes(IndexProjectListing firstListing) {
+    return indexesFor(firstListing.name()).stream()
+        .dropWhile(index -> !firstListing.location().equals("in " + index))
         .skip(1)
-        .flatMap(index -> ask(first.name(), List.of(index)).stream())
-        .flatMap(project -> project.files().stream())
+        .flatMap(index -> fetchFirstListing(firstListing.name(), List.of(index)).stream())
+        .flatMap(listing -> listing.files().stream())
         .toList();
   }
 
-  /// A project that is pinned to several indexes has the files of them all.
-  private Optional<IndexProjectListing> ask(ProjectName name) {
-    List<IndexUrl> pinned = configuration.get().routes().pinned(name);
-    return pinned.size() < 2
-        ? ask(name, indexes(name))
-        : pinned.stream()
-            .flatMap(index -> ask(name, List.of(index)).stream())
+  /// Fetches a project's listing from the first index that has it. If the project is pinned to
+  /// several indexes, merges their listings.
+  private Optional<IndexProjectListing> fetchListing(ProjectName name) {
+    List<IndexUrl> pinnedIndexes = configuration.get().router().pinnedIndexes(name);
+    return pinnedIndexes.size() < 2
+        ? fetchFirstListing(name, indexesFor(name))
+        : pinnedIndexes.stream()
+            .flatMap(index -> fetchFirstListing(name, List.of(index)).stream())
             .reduce((first, next) ->
                 new IndexProjectListing(
                     name,
-                    first.from() + " and " + next.from(),
+                    first.location() + " and " + next.location(),
                     Stream.concat(first.files().stream(), next.files().stream()).toList(),
                     first.status().or(next::status)));
   }
 
-  private Optional<IndexProjectListing> ask(ProjectName name, List<IndexUrl> indexes) {
+  private Optional<IndexProjectListing> fetchFirstListing(ProjectName name, List<IndexUrl> indexes) {
     for (IndexUrl index : indexes) {
       if (index.flat()) {
         List<DistributionFile> files =
-            flat.computeIfAbsent(index, _ -> new FindLinksReader(List.of(index.url()), transport))
-                .of(name);
+            flatIndexReaders.computeIfAbsent(index, _ -> new FindLinksReader(List.of(index.url()), transport))
+                .findFiles(name);
         if (files.isEmpty()) {
           continue;
         }
         return Optional.of(new IndexProjectListing(name, "in " + index, files, Optional.empty()));
       }
-      Optional<SimpleApiReader.Listing> found = page(index, name, Map.of());
-      if (found.isPresent()) {
-        return Optional.of(project(index, name, found.get()));
+      Optional<SimpleApiReader.Listing> page = fetchPage(index, name, Map.of());
+      if (page.isPresent()) {
+        return Optional.of(recordListing(index, name, page.get()));
       }
     }
     return Optional.empty();
   }
 
-  private Optional<SimpleApiReader.Listing> page(
-      IndexUrl index, ProjectName name, Map<String, String> conditions) {
-    URI page = Urls.withPath(index.url(), index.url().getRawPath() + name.value() + "/");
+  private Optional<SimpleApiReader.Listing> fetchPage(
+      IndexUrl index, ProjectName name, Map<String, String> requestHeaders) {
+    URI pageUrl = Urls.withPath(index.url(), index.url().getRawPath() + name.value() + "/");
     return transport
         .get()
-        .page(
-            page,
-            new SimpleApiReader(filters.getOrDefault(name, ReleaseFilter.ALL), conditions),
-            () -> hidesUnknownProjects(index, name));
+        .fetchPage(
+            pageUrl,
+            new SimpleApiReader(releaseFilters.getOrDefault(name, ReleaseFilter.ALL), requestHeaders),
+            () -> uses403ForMissingProjects(index, name));
   }
 
-  private IndexProjectListing project(IndexUrl index, ProjectName name, SimpleApiReader.Listing listing) {
-    validators.put(name, listing.validators());
+  private IndexProjectListing recordListing(IndexUrl index, ProjectName name, SimpleApiReader.Listing listing) {
+    conditionalHeaders.put(name, listing.revalidationHeaders());
     return new IndexProjectListing(name, "in " + index, listing.files(), listing.status());
   }
 
-  private List<IndexUrl> indexes(ProjectName name) {
-    return configuration.get().routes().choose(name, configuration.get().indexes());
+  private List<IndexUrl> indexesFor(ProjectName name) {
+    return configuration.get().router().selectIndexes(name, configuration.get().indexes());
   }
 
-  /// Storage buckets answer 403 for what they lack. A refused login must not pass for that.
-  private boolean hidesUnknownProjects(IndexUrl index, ProjectName name) {
-    // The refusal is the error to report.
+  /// Returns true if status 403 from this index means "no such project", as it does for storage
+  /// buckets. To rule out rejected credentials, the index must have a readable root page, or be one
+  /// of several and be used without credentials.
+  private boolean uses403ForMissingProjects(IndexUrl index, ProjectName name) {
+    // Ignore errors from this probe, so that the user sees the original 403.
     return ExceptionTranslator.get(() ->
-            (indexes(name).size() > 1 && transport.get().login(index.url()).isEmpty())
-                || read(index.url(), 0).isPresent())
+            (indexesFor(name).size() > 1 && transport.get().authorizationFor(index.url()).isEmpty())
+                || fetchBytes(index.url(), 0).isPresent())
         .orElse(false);
   }
 }

@@ -22,11 +22,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Where packages come from and how they are reached: pip's configuration and what the user said
-/// over it.
+/// The effective index and network settings: pip's configuration, overridden by the user's options.
 ///
-/// `indexes` are in the order in which they are asked; `notTaken` holds lines that say what of
-/// pip's configuration is not used.
+/// @param indexes the indexes in the order in which they are queried
+/// @param ignoredSettingNotes messages that tell the user which pip settings asaman ignores
 public record IndexConfiguration(
     List<IndexUrl> indexes,
     CaCertificates caCertificates,
@@ -37,17 +36,18 @@ public record IndexConfiguration(
     int retries,
     boolean noIndex,
     List<URI> findLinks,
-    List<String> notTaken,
-    IndexRouter routes,
+    List<String> ignoredSettingNotes,
+    IndexRouter router,
     Keyring keyring)
     implements ConnectionSettings {
-  /// pip's own defaults.
-  static final Duration TIMEOUT = Duration.ofSeconds(15);
+  /// pip's default timeout.
+  static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(15);
 
-  /// More never helps, whatever pip is configured to do.
-  static final int RETRIES = 5;
+  /// pip's default number of retries. It also caps a configured value, since more retries do not
+  /// help.
+  static final int MAX_RETRIES = 5;
 
-  /// Only the given indexes, with pip's defaults for everything else.
+  /// Returns a configuration with the given indexes, and pip's defaults for everything else.
   public static IndexConfiguration of(IndexUrl... indexes) {
     return new IndexConfiguration(
         List.of(indexes),
@@ -55,8 +55,8 @@ public record IndexConfiguration(
         Optional.empty(),
         Optional.empty(),
         List.of(),
-        TIMEOUT,
-        RETRIES,
+        DEFAULT_TIMEOUT,
+        MAX_RETRIES,
         /* noIndex= */ false,
         List.of(),
         List.of(),
@@ -64,16 +64,16 @@ public record IndexConfiguration(
         Keyring.NONE);
   }
 
-  /// This configuration with what the user said over it: an index replaces pip's own and its extra
-  /// ones, everything else is added.
-  public IndexConfiguration with(IndexOptions options) {
-    List<IndexUrl> asked = new ArrayList<>();
+  /// Applies the user's options. `--index-url` replaces both the main and the extra indexes of
+  /// pip's configuration. All other options add to the configuration.
+  public IndexConfiguration withOptions(IndexOptions options) {
+    List<IndexUrl> mergedIndexes = new ArrayList<>();
     if (!options.noIndex()) {
-      options.index().ifPresentOrElse(asked::add, () -> asked.addAll(indexes));
-      asked.addAll(options.extraIndexes());
+      options.index().ifPresentOrElse(mergedIndexes::add, () -> mergedIndexes.addAll(indexes));
+      mergedIndexes.addAll(options.extraIndexes());
     }
     return new IndexConfiguration(
-        asked.stream().distinct().toList(),
+        mergedIndexes.stream().distinct().toList(),
         caCertificates,
         clientCert,
         proxy,
@@ -82,14 +82,15 @@ public record IndexConfiguration(
         retries,
         noIndex || options.noIndex(),
         Stream.concat(findLinks.stream(), options.findLinks().stream()).distinct().toList(),
-        notTaken,
-        routes,
+        ignoredSettingNotes,
+        router,
         keyring);
   }
 
-  /// The same with the logins of the netrc file in the addresses, so that whoever gets them from
-  /// here sends them to these places and to no other that a page links to.
-  public IndexConfiguration withLogins(Map<String, String> environment) {
+  /// Returns a copy with credentials from netrc and the keyring embedded in the index and
+  /// `--find-links` URLs. A tool such as uv then sends them only to these locations, and not to
+  /// other hosts that a page links to.
+  public IndexConfiguration withCredentialsInUrls(Map<String, String> environment) {
     Netrc netrc = Netrc.load(environment);
     return new IndexConfiguration(
         indexes.stream().map(index -> new IndexUrl(keyring.addCredentials(netrc.addCredentials(index.url())))).toList(),
@@ -101,34 +102,36 @@ public record IndexConfiguration(
         retries,
         noIndex,
         findLinks.stream().map(netrc::addCredentials).map(keyring::addCredentials).toList(),
-        notTaken,
-        routes,
+        ignoredSettingNotes,
+        router,
         keyring);
   }
 
-  /// Without the proxy's credentials.
+  /// Describes the configuration without revealing the proxy's credentials.
   @Override
   public String toString() {
     return "IndexConfiguration[indexes=%s, proxy=%s, findLinks=%s]"
         .formatted(indexes, proxy.map(Urls::redact), findLinks.stream().map(Urls::redact).toList());
   }
 
-  /// Whether a list of simple indexes cannot express where packages come from.
+  /// Returns true if a plain list of index URLs cannot express this configuration, because it has
+  /// per-package rules, flat indexes or authentication policies.
   public boolean needsRouting() {
     return !noIndex
-        && (!routes.shown().isEmpty()
+        && (!router.describeRules().isEmpty()
             || indexes.stream().anyMatch(IndexUrl::flat)
-            || routes.sources().stream()
-                .anyMatch(source -> !source.access().equals(IndexAuthPolicy.USUAL)));
+            || router.configuredIndexes().stream()
+                .anyMatch(source -> !source.authPolicy().equals(IndexAuthPolicy.DEFAULT)));
   }
 
-  /// Whether `uv auth login` has stored a login for one of the indexes.
-  public boolean hasStoredLogin(Map<String, String> environment) {
-    UvCredentialStore stored = new UvCredentialStore(environment);
-    return indexes.stream().anyMatch(index -> stored.authorization(index.url(), "").isPresent());
+  /// Returns true if `uv auth login` has stored credentials for one of the indexes.
+  public boolean hasUvCredentials(Map<String, String> environment) {
+    UvCredentialStore credentialStore = new UvCredentialStore(environment);
+    return indexes.stream().anyMatch(index -> credentialStore.authorization(index.url(), "").isPresent());
   }
 
-  /// Whether nobody can read or change what goes to an address, or the user trusts its host.
+  /// Returns true if requests to the URL cannot be intercepted (it is local or uses HTTPS), or if
+  /// its host is a `--trusted-host`.
   boolean isSecure(URI url) {
     return Urls.isFile(url)
         || Urls.isHttps(url)
@@ -136,18 +139,19 @@ public record IndexConfiguration(
         || TrustedHosts.contains(trustedHosts, url.getHost(), Urls.port(url));
   }
 
-  /// The same for one more place that the user named. It gets their login, as an index does.
-  public IndexConfiguration alsoAt(URI place) {
-    return routed(
-        Stream.concat(Stream.of(place).filter(Urls::isValidHttpUrl).map(IndexUrl::new), indexes.stream())
+  /// Returns a copy that treats a user-supplied HTTP(S) URL as an index, so that requests to it get
+  /// the user's credentials.
+  public IndexConfiguration withAdditionalIndex(URI url) {
+    return withRouting(
+        Stream.concat(Stream.of(url).filter(Urls::isValidHttpUrl).map(IndexUrl::new), indexes.stream())
             .toList(),
-        routes,
+        router,
         keyring);
   }
 
-  IndexConfiguration routed(List<IndexUrl> general, IndexRouter rules, Keyring logins) {
+  IndexConfiguration withRouting(List<IndexUrl> generalIndexes, IndexRouter newRouter, Keyring newKeyring) {
     return new IndexConfiguration(
-        general.stream().map(rules::withLogin).distinct().toList(),
+        generalIndexes.stream().map(newRouter::addCredentials).distinct().toList(),
         caCertificates,
         clientCert,
         proxy,
@@ -156,25 +160,26 @@ public record IndexConfiguration(
         retries,
         noIndex,
         findLinks,
-        notTaken,
-        rules,
-        logins);
+        ignoredSettingNotes,
+        newRouter,
+        newKeyring);
   }
 
-  /// uv takes folders and pages as links, and no single archive.
-  public List<URI> linksForUv() {
+  /// Returns the `--find-links` locations that uv supports: folders and pages, but not single
+  /// archives.
+  public List<URI> findLinksForUv() {
     return findLinks.stream()
         .filter(link ->
-            IndexOptions.path(link)
+            IndexOptions.localPath(link)
                 .filter(file -> Files.isRegularFile(file) && !file.toString().matches(".*\\.html?"))
                 .isEmpty())
         .toList();
   }
 
-  public CredentialProvider credentials(Map<String, String> environment) {
+  public CredentialProvider createCredentialProvider(Map<String, String> environment) {
     Stream<URI> indexUrls =
-        Stream.concat(indexes.stream(), routes.indexes(_ -> true).stream()).map(IndexUrl::url);
+        Stream.concat(indexes.stream(), router.indexesMatching(_ -> true).stream()).map(IndexUrl::url);
     return new CredentialProvider(
-        Stream.concat(indexUrls, findLinks.stream()).toList(), routes, keyring, environment);
+        Stream.concat(indexUrls, findLinks.stream()).toList(), router, keyring, environment);
   }
 }

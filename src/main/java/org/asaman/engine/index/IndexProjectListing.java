@@ -4,11 +4,12 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.requirements.ProjectName;
 
-/// The files of a project, from the first index that has it; `from` says for messages where that
-/// is.
+/// The files of a project, from the first index that has it.
+///
+/// @param location a phrase for messages that says where the project was found, such as `in URL`
 public record IndexProjectListing(
-    ProjectName name, String from, List<DistributionFile> files, Optional<Status> status) {
+    ProjectName name, String location, List<DistributionFile> files, Optional<Status> status) {
 
-  /// Whether its owners or the index still look after it, such as `archived` (PEP 792).
-  public record Status(String word, String reason) {}
+  /// A project status marker (PEP 792), such as `archived` or `quarantined`, with its reason.
+  public record Status(String marker, String reason) {}
 }

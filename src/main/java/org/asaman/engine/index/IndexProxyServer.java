@@ -12,38 +12,40 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Offers the wheels of a [IndexClient] as one index on the loopback address, so that a resolver
-/// follows our pins and logins.
+/// Serves the files of an [IndexClient] as a single index on the loopback address, so that uv
+/// resolves with asaman's per-package index pins and credentials.
 public record IndexProxyServer(IndexClient index, CacheStore store) {
   public LoopbackServer start() {
-    return new LoopbackServer("uv", (path, exchange) -> answer(path.split("/"), exchange));
+    return new LoopbackServer("uv", (path, exchange) -> handleRequest(path.split("/"), exchange));
   }
 
-  /// @param path the project, and for a wheel its number and name
-  private void answer(String[] path, HttpExchange exchange) throws IOException {
+  /// Serves a project page at `PROJECT/`, or a file at `PROJECT/N/FILENAME`, where `N` is the
+  /// file's position on the page.
+  private void handleRequest(String[] segments, HttpExchange exchange) throws IOException {
     if (exchange.getRequestMethod().equals("HEAD")) {
+      // Do not advertise range requests, so that the whole wheel is downloaded and verified.
       exchange.sendResponseHeaders(
-          200, -1); // offers no ranges, so the whole wheel is fetched and checked
+          200, -1);
       return;
     }
-    Optional<IndexProjectListing> project = index.project(ProjectName.of(path[0]));
-    if (project.isEmpty()) {
+    Optional<IndexProjectListing> listing = index.findProject(ProjectName.of(segments[0]));
+    if (listing.isEmpty()) {
       exchange.sendResponseHeaders(404, -1);
       return;
     }
-    List<DistributionFile> files = project.get().files();
-    if (path.length == 1) {
-      byte[] page = page(files);
+    List<DistributionFile> files = listing.get().files();
+    if (segments.length == 1) {
+      byte[] page = renderPage(files);
       exchange.getResponseHeaders().set("Content-Type", "application/vnd.pypi.simple.v1+json");
       exchange.sendResponseHeaders(200, page.length);
       exchange.getResponseBody().write(page);
       return;
     }
-    Digest content = index.download(files.get(Integer.parseInt(path[1])), List.of(), store);
-    LoopbackServer.send(store.verifiedPath(content), exchange);
+    Digest digest = index.download(files.get(Integer.parseInt(segments[1])), List.of(), store);
+    LoopbackServer.sendFile(store.verifiedPath(digest), exchange);
   }
 
-  private static byte[] page(List<DistributionFile> files) {
+  private static byte[] renderPage(List<DistributionFile> files) {
     ObjectNode page = JsonMapper.shared().createObjectNode();
     page.putObject("meta").put("api-version", "1.0");
     ArrayNode entries = page.putArray("files");
@@ -57,7 +59,7 @@ public record IndexProxyServer(IndexClient index, CacheStore store) {
               .put("yanked", file.yanked().isPresent());
       ObjectNode hashes = entry.putObject("hashes");
       file.hashes().forEach(hash -> hashes.put(hash.algorithm(), hash.hex()));
-      file.requiresPython().ifPresent(range -> entry.put("requires-python", range));
+      file.requiresPython().ifPresent(specifier -> entry.put("requires-python", specifier));
       file.uploadTime().ifPresent(time -> entry.put("upload-time", time.toString()));
     }
     return JsonMapper.shared().writeValueAsBytes(page);

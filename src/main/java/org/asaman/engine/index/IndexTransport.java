@@ -29,100 +29,105 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.snapshot.FileSnapshot;
 
-/// Gets what an address holds: with credentials for their own origin only, redirects followed by
-/// hand, and another try after a fault that may pass.
+/// Fetches HTTP, HTTPS and `file:` URLs, and retries after transient errors. It follows redirects
+/// itself, and sends credentials only to the origin that they belong to.
 public final class IndexTransport {
-  private static final int MOST_REDIRECTS = 10;
+  private static final int MAX_REDIRECTS = 10;
 
-  /// One thing to get: may be tried several times, so it starts anew, or goes on, with each try.
+  /// Describes a GET request and reads its response. Retries reuse the same instance, which must
+  /// restart or resume on each attempt.
   @FunctionalInterface
   public interface Exchange<T> {
     default Map<String, String> requestHeaders() {
       return Map.of();
     }
 
-    default ResponseBodyStream.TimeLimit pace() {
+    default ResponseBodyStream.TimeLimit timeLimit() {
       return ResponseBodyStream.TimeLimit.INDEX_PAGE;
     }
 
-    /// Whether a status that else ends the exchange is one that it reads.
-    default boolean takes(int status) {
+    /// Returns true if [#read] should receive a response with this status, even though the
+    /// transport would normally treat it as an error.
+    default boolean handlesStatus(int status) {
       return false;
     }
 
-    /// Whether it is a page of an index. A single file may be forbidden whatever the login is.
-    default boolean isPage() {
+    /// Returns true if the request is for an index page. Only then can status 403 indicate bad
+    /// credentials, since an index may forbid a single file to everyone.
+    default boolean isIndexPage() {
       return false;
     }
 
-    /// Takes what it needs of the answer.
+    /// Reads the result from the response.
     ///
-    /// @throws IOException if another try may help
-    T read(HttpResponse answer) throws IOException;
+    /// @throws IOException if a retry may succeed
+    T read(HttpResponse response) throws IOException;
   }
 
   private final IndexConfiguration configuration;
   private final CredentialProvider credentials;
-  private final Backoff pause;
-  private final Map<String, String> headers;
+  private final Backoff backoff;
+  private final Map<String, String> defaultHeaders;
   private final UnaryOperator<URI> addToken;
   private final Lazy<HttpConnectionPool> connections;
 
-  /// @param headers of every request, beside those of its exchange
+  /// @param defaultHeaders sent with every request, in addition to [Exchange#requestHeaders]
   public IndexTransport(
       IndexConfiguration configuration,
       Map<String, String> environment,
-      Backoff pause,
-      Map<String, String> headers) {
-    this(configuration, environment, pause, headers, url -> url);
+      Backoff backoff,
+      Map<String, String> defaultHeaders) {
+    this(configuration, environment, backoff, defaultHeaders, url -> url);
   }
 
-  /// @param addToken gives the address to request for each address, also after a redirect
+  /// @param addToken rewrites each URL before it is requested, including redirect targets, to add
+  ///   an access token
   IndexTransport(
       IndexConfiguration configuration,
       Map<String, String> environment,
-      Backoff pause,
-      Map<String, String> headers,
+      Backoff backoff,
+      Map<String, String> defaultHeaders,
       UnaryOperator<URI> addToken) {
     this.configuration = configuration;
-    this.credentials = configuration.credentials(environment);
-    this.pause = pause;
-    this.headers = headers;
+    this.credentials = configuration.createCredentialProvider(environment);
+    this.backoff = backoff;
+    this.defaultHeaders = defaultHeaders;
     this.addToken = addToken;
     this.connections = new Lazy<>(() -> new HttpConnectionPool(configuration, environment));
   }
 
-  /// With the login that the user has for the address.
+  /// Fetches a URL with the credentials that the user has configured for it.
   public <T> T get(URI url, Exchange<T> exchange) {
-    return get(url, exchange, at -> credentials.authorization(at, url));
+    return getWithRetries(url, exchange, requestUrl -> credentials.authorization(requestUrl, url));
   }
 
-  /// With a login for this one server, or none.
+  /// Fetches a URL with the given `Authorization` header, if any. The header is not sent to other
+  /// origins after a redirect.
   public <T> T get(URI url, Exchange<T> exchange, Optional<String> authorization) {
-    return get(
-        url, exchange, at -> authorization.filter(_ -> Urls.origin(at).equals(Urls.origin(url))));
+    return getWithRetries(
+        url, exchange, requestUrl -> authorization.filter(_ -> Urls.origin(requestUrl).equals(Urls.origin(url))));
   }
 
-  /// @param login the `Authorization` for an address that this one leads to
-  private <T> T get(URI url, Exchange<T> exchange, Function<URI, Optional<String>> login) {
+  /// @param authorizer returns the `Authorization` header for the URL and for each redirect target
+  private <T> T getWithRetries(URI url, Exchange<T> exchange, Function<URI, Optional<String>> authorizer) {
     if (!Urls.isFile(url) && !Urls.isValidHttpUrl(url)) {
       throw NetworkErrors.requestError(url, "is not an http, https or file address", "");
     }
-    for (int failed = 0; ; failed++) {
+    for (int retries = 0; ; retries++) {
       try {
-        return Urls.isFile(url) ? readFile(url, exchange) : send(url, exchange, login);
+        return Urls.isFile(url) ? readFile(url, exchange) : send(url, exchange, authorizer);
       } catch (IOException e) {
         if (Thread.currentThread().isInterrupted()) {
           throw new CancellationException("interrupted while asking " + Urls.redact(url));
         }
         if (Urls.isFile(url)
             || !NetworkErrors.isTransient(e)
-            || !pause.awaitRetry(failed, configuration.retries(), NetworkErrors.retryAfter(e))) {
+            || !backoff.awaitRetry(retries, configuration.retries(), NetworkErrors.retryAfter(e))) {
           throw new AsamanException(
               new Problem.IndexFailed(
                   Urls.redact(url),
                   NetworkErrors.describe(e, configuration.timeout())
-                      + (failed > 0 ? " (tried " + (failed + 1) + " times)" : ""),
+                      + (retries > 0 ? " (tried " + (retries + 1) + " times)" : ""),
                   NetworkErrors.hint(e)),
               e);
         }
@@ -130,72 +135,73 @@ public final class IndexTransport {
     }
   }
 
-  /// Gets a page whose links will be believed: its address must be secure, or be trusted all the
-  /// same, as pip has it too.
-  Optional<SimpleApiReader.Listing> page(URI url) {
-    return page(url, new SimpleApiReader(ReleaseFilter.ALL, Map.of()), () -> false);
+  /// Fetches a page whose links and hashes will be trusted. As in pip, the URL must be secure or
+  /// belong to a `--trusted-host`.
+  Optional<SimpleApiReader.Listing> fetchPage(URI url) {
+    return fetchPage(url, new SimpleApiReader(ReleaseFilter.ALL, Map.of()), () -> false);
   }
 
-  /// @param forbiddenIsMissing decides whether status 403 means that there is no such page
-  Optional<SimpleApiReader.Listing> page(URI url, SimpleApiReader page, BooleanSupplier forbiddenIsMissing) {
+  /// @param forbiddenIsMissing returns true if status 403 should be treated as "page not found"
+  Optional<SimpleApiReader.Listing> fetchPage(URI url, SimpleApiReader reader, BooleanSupplier forbiddenIsMissing) {
     if (!configuration.isSecure(url)) {
       throw NetworkErrors.requestError(
           url,
           "is not secure, and the host is not trusted",
           "use https, or --trusted-host " + url.getHost());
     }
-    return anyPage(url, page, forbiddenIsMissing);
+    return requestPage(url, reader, forbiddenIsMissing);
   }
 
-  /// Gets a page whose files count only by hashes from elsewhere, so plain HTTP will do.
-  Optional<SimpleApiReader.Listing> untrustedPage(URI url, int mostBytes) {
-    return anyPage(url, new SimpleApiReader(ReleaseFilter.ALL, Map.of(), mostBytes), () -> true);
+  /// Fetches a page and allows plain HTTP. The caller must verify the listed files against hashes
+  /// from another source.
+  Optional<SimpleApiReader.Listing> fetchUntrustedPage(URI url, int maxBytes) {
+    return requestPage(url, new SimpleApiReader(ReleaseFilter.ALL, Map.of(), maxBytes), () -> true);
   }
 
-  private Optional<SimpleApiReader.Listing> anyPage(
-      URI url, SimpleApiReader page, BooleanSupplier forbiddenIsMissing) {
-    Set<Integer> ignored = configuration.routes().access(url).ignored();
+  private Optional<SimpleApiReader.Listing> requestPage(
+      URI url, SimpleApiReader reader, BooleanSupplier forbiddenIsMissing) {
+    Set<Integer> ignoredStatuses = configuration.router().authPolicyFor(url).ignoredStatuses();
     return get(
         url,
         new Exchange<>() {
           @Override
           public Map<String, String> requestHeaders() {
-            return page.requestHeaders();
+            return reader.requestHeaders();
           }
 
           @Override
-          public boolean takes(int status) {
-            return page.takes(status)
-                || ignored.contains(status)
+          public boolean handlesStatus(int status) {
+            return reader.handlesStatus(status)
+                || ignoredStatuses.contains(status)
                 || (status == 403 && forbiddenIsMissing.getAsBoolean());
           }
 
           @Override
-          public boolean isPage() {
+          public boolean isIndexPage() {
             return true;
           }
 
           @Override
-          public Optional<SimpleApiReader.Listing> read(HttpResponse answer) throws IOException {
-            return answer.status() == 403 || ignored.contains(answer.status())
+          public Optional<SimpleApiReader.Listing> read(HttpResponse response) throws IOException {
+            return response.status() == 403 || ignoredStatuses.contains(response.status())
                 ? Optional.empty()
-                : page.read(answer);
+                : reader.read(response);
           }
         });
   }
 
-  private boolean isTrusted(URI url) {
+  private boolean isTrustedHost(URI url) {
     return TrustedHosts.contains(configuration.trustedHosts(), url.getHost(), Urls.port(url));
   }
 
-  /// What the user has for an address, as a header has it.
-  public Optional<String> login(URI url) {
+  /// Returns the user's credentials for a URL, as the value of an `Authorization` header.
+  public Optional<String> authorizationFor(URI url) {
     return credentials.authorization(url, url);
   }
 
   private static <T> T readFile(URI url, Exchange<T> exchange) throws IOException {
-    Path named = Urls.toPath(url);
-    Path file = Files.isDirectory(named) ? named.resolve("index.html") : named;
+    Path path = Urls.toPath(url);
+    Path file = Files.isDirectory(path) ? path.resolve("index.html") : path;
     if (Files.exists(file) && !Files.isRegularFile(file)) {
       throw NetworkErrors.requestError(url, "is not a regular file", "");
     }
@@ -206,82 +212,83 @@ public final class IndexTransport {
     }
   }
 
-  private <T> T send(URI first, Exchange<T> exchange, Function<URI, Optional<String>> login)
+  private <T> T send(URI originalUrl, Exchange<T> exchange, Function<URI, Optional<String>> authorizer)
       throws IOException {
-    URI url = first;
-    Optional<String> sentFirst = Optional.empty();
-    for (int redirects = 0; redirects <= MOST_REDIRECTS; redirects++) {
-      Optional<String> sent = login.apply(url);
-      sentFirst = url.equals(first) ? sent : sentFirst;
-      Map<String, String> all = new HashMap<>(headers);
-      all.putAll(exchange.requestHeaders());
-      sent.ifPresent(value -> all.put("Authorization", value));
-      HttpResponse answer = connections.get().get(addToken.apply(url), all, exchange.pace());
-      try (InputStream _ = answer.body()) {
-        int status = answer.status();
-        Optional<String> location = answer.header("Location");
+    URI url = originalUrl;
+    Optional<String> originalAuthorization = Optional.empty();
+    for (int redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
+      Optional<String> sentAuthorization = authorizer.apply(url);
+      originalAuthorization = url.equals(originalUrl) ? sentAuthorization : originalAuthorization;
+      Map<String, String> requestHeaders = new HashMap<>(defaultHeaders);
+      requestHeaders.putAll(exchange.requestHeaders());
+      sentAuthorization.ifPresent(value -> requestHeaders.put("Authorization", value));
+      HttpResponse response = connections.get().get(addToken.apply(url), requestHeaders, exchange.timeLimit());
+      try (InputStream _ = response.body()) {
+        int status = response.status();
+        Optional<String> location = response.header("Location");
         if (status >= 301 && status <= 308 && status != 304 && location.isPresent()) {
-          url = redirected(url, location.get());
+          url = resolveRedirect(url, location.get());
           continue;
         }
-        boolean ofIndex = credentials.isConfigured(url) || credentials.isConfigured(first);
-        boolean signIn = ofIndex && SignInPageDetector.isSignInPage(answer, first);
-        if (signIn && findsLogin(first, /* certain= */ true, login, sentFirst)) {
-          url = first;
+        boolean isConfiguredIndex = credentials.isConfigured(url) || credentials.isConfigured(originalUrl);
+        boolean isSignInPage = isConfiguredIndex && SignInPageDetector.isSignInPage(response, originalUrl);
+        if (isSignInPage && tryFindNewCredentials(originalUrl, /* authRequired= */ true, authorizer, originalAuthorization)) {
+          url = originalUrl;
           continue;
         }
-        if (Set.of(401, 403, 404).contains(status) && findsLogin(url, status == 401, login, sent)) {
+        if (Set.of(401, 403, 404).contains(status) && tryFindNewCredentials(url, status == 401, authorizer, sentAuthorization)) {
           continue;
         }
-        if (signIn) {
-          throw CredentialProvider.authenticationError(first, "leads to a sign-in page, so the login failed");
+        if (isSignInPage) {
+          throw CredentialProvider.authenticationError(originalUrl, "leads to a sign-in page, so the login failed");
         }
-        if (!exchange.takes(status)) {
-          if (ofIndex
+        if (!exchange.handlesStatus(status)) {
+          if (isConfiguredIndex
               && (status == 401
-                  || (status == 403 && exchange.isPage() && forbidsFrontPage(first)))) {
+                  || (status == 403 && exchange.isIndexPage() && isWholeIndexForbidden(originalUrl)))) {
             throw CredentialProvider.authenticationError(
                 url,
-                (sent.isPresent() ? "refuses the login" : "needs a login")
+                (sentAuthorization.isPresent() ? "refuses the login" : "needs a login")
                     + " (status "
                     + status
                     + ")");
           }
-          refuse(answer);
+          checkStatus(response);
         }
-        return exchange.read(answer);
+        return exchange.read(response);
       }
     }
-    throw NetworkErrors.requestError(first, "redirects more than " + MOST_REDIRECTS + " times", "");
+    throw NetworkErrors.requestError(originalUrl, "redirects more than " + MAX_REDIRECTS + " times", "");
   }
 
-  /// If not, the index blocks one project. Only a readable front page shows that a login works.
-  private boolean forbidsFrontPage(URI page) {
-    URI front = credentials.indexUrlFor(page);
+  /// Probes the index's root page after a 403, to tell an authentication failure (true) from a
+  /// single blocked project (false). Credentials count as valid only if the root page is readable.
+  private boolean isWholeIndexForbidden(URI pageUrl) {
+    URI rootUrl = credentials.indexUrlFor(pageUrl);
     try {
-      HttpResponse answer =
+      HttpResponse response =
           connections
               .get()
               .get(
-                  addToken.apply(front),
-                  login(front).map(value -> Map.of("Authorization", value)).orElse(Map.of()),
+                  addToken.apply(rootUrl),
+                  authorizationFor(rootUrl).map(value -> Map.of("Authorization", value)).orElse(Map.of()),
                   ResponseBodyStream.TimeLimit.INDEX_PAGE);
-      answer.body().close();
-      return answer.status() == 401
-          || answer.status() == 403
-          || (answer.status() != 200 && login(page).isPresent());
+      response.body().close();
+      return response.status() == 401
+          || response.status() == 403
+          || (response.status() != 200 && authorizationFor(pageUrl).isPresent());
     } catch (IOException _) {
       return false;
     }
   }
 
-  private boolean findsLogin(
-      URI url, boolean certain, Function<URI, Optional<String>> login, Optional<String> sent) {
-    credentials.loadStoredCredentials(url, certain);
-    return !login.apply(url).equals(sent);
+  private boolean tryFindNewCredentials(
+      URI url, boolean authRequired, Function<URI, Optional<String>> authorizer, Optional<String> sentAuthorization) {
+    credentials.loadStoredCredentials(url, authRequired);
+    return !authorizer.apply(url).equals(sentAuthorization);
   }
 
-  private URI redirected(URI from, String location) {
+  private URI resolveRedirect(URI from, String location) {
     URI to;
     try {
       to = from.resolve(Urls.parse(location));
@@ -294,7 +301,7 @@ public final class IndexTransport {
     if (!Urls.isLinkAllowed(from, to)) {
       throw NetworkErrors.requestError(from, "redirects to this machine", "");
     }
-    if (Urls.isHttps(from) && !Urls.isHttps(to) && !isTrusted(to)) {
+    if (Urls.isHttps(from) && !Urls.isHttps(to) && !isTrustedHost(to)) {
       throw NetworkErrors.requestError(
           from,
           "redirects from https to http, to " + Urls.redact(to),
@@ -303,13 +310,14 @@ public final class IndexTransport {
     return to;
   }
 
-  /// Ends the exchange for every status that no reader can use.
-  private static void refuse(HttpResponse answer) throws IOException {
-    URI url = answer.url();
-    int status = answer.status();
+  /// Throws for an error status. A transient status throws an `IOException`, so that the request is
+  /// retried.
+  private static void checkStatus(HttpResponse response) throws IOException {
+    URI url = response.url();
+    int status = response.status();
     switch (status) {
       case 200, 206, 404, 410, 416 -> {
-        // The reader's.
+        // The exchange handles these statuses.
       }
       case 401, 403 ->
           throw NetworkErrors.requestError(
@@ -320,7 +328,7 @@ public final class IndexTransport {
 
       default -> {
         if (Backoff.isRetryableStatus(status)) {
-          throw new NetworkErrors.ServerBusyException(answer);
+          throw new NetworkErrors.ServerBusyException(response);
         }
         throw NetworkErrors.requestError(url, "answers with status " + status, "");
       }

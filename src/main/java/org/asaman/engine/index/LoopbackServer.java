@@ -16,37 +16,37 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.problem.ProblemFormatter;
 
-/// Serves a resolver on the loopback address, so that its requests go through asaman's client. A
-/// random path keeps other users of the machine out.
+/// An HTTP server on the loopback address that routes an external resolver's requests through
+/// asaman's own client. A random path prefix keeps other users of the machine out.
 public final class LoopbackServer implements AutoCloseable {
-  private final String secret = "/" + UUID.randomUUID() + "/";
-  private final AtomicReference<Optional<RuntimeException>> fault =
+  private final String secretPrefix = "/" + UUID.randomUUID() + "/";
+  private final AtomicReference<Optional<RuntimeException>> firstError =
       new AtomicReference<>(Optional.empty());
   private final HttpServer server;
 
   public interface Handler {
-    void answer(String path, HttpExchange exchange) throws IOException;
+    void handle(String path, HttpExchange exchange) throws IOException;
   }
 
-  public LoopbackServer(String resolver, Handler handler) {
+  public LoopbackServer(String resolverName, Handler handler) {
     try {
       this.server =
           HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
     } catch (IOException e) {
       throw new AsamanException(
           new Problem.BadTool(
-              resolver,
+              resolverName,
               "needs a port on the loopback address (" + ProblemFormatter.why(e) + ")",
               "allow local connections"),
           e);
     }
     server.createContext(
-        secret,
+        secretPrefix,
         exchange -> {
           try {
-            handler.answer(exchange.getRequestURI().getPath().substring(secret.length()), exchange);
+            handler.handle(exchange.getRequestURI().getPath().substring(secretPrefix.length()), exchange);
           } catch (AsamanException | SetupException e) {
-            fault.updateAndGet(first -> first.or(() -> Optional.of(e)));
+            firstError.updateAndGet(earlierError -> earlierError.or(() -> Optional.of(e)));
             exchange.sendResponseHeaders(424, -1);
           } finally {
             exchange.close();
@@ -56,16 +56,16 @@ public final class LoopbackServer implements AutoCloseable {
     server.start();
   }
 
-  public IndexUrl address() {
-    return IndexUrl.of("http://127.0.0.1:" + server.getAddress().getPort() + secret);
+  public IndexUrl indexUrl() {
+    return IndexUrl.of("http://127.0.0.1:" + server.getAddress().getPort() + secretPrefix);
   }
 
-  /// The first error of the servers behind it.
-  public Optional<RuntimeException> fault() {
-    return fault.get();
+  /// Returns the first error from an upstream server. The resolver itself sees only status 424.
+  public Optional<RuntimeException> firstError() {
+    return firstError.get();
   }
 
-  public static void send(Path file, HttpExchange exchange) throws IOException {
+  public static void sendFile(Path file, HttpExchange exchange) throws IOException {
     exchange.sendResponseHeaders(200, Files.size(file));
     Files.copy(file, exchange.getResponseBody());
   }

@@ -21,27 +21,31 @@ import org.asaman.formats.requirements.ArchiveExtensions;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
-/// Checks that a pinned file is one of its release on the user's index. An address and a hash alone
-/// could name any file. For builds, the cache remembers each file that the index has confirmed. A
-/// verification asks the index again, as the file may have been deleted since.
+/// Checks that the user's index lists a pinned file under its release, since a URL and a hash alone
+/// could point to any file.
+///
+/// Builds reuse cached confirmations. A verification always queries the index again, because the
+/// file may have been deleted since.
 public final class PinnedFileCheck {
-  private static final String REMEDY =
+  private static final String INDEX_HINT =
       "name the index or folder that has it with --index-url or --find-links";
 
-  /// A run without an index relies on the last one that answered.
+  /// Replaces the index locations in a cache key, so that an offline run can reuse the latest
+  /// confirmation from any index.
   private static final String ANY_INDEX = "";
 
-  private static final String UNDATED = "none";
+  private static final String NO_UPLOAD_TIME = "none";
 
   private final CacheStore store;
   private final IndexClient index;
   private final ProgressListener listener;
-  private final OnceMap<Pin, Pin> checked = new OnceMap<>();
+  private final OnceMap<Pin, Pin> checkedPins = new OnceMap<>();
 
-  /// After one failure, no other file of a build waits for the index.
-  private final AtomicBoolean unreached = new AtomicBoolean();
+  /// Set after the first failed request, so that a build does not wait for the index again for each
+  /// remaining file.
+  private final AtomicBoolean indexUnreachable = new AtomicBoolean();
 
-  private final AtomicBoolean warned = new AtomicBoolean();
+  private final AtomicBoolean hasWarned = new AtomicBoolean();
 
   public PinnedFileCheck(CacheStore store, IndexClient index, ProgressListener listener) {
     this.store = store;
@@ -49,28 +53,29 @@ public final class PinnedFileCheck {
     this.listener = listener;
   }
 
-  /// A file in the store, with what a lock, a record or a recipe says of it.
+  /// A cached file, with the release and name that a lock, build record or recipe claims for it.
   ///
-  /// @param address where a lock says that it is
+  /// @param url the download URL in the lock, if any
   public record Pin(
-      PinFile from, Release release, String filename, Digest content, Optional<URI> address) {
+      PinFile pinFile, Release release, String filename, Digest digest, Optional<URI> url) {
     boolean isWheel() {
       return ArchiveExtensions.isWheel(filename);
     }
 
-    AsamanException notListed() {
-      return from.refuse(
+    AsamanException notListedError() {
+      return pinFile.refuse(
           "the index lacks the %s %s with sha256 %s"
-              .formatted(isWheel() ? "wheel" : "source distribution", filename, content.hash()),
-          REMEDY);
+              .formatted(isWheel() ? "wheel" : "source distribution", filename, digest.hash()),
+          INDEX_HINT);
     }
   }
 
-  /// Throws, or warns if the index cannot tell. `asaman bundle` has checked the files of a bundle.
-  public void require(Pin pin) {
-    if (pin.from().kind() != PinFile.Kind.BUNDLE) {
+  /// Throws if the index contradicts the pin, and warns if the index cannot confirm it. Skips the
+  /// files of a bundle, which `asaman bundle` has already checked.
+  public void requireListed(Pin pin) {
+    if (pin.pinFile().kind() != PinFile.Kind.BUNDLE) {
       Pin _ =
-          checked.get(
+          checkedPins.get(
               pin,
               () -> {
                 check(pin);
@@ -80,141 +85,146 @@ public final class PinnedFileCheck {
   }
 
   private void check(Pin pin) {
-    Optional<Digest> confirmed =
+    Optional<Digest> confirmedDigest =
         store
-            .findDigest(key(pin, index.places()))
+            .findDigest(cacheKey(pin, index.describeLocations()))
             .or(() ->
-                index.isOffline() ? store.findDigest(key(pin, ANY_INDEX)) : Optional.empty())
-            .filter(_ -> !pin.from().strict());
-    if (confirmed.equals(Optional.of(pin.content()))) {
+                index.isOffline() ? store.findDigest(cacheKey(pin, ANY_INDEX)) : Optional.empty())
+            .filter(_ -> !pin.pinFile().strict());
+    if (confirmedDigest.equals(Optional.of(pin.digest()))) {
       return;
     }
     ProjectName name = pin.release().name();
-    List<DistributionFile> linked = List.of();
-    List<DistributionFile> project = List.of();
+    List<DistributionFile> findLinksFiles = List.of();
+    List<DistributionFile> indexFiles = List.of();
     try {
-      if (pin.from().strict() || !unreached.get()) {
-        linked = index.linked(name);
-        boolean isLinked = isAmong(pin, linked);
-        project = isLinked ? List.of() : index.indexed(name).map(IndexProjectListing::files).orElse(List.of());
-        if (isLinked || isAmong(pin, project)) {
-          store.putValue(key(pin, index.places()), pin.content());
-          if (!isLinked) {
-            store.putValue(key(pin, ANY_INDEX), pin.content());
+      if (pin.pinFile().strict() || !indexUnreachable.get()) {
+        findLinksFiles = index.listFindLinksFiles(name);
+        boolean isInFindLinks = isListedIn(pin, findLinksFiles);
+        indexFiles = isInFindLinks ? List.of() : index.findProjectOnIndex(name).map(IndexProjectListing::files).orElse(List.of());
+        if (isInFindLinks || isListedIn(pin, indexFiles)) {
+          store.putValue(cacheKey(pin, index.describeLocations()), pin.digest());
+          if (!isInFindLinks) {
+            store.putValue(cacheKey(pin, ANY_INDEX), pin.digest());
           }
           return;
         }
       }
     } catch (AsamanException | SetupException e) {
-      if (pin.from().strict()) {
+      if (pin.pinFile().strict()) {
         throw e;
       }
-      unreached.set(true);
+      indexUnreachable.set(true);
     }
-    boolean hasOther =
-        confirmed.isPresent()
-            || project.stream().anyMatch(file -> file.isOf(pin.release()))
-            || linked.stream().anyMatch(file -> file.filename().equals(pin.filename()));
-    if (hasOther
-        || pin.address()
-            .filter(address -> hasName(DistributionFile.of(address), pin.release(), pin.filename()))
+    boolean hasConflictingFile =
+        confirmedDigest.isPresent()
+            || indexFiles.stream().anyMatch(file -> file.belongsTo(pin.release()))
+            || findLinksFiles.stream().anyMatch(file -> file.filename().equals(pin.filename()));
+    if (hasConflictingFile
+        || pin.url()
+            .filter(url -> matchesName(DistributionFile.of(url), pin.release(), pin.filename()))
             .isEmpty()) {
-      throw pin.notListed();
+      throw pin.notListedError();
     }
-    if (pin.from().strict() && project.isEmpty()) {
-      throw AsamanException.notFound(pin.filename(), index.places(), REMEDY);
+    if (pin.pinFile().strict() && indexFiles.isEmpty()) {
+      throw AsamanException.notFound(pin.filename(), index.describeLocations(), INDEX_HINT);
     }
-    requireHostOfIndex(pin, project);
-    warn(pin);
+    requireSameOriginAsIndex(pin, indexFiles);
+    warnUnconfirmed(pin);
   }
 
-  /// Returns when the index got a pinned file. The time in a lock is only a claim.
+  /// Returns a pinned file's upload time according to the index, since the time in a lock is only a
+  /// claim.
   ///
-  /// @param filename empty for the first file of the release
-  /// @return empty if the index does not say, or if the file comes from a bundle or `--find-links`
-  public Optional<Instant> uploadTime(PinFile from, Release release, Optional<String> filename) {
-    if (from.kind() == PinFile.Kind.BUNDLE) {
+  /// @param filename empty to get the earliest upload time of the release
+  /// @return empty if the index provides no time, or if the file comes from a bundle or
+  ///   `--find-links`
+  public Optional<Instant> findUploadTime(PinFile pinFile, Release release, Optional<String> filename) {
+    if (pinFile.kind() == PinFile.Kind.BUNDLE) {
       return Optional.empty();
     }
     Digest key =
-        Digest.ofLines("upload time 1", index.places(), release.toString(), filename.orElse(""));
-    Optional<String> cached = store.findText(key);
-    if (!from.strict() && (cached.isPresent() || unreached.get())) {
-      return cached.filter(text -> !text.equals(UNDATED)).map(Instant::parse);
+        Digest.ofLines("upload time 1", index.describeLocations(), release.toString(), filename.orElse(""));
+    Optional<String> cachedTime = store.findText(key);
+    if (!pinFile.strict() && (cachedTime.isPresent() || indexUnreachable.get())) {
+      return cachedTime.filter(text -> !text.equals(NO_UPLOAD_TIME)).map(Instant::parse);
     }
     try {
-      Optional<Instant> time = listedTime(release, filename);
-      store.putValue(key, time.map(Instant::toString).orElse(UNDATED));
+      Optional<Instant> time = fetchUploadTime(release, filename);
+      store.putValue(key, time.map(Instant::toString).orElse(NO_UPLOAD_TIME));
       return time;
     } catch (AsamanException | SetupException e) {
-      if (from.strict()) {
+      if (pinFile.strict()) {
         throw e;
       }
-      unreached.set(true);
+      indexUnreachable.set(true);
       return Optional.empty();
     }
   }
 
-  private Optional<Instant> listedTime(Release release, Optional<String> filename) {
+  private Optional<Instant> fetchUploadTime(Release release, Optional<String> filename) {
     Predicate<DistributionFile> matches =
         file ->
-            filename.map(name -> hasName(file, release, name)).orElseGet(() -> file.isOf(release));
-    if (index.linked(release.name()).stream().anyMatch(matches)) {
+            filename.map(name -> matchesName(file, release, name)).orElseGet(() -> file.belongsTo(release));
+    if (index.listFindLinksFiles(release.name()).stream().anyMatch(matches)) {
       return Optional.empty();
     }
-    return index.indexed(release.name()).stream()
-        .flatMap(project -> project.files().stream())
+    return index.findProjectOnIndex(release.name()).stream()
+        .flatMap(listing -> listing.files().stream())
         .filter(matches)
         .flatMap(file -> file.uploadTime().stream())
         .min(Comparator.naturalOrder());
   }
 
-  private static Digest key(Pin pin, String places) {
-    return Digest.ofLines("listed file 1", places, pin.release().toString(), pin.filename());
+  private static Digest cacheKey(Pin pin, String locations) {
+    return Digest.ofLines("listed file 1", locations, pin.release().toString(), pin.filename());
   }
 
-  /// A lock may spell the name of an sdist differently than the index.
-  private static boolean hasName(DistributionFile file, Release release, String filename) {
-    return file.isOf(release)
+  /// Matches a wheel by its exact name, but an sdist only by its release, because a lock may spell
+  /// an sdist's name differently from the index.
+  private static boolean matchesName(DistributionFile file, Release release, String filename) {
+    return file.belongsTo(release)
         && (ArchiveExtensions.isWheel(filename) ? file.filename().equals(filename) : !file.isWheel());
   }
 
-  private boolean isAmong(Pin pin, List<DistributionFile> files) {
+  private boolean isListedIn(Pin pin, List<DistributionFile> files) {
     return files.stream()
         .anyMatch(file ->
-            hasName(file, pin.release(), pin.filename()) && hasContent(file, pin.content()));
+            matchesName(file, pin.release(), pin.filename()) && matchesDigest(file, pin.digest()));
   }
 
-  /// Where the index states no hash, only a new download shows what it has.
-  private boolean hasContent(DistributionFile file, Digest content) {
+  /// Returns true if a listed file has this digest. Downloads the file if the index lists no hash
+  /// for it.
+  private boolean matchesDigest(DistributionFile file, Digest digest) {
     return file.hashes().isEmpty()
-        ? index.download(file, List.of(), store).equals(content)
+        ? index.download(file, List.of(), store).equals(digest)
         : file.sha256()
-            .map(content.hash()::equals)
-            .orElseGet(() -> file.has(FileHasher.of(store.verifiedPath(content), FileHasher.ALGORITHMS)));
+            .map(digest.hash()::equals)
+            .orElseGet(() -> file.hasAnyHash(FileHasher.hashFile(store.verifiedPath(digest), FileHasher.ALGORITHMS)));
   }
 
-  /// Anybody can invent a deleted release. So its file must lie where the project's other files do,
-  /// and a verification downloads it from there.
-  private void requireHostOfIndex(Pin pin, List<DistributionFile> project) {
-    URI address = IndexClient.place(pin.address().orElseThrow());
-    boolean onHost = project.stream().anyMatch(file -> host(file.url()).equals(host(address)));
-    if (pin.from().strict()
-        ? !onHost || !isServed(address, pin.content())
-        : !onHost && !project.isEmpty()) {
-      throw pin.notListed();
+  /// Throws unless an unlisted file has the same origin as the project's other files, because a
+  /// forged lock could pass off any file as a deleted release. A verification also downloads the
+  /// file from there.
+  private void requireSameOriginAsIndex(Pin pin, List<DistributionFile> indexFiles) {
+    URI url = IndexClient.urlForLock(pin.url().orElseThrow());
+    boolean hasSameOrigin = indexFiles.stream().anyMatch(file -> origin(file.url()).equals(origin(url)));
+    if (pin.pinFile().strict()
+        ? !hasSameOrigin || !isServedAt(url, pin.digest())
+        : !hasSameOrigin && !indexFiles.isEmpty()) {
+      throw pin.notListedError();
     }
   }
 
-  private static String host(URI file) {
-    return Urls.isFile(file)
-        ? Urls.toPath(file).normalize().resolveSibling("").toString()
-        : Urls.origin(file);
+  private static String origin(URI url) {
+    return Urls.isFile(url)
+        ? Urls.toPath(url).normalize().resolveSibling("").toString()
+        : Urls.origin(url);
   }
 
-  private boolean isServed(URI address, Digest content) {
+  private boolean isServedAt(URI url, Digest digest) {
     try {
-      return hasContent(DistributionFile.of(address), content);
+      return matchesDigest(DistributionFile.of(url), digest);
     } catch (AsamanException e) {
       if (e.problem() instanceof Problem.NotFound) {
         return false;
@@ -223,20 +233,20 @@ public final class PinnedFileCheck {
     }
   }
 
-  private void warn(Pin pin) {
+  private void warnUnconfirmed(Pin pin) {
     listener.onEvent(new ProgressEvent.UncacheableRun());
-    if (!unreached.get() && !index.isOffline()) {
+    if (!indexUnreachable.get() && !index.isOffline()) {
       listener.warn(
           "%s: the index does not list %s, so only the lock vouches for %s; if it was deleted, find out why, then run asaman lock --upgrade %s"
               .formatted(
-                  pin.from().path(),
+                  pin.pinFile().path(),
                   pin.release().subject(),
                   pin.filename(),
                   pin.release().name()));
-    } else if (!warned.getAndSet(true)) {
+    } else if (!hasWarned.getAndSet(true)) {
       listener.warn(
           "%s: no index confirms its files, such as %s; to check them, build once with your index"
-              .formatted(pin.from().path(), pin.filename()));
+              .formatted(pin.pinFile().path(), pin.filename()));
     }
   }
 }

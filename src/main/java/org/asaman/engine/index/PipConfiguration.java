@@ -27,135 +27,138 @@ import org.asaman.formats.snapshot.FileSnapshot;
 
 /// The indexes, certificates and proxy that pip is configured to use.
 public final class PipConfiguration {
-  private static final double LONGEST_TIMEOUT_SECONDS = 86_400;
+  private static final double MAX_TIMEOUT_SECONDS = 86_400;
 
   private final PipSettings settings;
   private final Map<String, String> environment;
-  private final Optional<Path> bundled;
+  private final Optional<Path> pipCaBundle;
 
   private PipConfiguration(Optional<Interpreter> python, Map<String, String> environment) {
     this.settings = new PipSettings(python.map(Interpreter::prefix), environment);
     this.environment = environment;
-    this.bundled = python.map(one -> pip(one).resolve("_vendor/certifi/cacert.pem"));
+    this.pipCaBundle = python.map(interpreter -> pipDirectory(interpreter).resolve("_vendor/certifi/cacert.pem"));
   }
 
-  /// The configuration of an interpreter. If it has neither pip nor a file for pip, that of the
-  /// `python3` on PATH applies.
+  /// Reads the pip configuration of an interpreter. Falls back to the `python3` on PATH if the
+  /// interpreter has neither pip nor its own `pip.conf`.
   public static PipConfiguration of(
-      Optional<Interpreter> python, Map<String, String> environment, HostFileCache files) {
+      Optional<Interpreter> python, Map<String, String> environment, HostFileCache fileCache) {
     return new PipConfiguration(
         python
-            .filter(one ->
-                FileSnapshot.exists(pip(one))
-                    || FileSnapshot.exists(one.prefix().resolve(PipSettings.fileName())))
-            .or(() -> find("python3", environment, files)),
+            .filter(interpreter ->
+                FileSnapshot.exists(pipDirectory(interpreter))
+                    || FileSnapshot.exists(interpreter.prefix().resolve(PipSettings.configFileName())))
+            .or(() -> findPython("python3", environment, fileCache)),
         environment);
   }
 
-  /// The configuration of an interpreter that may not exist.
+  /// Reads the pip configuration of the interpreter with this name or path, which need not exist.
   public static PipConfiguration of(String python, Map<String, String> environment) {
-    return of(find(python, environment, HostFileCache.disabled()), environment, HostFileCache.disabled());
+    return of(findPython(python, environment, HostFileCache.disabled()), environment, HostFileCache.disabled());
   }
 
-  private static Optional<Interpreter> find(
-      String python, Map<String, String> environment, HostFileCache files) {
-    // The files of the user and of the system still apply.
-    return ExceptionTranslator.get(() -> Interpreter.probe(python, environment, ExecutionContext.HOST, files));
+  private static Optional<Interpreter> findPython(
+      String python, Map<String, String> environment, HostFileCache fileCache) {
+    // A missing interpreter is not an error: pip's user and system configuration files still apply.
+    return ExceptionTranslator.get(() -> Interpreter.probe(python, environment, ExecutionContext.HOST, fileCache));
   }
 
-  private static Path pip(Interpreter python) {
-    Path ofDebian = python.prefix().resolve("lib/python3/dist-packages/pip");
-    return FileSnapshot.exists(ofDebian)
-        ? ofDebian
+  private static Path pipDirectory(Interpreter python) {
+    Path debianPip = python.prefix().resolve("lib/python3/dist-packages/pip");
+    return FileSnapshot.exists(debianPip)
+        ? debianPip
         : python.prefix().resolve(python.sitePackages()).resolve("pip");
   }
 
-  /// The authorities that servers are checked against.
-  public CaCertificates trust() {
-    return new CaCertificates(settings.path("cert"), bundled);
+  /// Returns the CA certificates for verifying TLS servers.
+  public CaCertificates caCertificates() {
+    return new CaCertificates(settings.path("cert"), pipCaBundle);
   }
 
-  /// Applies the user's options to pip's settings.
+  /// Applies the user's options to pip's settings, and returns the effective configuration.
   ///
-  /// @param publicIndex is called only if it is needed
-  public IndexConfiguration with(IndexOptions options, Supplier<IndexUrl> publicIndex) {
+  /// @param publicIndex supplies the default public index, and is called only if needed
+  public IndexConfiguration resolve(IndexOptions options, Supplier<IndexUrl> publicIndex) {
     List<ConfiguredIndex> sources = new ArrayList<>();
     if (!options.noIndex()) {
       for (ConfiguredIndex source :
-          options.sources().isEmpty() ? List.of(ConfiguredIndex.FALLBACK) : options.sources()) {
+          options.configuredIndexes().isEmpty() ? List.of(ConfiguredIndex.FALLBACK) : options.configuredIndexes()) {
         if (source.index().filter(index -> !index.equals(publicIndex.get())).isEmpty()) {
-          fallback(options, publicIndex).forEach(index -> sources.add(source.at(index)));
+          defaultIndexes(options, publicIndex).forEach(index -> sources.add(source.withUrl(index)));
         } else if (source.role() == ConfiguredIndex.Role.MAIN && options.index().isPresent()) {
-          sources.add(source.loginOnly().pinning(source.pinned()));
+          sources.add(source.credentialsOnly().withPinnedPackages(source.pinnedPackages()));
         } else {
           sources.add(source);
         }
       }
     }
-    IndexRouter routes = new IndexRouter(sources);
-    IndexConfiguration named = reaching(List.of()).with(options);
-    List<IndexUrl> general =
-        new ArrayList<>(routes.indexes(source -> source.role() != ConfiguredIndex.Role.EXPLICIT));
-    general.addAll(named.indexes());
-    boolean disabled = settings.text("keyring-provider").equals(Optional.of("disabled"));
-    return named.routed(
-        general, routes, disabled ? Keyring.NONE : new Keyring(environment, routes));
+    IndexRouter router = new IndexRouter(sources);
+    IndexConfiguration configuration = toIndexConfiguration(List.of()).withOptions(options);
+    List<IndexUrl> generalIndexes =
+        new ArrayList<>(router.indexesMatching(source -> source.role() != ConfiguredIndex.Role.EXPLICIT));
+    generalIndexes.addAll(configuration.indexes());
+    boolean isKeyringDisabled = settings.value("keyring-provider").equals(Optional.of("disabled"));
+    return configuration.withRouting(
+        generalIndexes, router, isKeyringDisabled ? Keyring.NONE : new Keyring(environment, router));
   }
 
-  /// The indexes that stand in for the public one.
-  private List<IndexUrl> fallback(IndexOptions options, Supplier<IndexUrl> publicIndex) {
+  /// Returns the indexes to use in place of the public index: `--index-url` if given, or else pip's
+  /// main and extra indexes.
+  private List<IndexUrl> defaultIndexes(IndexOptions options, Supplier<IndexUrl> publicIndex) {
     return options
         .index()
         .map(List::of)
         .orElseGet(() ->
             Stream.concat(
                     Stream.of(mainIndex(publicIndex)),
-                    settings.words("extra-index-url").stream().map(PipConfiguration::index))
+                    settings.valueList("extra-index-url").stream().map(PipConfiguration::parseIndexUrl))
                 .toList());
   }
 
-  /// An index for `pip install` wins over the public one, even if a file names that.
+  /// Returns the index of `pip download`. If that is the public index, even by explicit
+  /// configuration, an index configured for `pip install` takes precedence.
   private IndexUrl mainIndex(Supplier<IndexUrl> publicIndex) {
-    Optional<String> named = settings.text("index-url");
-    IndexUrl downloading = named.map(PipConfiguration::index).orElseGet(publicIndex);
+    Optional<String> configuredUrl = settings.value("index-url");
+    IndexUrl downloadIndex = configuredUrl.map(PipConfiguration::parseIndexUrl).orElseGet(publicIndex);
     return settings
-        .forInstall("index-url")
-        .filter(url -> !named.equals(Optional.of(url)) && downloading.equals(publicIndex.get()))
-        .map(PipConfiguration::index)
-        .orElse(downloading);
+        .installValue("index-url")
+        .filter(url -> !configuredUrl.equals(Optional.of(url)) && downloadIndex.equals(publicIndex.get()))
+        .map(PipConfiguration::parseIndexUrl)
+        .orElse(downloadIndex);
   }
 
-  /// pip's `find-links` is left out: the files there would decide about build tools.
-  IndexConfiguration reaching(List<IndexUrl> indexes) {
-    int most = IndexConfiguration.RETRIES;
-    ManagerSettingsReader uv = new ManagerSettingsReader(Path.of(""), environment, Map.of());
+  /// Combines the given indexes with pip's network settings. Ignores pip's configured `find-links`,
+  /// because the files there would affect which build tools are chosen.
+  IndexConfiguration toIndexConfiguration(List<IndexUrl> indexes) {
+    int maxRetries = IndexConfiguration.MAX_RETRIES;
+    ManagerSettingsReader uvSettings = new ManagerSettingsReader(Path.of(""), environment, Map.of());
     return new IndexConfiguration(
         indexes,
-        trust(),
-        settings.path("client-cert").or(() -> uv.variable("SSL_CLIENT_CERT").map(Path::of)),
-        settings.text("proxy").map(HttpProxy::parseUrl),
+        caCertificates(),
+        settings.path("client-cert").or(() -> uvSettings.environmentVariable("SSL_CLIENT_CERT").map(Path::of)),
+        settings.value("proxy").map(HttpProxy::parseUrl),
         Stream.concat(
-                settings.words("trusted-host").stream(),
-                uv.variable("UV_INSECURE_HOST").stream()
+                settings.valueList("trusted-host").stream(),
+                uvSettings.environmentVariable("UV_INSECURE_HOST").stream()
                     .flatMap(hosts -> Stream.of(hosts.strip().split("\\s+")))
                     .map(host -> host.replaceAll("^https?://|/.*", "")))
             .toList(),
         settings
             .number("timeout")
             .map(seconds ->
-                Duration.ofMillis((long) (1000 * Math.clamp(seconds, 1, LONGEST_TIMEOUT_SECONDS))))
-            .orElse(IndexConfiguration.TIMEOUT),
-        Math.clamp(settings.number("retries").map(Double::intValue).orElse(most), 0, most),
+                Duration.ofMillis((long) (1000 * Math.clamp(seconds, 1, MAX_TIMEOUT_SECONDS))))
+            .orElse(IndexConfiguration.DEFAULT_TIMEOUT),
+        Math.clamp(settings.number("retries").map(Double::intValue).orElse(maxRetries), 0, maxRetries),
         /* noIndex= */ false,
         List.of(),
-        settings.flag("no-index")
+        settings.isEnabled("no-index")
             ? List.of("pip's configured no-index is not used; pass --no-index to use it")
             : List.of(),
         IndexRouter.NONE,
         Keyring.NONE);
   }
 
-  private static IndexUrl index(String url) {
+  private static IndexUrl parseIndexUrl(String url) {
     try {
       return IndexUrl.of(url);
     } catch (IllegalArgumentException e) {

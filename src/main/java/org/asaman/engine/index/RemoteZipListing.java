@@ -16,22 +16,22 @@ import java.util.regex.Pattern;
 import org.apache.commons.io.IOUtils;
 import org.asaman.formats.archive.ZipArchive;
 
-/// Reads the names in a ZIP archive. If the server allows it, only the end of the archive is
-/// fetched.
+/// Lists the entries of a remote ZIP archive. If the server supports range requests, only the end
+/// of the archive is downloaded.
 ///
-/// @param copy gets what was fetched, at its place in the archive
-/// @param tail how many bytes to ask for
-record RemoteZipListing(DistributionFile file, Path copy, long tail)
+/// @param sparseCopy a local file that receives the downloaded bytes at their original offset
+/// @param tailBytes how many bytes to request from the end of the archive
+record RemoteZipListing(DistributionFile file, Path sparseCopy, long tailBytes)
     implements IndexTransport.Exchange<Boolean> {
-  private static final long MOST_BYTES = 256L << 20;
-  private static final Pattern RANGE = Pattern.compile("bytes (\\d{1,10})-.*");
+  private static final long MAX_DOWNLOAD_BYTES = 256L << 20;
+  private static final Pattern CONTENT_RANGE_PATTERN = Pattern.compile("bytes (\\d{1,10})-.*");
 
-  /// Empty if the archive is missing, damaged or too large.
-  static Optional<List<String>> names(DistributionFile file, IndexTransport transport, Path copy) {
-    for (long tail = 64 << 10; tail < MOST_BYTES; tail *= 16) {
-      boolean more = transport.get(file.url(), new RemoteZipListing(file, copy, tail));
-      Optional<List<String>> names = ZipArchive.listFileNames(copy);
-      if (names.isPresent() || !more) {
+  /// Returns the entry names, or empty if the archive is missing, corrupt or too large.
+  static Optional<List<String>> fetchEntryNames(DistributionFile file, IndexTransport transport, Path sparseCopy) {
+    for (long tailBytes = 64 << 10; tailBytes < MAX_DOWNLOAD_BYTES; tailBytes *= 16) {
+      boolean isPartial = transport.get(file.url(), new RemoteZipListing(file, sparseCopy, tailBytes));
+      Optional<List<String>> names = ZipArchive.listFileNames(sparseCopy);
+      if (names.isPresent() || !isPartial) {
         return names;
       }
     }
@@ -40,37 +40,39 @@ record RemoteZipListing(DistributionFile file, Path copy, long tail)
 
   @Override
   public Map<String, String> requestHeaders() {
-    // Some servers refuse a range that counts from the end.
+    // Some servers reject suffix ranges (`bytes=-N`), so use an absolute offset if the size is
+    // known.
     String range =
-        file.size().isPresent() ? Math.max(0, file.size().getAsLong() - tail) + "-" : "-" + tail;
+        file.size().isPresent() ? Math.max(0, file.size().getAsLong() - tailBytes) + "-" : "-" + tailBytes;
     return Map.of("Accept-Encoding", "identity", "Range", "bytes=" + range);
   }
 
   @Override
-  public ResponseBodyStream.TimeLimit pace() {
+  public ResponseBodyStream.TimeLimit timeLimit() {
     return ResponseBodyStream.TimeLimit.FILE_DOWNLOAD;
   }
 
   @Override
-  public boolean takes(int status) {
+  public boolean handlesStatus(int status) {
     return status == 400 || status == 501;
   }
 
-  /// Returns whether the archive has more than what came.
+  /// Writes the response to the sparse copy. Returns true if the response covers only the end of
+  /// the archive.
   @Override
-  public Boolean read(HttpResponse answer) throws IOException {
-    Matcher range = RANGE.matcher(answer.header("Content-Range").orElse(""));
-    long start = answer.status() == 206 && range.matches() ? Long.parseLong(range.group(1)) : 0;
-    Files.deleteIfExists(copy);
-    if (answer.status() == 206 || (answer.status() == 200 && file.size().orElse(0) <= MOST_BYTES)) {
+  public Boolean read(HttpResponse response) throws IOException {
+    Matcher range = CONTENT_RANGE_PATTERN.matcher(response.header("Content-Range").orElse(""));
+    long start = response.status() == 206 && range.matches() ? Long.parseLong(range.group(1)) : 0;
+    Files.deleteIfExists(sparseCopy);
+    if (response.status() == 206 || (response.status() == 200 && file.size().orElse(0) <= MAX_DOWNLOAD_BYTES)) {
       try (FileChannel out =
           FileChannel.open(
-              copy,
+              sparseCopy,
               StandardOpenOption.CREATE_NEW,
               StandardOpenOption.WRITE,
               StandardOpenOption.SPARSE)) {
         IOUtils.copyLarge(
-            answer.body(), Channels.newOutputStream(out.position(start)), 0, MOST_BYTES);
+            response.body(), Channels.newOutputStream(out.position(start)), 0, MAX_DOWNLOAD_BYTES);
       }
     }
     return start > 0;

@@ -26,182 +26,185 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.Hash;
 
-/// One file on its way to disk, taken up where it broke off if the server can do that. Closing
-/// removes it unless all was right.
+/// Downloads one file to disk and verifies its hashes. A retry resumes the transfer if the server
+/// supports range requests. Closing deletes the file unless it was verified.
 public final class ResumableDownload implements IndexTransport.Exchange<Void>, AutoCloseable {
-  /// Far more than any index takes; a server that never ends is cut off here.
-  static final long MOST_BYTES = 8L << 30;
+  /// Stops an endless response. The limit is far above the file size that any index accepts.
+  static final long MAX_FILE_BYTES = 8L << 30;
 
-  /// RFC 9110, section 8.8.3, without what cannot be sent back.
-  private static final Pattern STRONG_TAG = Pattern.compile("\"[!#-~]*\"");
+  /// Matches a strong ETag (RFC 9110, section 8.8.3), except for characters that cannot be sent
+  /// back in a request header.
+  private static final Pattern STRONG_ETAG_PATTERN = Pattern.compile("\"[!#-~]*\"");
 
-  /// Progress is shown in such steps, and not for a smaller file.
-  private static final long MEGABYTE = 1_000_000;
+  /// The number of bytes between progress events. Smaller files report no progress.
+  private static final long PROGRESS_STEP_BYTES = 1_000_000;
 
   private static final String SHA256 = "sha256";
 
   private final DistributionFile file;
-  private final List<Hash> expected;
+  private final List<Hash> expectedHashes;
   private final Path target;
-  private final FileHasher hashes;
+  private final FileHasher hasher;
   private final ProgressListener listener;
   private OutputStream out = OutputStream.nullOutputStream();
 
-  /// The most bytes of a file whose size the index does not state.
-  public long limit = MOST_BYTES;
+  /// The size limit for a file whose size the index does not list.
+  public long maxBytes = MAX_FILE_BYTES;
 
-  private boolean tooLong;
-  private int status;
-  private long written;
-  private long size;
-  private Optional<String> strongTag = Optional.empty();
-  private Optional<Digest> right = Optional.empty();
+  private boolean tooLarge;
+  private int lastStatus;
+  private long bytesWritten;
+  private long totalBytes;
+  private Optional<String> strongEtag = Optional.empty();
+  private Optional<Digest> verifiedDigest = Optional.empty();
 
-  public ResumableDownload(DistributionFile file, List<Hash> expected, Path target, ProgressListener listener) {
+  public ResumableDownload(DistributionFile file, List<Hash> expectedHashes, Path target, ProgressListener listener) {
     this.listener = listener;
     this.file = file;
-    this.expected = expected;
+    this.expectedHashes = expectedHashes;
     this.target = target;
-    this.hashes =
+    this.hasher =
         new FileHasher(
             Stream.concat(
                     Stream.of(SHA256),
-                    Stream.concat(expected.stream(), file.hashes().stream()).map(Hash::algorithm))
+                    Stream.concat(expectedHashes.stream(), file.hashes().stream()).map(Hash::algorithm))
                 .toList());
   }
 
   @Override
   public Map<String, String> requestHeaders() {
     Map<String, String> headers = new HashMap<>(Map.of("Accept-Encoding", "identity"));
-    if (written > 0 && strongTag.isPresent()) {
-      headers.put("Range", "bytes=" + written + "-");
-      headers.put("If-Range", strongTag.get());
+    if (bytesWritten > 0 && strongEtag.isPresent()) {
+      headers.put("Range", "bytes=" + bytesWritten + "-");
+      headers.put("If-Range", strongEtag.get());
     }
     return headers;
   }
 
   @Override
-  public ResponseBodyStream.TimeLimit pace() {
+  public ResponseBodyStream.TimeLimit timeLimit() {
     return ResponseBodyStream.TimeLimit.FILE_DOWNLOAD;
   }
 
-  /// It takes no unusual status, and only notes the last one.
+  /// Records the status for [#lastStatus], and leaves error handling to the transport.
   @Override
-  public boolean takes(int answered) {
-    status = answered;
+  public boolean handlesStatus(int status) {
+    lastStatus = status;
     return false;
   }
 
-  int status() {
-    return status;
+  int lastStatus() {
+    return lastStatus;
   }
 
-  boolean isTooLong() {
-    return tooLong;
+  boolean isTooLarge() {
+    return tooLarge;
   }
 
   @Override
-  public Void read(HttpResponse answer) throws IOException {
-    if (answer.isNotFound()) {
-      throw missing(file, answer.url());
+  public Void read(HttpResponse response) throws IOException {
+    if (response.isNotFound()) {
+      throw notFoundError(file, response.url());
     }
-    if (answer.status() != 206 || !goesOn(answer)) {
-      startAnew();
-      if (answer.status() != 200) {
+    if (response.status() != 206 || !resumesDownload(response)) {
+      restart();
+      if (response.status() != 200) {
         throw new IOException("no useful answer to a request for the rest");
       }
     }
-    strongTag = answer.header("ETag").filter(tag -> STRONG_TAG.matcher(tag).matches());
-    append(answer);
-    check();
+    strongEtag = response.header("ETag").filter(tag -> STRONG_ETAG_PATTERN.matcher(tag).matches());
+    append(response);
+    verifyHashes();
     return null;
   }
 
-  static AsamanException missing(DistributionFile file, URI url) {
+  static AsamanException notFoundError(DistributionFile file, URI url) {
     return AsamanException.notFound(
         file.filename(),
         "at " + Urls.redact(url),
         "the index lists it but does not have it; try again later, or use another --index-url");
   }
 
-  private boolean goesOn(HttpResponse answer) {
-    return written > 0
-        && answer.header("Content-Range").orElse("").startsWith("bytes " + written + "-")
-        && strongTag.equals(answer.header("ETag"));
+  private boolean resumesDownload(HttpResponse response) {
+    return bytesWritten > 0
+        && response.header("Content-Range").orElse("").startsWith("bytes " + bytesWritten + "-")
+        && strongEtag.equals(response.header("ETag"));
   }
 
-  private void startAnew() {
-    written = 0;
-    List<Hash> _ = hashes.finish();
-    onDisk(out::close);
-    onDisk(
-        () -> out = hashes.watch(new BufferedOutputStream(Files.newOutputStream(target), 1 << 16)));
+  private void restart() {
+    bytesWritten = 0;
+    List<Hash> _ = hasher.finish();
+    runDiskOperation(out::close);
+    runDiskOperation(
+        () -> out = hasher.wrap(new BufferedOutputStream(Files.newOutputStream(target), 1 << 16)));
   }
 
-  private void append(HttpResponse answer) throws IOException {
-    long most = file.size().orElse(limit);
+  private void append(HttpResponse response) throws IOException {
+    long sizeLimit = file.size().orElse(maxBytes);
     byte[] buffer = new byte[1 << 14];
-    size =
+    totalBytes =
         file.size()
             .orElse(
-                written
-                    + answer
+                bytesWritten
+                    + response
                         .header("Content-Length")
                         .filter(text -> text.matches("[0-9]{1,15}"))
                         .map(Long::valueOf)
                         .orElse(0L));
-    for (int count; (count = answer.body().read(buffer)) >= 0; ) {
-      if (written + count > most) {
-        tooLong = true;
+    for (int count; (count = response.body().read(buffer)) >= 0; ) {
+      if (bytesWritten + count > sizeLimit) {
+        tooLarge = true;
         throw NetworkErrors.requestError(
-            answer.url(), "sends more than the " + most + " bytes that are expected", "");
+            response.url(), "sends more than the " + sizeLimit + " bytes that are expected", "");
       }
-      if (size >= MEGABYTE && (written == 0 || written / MEGABYTE < (written + count) / MEGABYTE)) {
-        listener.onEvent(new ProgressEvent.Download(file.filename(), written == 0 ? 0 : written + count, size));
+      if (totalBytes >= PROGRESS_STEP_BYTES && (bytesWritten == 0 || bytesWritten / PROGRESS_STEP_BYTES < (bytesWritten + count) / PROGRESS_STEP_BYTES)) {
+        listener.onEvent(new ProgressEvent.Download(file.filename(), bytesWritten == 0 ? 0 : bytesWritten + count, totalBytes));
       }
       write(buffer, count);
     }
-    if (file.size().isPresent() && written < most) {
-      throw new EOFException(written + " of " + most + " bytes were sent");
+    if (file.size().isPresent() && bytesWritten < sizeLimit) {
+      throw new EOFException(bytesWritten + " of " + sizeLimit + " bytes were sent");
     }
   }
 
-  private void write(byte[] received, int count) {
-    onDisk(() -> out.write(received, 0, count));
-    written += count;
+  private void write(byte[] buffer, int count) {
+    runDiskOperation(() -> out.write(buffer, 0, count));
+    bytesWritten += count;
   }
 
-  /// It must have one of the expected hashes, and all that the index states.
-  private void check() {
-    onDisk(out::close);
-    List<Hash> actual = hashes.finish();
-    FileHasher.requireAny(file.filename(), expected, actual);
-    file.hashes().forEach(hash -> FileHasher.requireAny(file.filename(), List.of(hash), actual));
-    right =
-        actual.stream()
+  /// Throws unless the file matches one of the expected hashes, and every hash that the index
+  /// lists.
+  private void verifyHashes() {
+    runDiskOperation(out::close);
+    List<Hash> actualHashes = hasher.finish();
+    FileHasher.requireAnyMatch(file.filename(), expectedHashes, actualHashes);
+    file.hashes().forEach(hash -> FileHasher.requireAnyMatch(file.filename(), List.of(hash), actualHashes));
+    verifiedDigest =
+        actualHashes.stream()
             .filter(hash -> hash.algorithm().equals(SHA256))
             .findFirst()
-            .map(hash -> new Digest(hash.hex(), written));
+            .map(hash -> new Digest(hash.hex(), bytesWritten));
   }
 
-  /// Call it once the file has arrived.
+  /// Returns the file's digest. Call this only after the download has succeeded.
   public Digest digest() {
-    return right.orElseThrow();
+    return verifiedDigest.orElseThrow();
   }
 
   @Override
   public void close() {
-    if (size >= MEGABYTE) {
+    if (totalBytes >= PROGRESS_STEP_BYTES) {
       listener.onEvent(new ProgressEvent.Waiting(file.filename()));
     }
-    if (right.isEmpty()) {
+    if (verifiedDigest.isEmpty()) {
       IOUtils.closeQuietly(out);
-      onDisk(() -> Files.deleteIfExists(target));
+      runDiskOperation(() -> Files.deleteIfExists(target));
     }
   }
 
-  /// What fails here is not the server's fault, and no other try follows.
-  private void onDisk(IORunnable action) {
+  /// Runs a local file operation. A failure is reported as a disk error, so that it is neither
+  /// blamed on the server nor retried.
+  private void runDiskOperation(IORunnable action) {
     ExceptionTranslator.write(target, "check the disk", action);
   }
 }

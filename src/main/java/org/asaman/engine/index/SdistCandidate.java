@@ -5,23 +5,24 @@ import java.util.Optional;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
 
-/// A source distribution that is on offer: a file named `NAME-VERSION` and a suffix.
+/// An available sdist, with the project and version parsed from a file name such as
+/// `NAME-VERSION.tar.gz`.
 public record SdistCandidate(ProjectName project, Version version, DistributionFile file) {
-  /// Best first: of two sdists of one version the first form is taken.
+  /// The supported archive formats, in order of preference for a version with several sdists.
   private static final List<String> SUFFIXES =
       List.of(".tar.gz", ".tgz", ".tar.bz2", ".tar.xz", ".zip");
 
-  /// Empty if the file is no sdist of the project.
+  /// Returns the file as a candidate, or empty if it is not an sdist of the project.
   public static Optional<SdistCandidate> of(DistributionFile file, ProjectName project) {
-    return version(file.filename(), project).map(version -> new SdistCandidate(project, version, file));
+    return parseVersion(file.filename(), project).map(version -> new SdistCandidate(project, version, file));
   }
 
-  /// The version in the name of an sdist's file; empty if it is none of the project.
+  /// Parses the version from a file name. Returns empty if the file is not an sdist of the project.
   ///
-  /// Before PEP 625 names and versions could hold dashes, so a file name alone does not tell where
-  /// the version starts; the project asked for does.
-  public static Optional<Version> version(String fileName, ProjectName project) {
-    Optional<String> suffix = suffix(fileName);
+  /// Before PEP 625, both names and versions could contain dashes, so the project name is needed to
+  /// find where the version starts.
+  public static Optional<Version> parseVersion(String fileName, ProjectName project) {
+    Optional<String> suffix = findSuffix(fileName);
     if (suffix.isEmpty()) {
       return Optional.empty();
     }
@@ -34,20 +35,21 @@ public record SdistCandidate(ProjectName project, Version version, DistributionF
     return Optional.empty();
   }
 
-  private static Optional<String> suffix(String fileName) {
+  private static Optional<String> findSuffix(String fileName) {
     return SUFFIXES.stream().filter(fileName::endsWith).findFirst();
   }
 
-  /// How much this form is preferred; 0 is best.
-  public int preference() {
-    return SUFFIXES.indexOf(suffix(file.filename()).orElseThrow());
+  /// Returns the rank of this sdist's archive format, where 0 is the most preferred.
+  public int formatRank() {
+    return SUFFIXES.indexOf(findSuffix(file.filename()).orElseThrow());
   }
 
-  /// A name of which the index chose nothing but the suffix.
-  public String plainName() {
+  /// Returns a file name built from the normalized project name and version, so that only the
+  /// suffix is copied from the index.
+  public String normalizedFileName() {
     return project.value().replace('-', '_')
         + "-"
         + version
-        + suffix(file.filename()).orElseThrow();
+        + findSuffix(file.filename()).orElseThrow();
   }
 }

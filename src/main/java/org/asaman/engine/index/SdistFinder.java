@@ -22,213 +22,217 @@ import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
 
-/// Finds the source distribution that is meant, and fetches it.
+/// Selects the sdist that satisfies a requirement, and downloads it.
 public record SdistFinder(IndexClient index) {
-  /// A release has one or two; an index may list any number.
-  private static final int MOST_FETCHED = 10;
+  /// Limits how many candidates are downloaded to find a hash. A real release has one or two
+  /// sdists, but an index could list any number.
+  private static final int MAX_DOWNLOADS = 10;
 
-  /// How many files or versions a message names.
-  private static final int SHOWN = 5;
+  private static final int MAX_NAMES_IN_MESSAGE = 5;
 
   private static final Comparator<SdistCandidate> BEST_FIRST =
       Comparator.comparing((SdistCandidate sdist) -> sdist.version(), Comparator.reverseOrder())
-          .thenComparingInt(SdistCandidate::preference);
+          .thenComparingInt(SdistCandidate::formatRank);
 
-  /// The sdists of exactly this version that may have a listed hash, best first: one or more if the
-  /// index states hashes of the kinds listed, else all of the version, which must be fetched to
-  /// know. `--find-links` is looked at first, and no index is asked if that is enough.
-  public List<SdistCandidate> pinned(ProjectName project, Version version, List<Hash> hashes) {
-    List<DistributionFile> linked = index.linked(project);
-    List<SdistCandidate> sure = having(sdists(linked, project, version), hashes);
-    if (!sure.isEmpty()) {
-      return sure;
+  /// Returns the sdists of exactly this version that may match one of `hashes`, best first. If the
+  /// index lists no comparable hashes, all sdists of the version are returned, since only a
+  /// download can tell. The index is not queried if `--find-links` has a match.
+  public List<SdistCandidate> findPinned(ProjectName project, Version version, List<Hash> hashes) {
+    List<DistributionFile> findLinksFiles = index.listFindLinksFiles(project);
+    List<SdistCandidate> findLinksMatches = filterByHash(findSdists(findLinksFiles, project, version), hashes);
+    if (!findLinksMatches.isEmpty()) {
+      return findLinksMatches;
     }
-    IndexProjectListing found = required(project);
-    List<SdistCandidate> all = sdists(found.files(), project, version);
-    List<SdistCandidate> stated = having(all, hashes);
+    IndexProjectListing listing = requireProject(project);
+    List<SdistCandidate> sdists = findSdists(listing.files(), project, version);
+    List<SdistCandidate> hashMatches = filterByHash(sdists, hashes);
     List<SdistCandidate> candidates =
-        stated.isEmpty()
-            ? all.stream().filter(sdist -> sdist.file().mayHave(hashes)).toList()
-            : stated;
+        hashMatches.isEmpty()
+            ? sdists.stream().filter(sdist -> sdist.file().mayHaveAnyHash(hashes)).toList()
+            : hashMatches;
     if (candidates.isEmpty()) {
-      throw new AsamanException(whyNone(found, version, all, hashes));
+      throw new AsamanException(explainMissingPin(listing, version, sdists, hashes));
     }
     return candidates;
   }
 
-  /// The sdist that pip would choose where no version is pinned: the newest that the specifier and
-  /// the interpreter allow; none that was yanked, and prereleases only if asked for or if there is
-  /// nothing else.
-  public SdistCandidate choose(
+  /// Returns the sdist that pip would choose for an unpinned requirement: the newest that is not
+  /// yanked and that fits the specifier and the Python version. Prereleases count only if they are
+  /// requested, or if nothing else matches.
+  public SdistCandidate selectBest(
       ProjectName project,
       SpecifierSet specifier,
       Prereleases prereleases,
       Version python,
       List<Hash> hashes) {
-    IndexProjectListing found = required(project);
-    List<SdistCandidate> fitting = fitting(found, python, file -> file.mayHave(hashes));
-    return best(fitting, specifier, prereleases)
-        .orElseThrow(() -> new AsamanException(whyNone(found, specifier, fitting)));
+    IndexProjectListing listing = requireProject(project);
+    List<SdistCandidate> candidates = compatibleSdists(listing, python, file -> file.mayHaveAnyHash(hashes));
+    return pickBest(candidates, specifier, prereleases)
+        .orElseThrow(() -> new AsamanException(explainNoMatch(listing, specifier, candidates)));
   }
 
-  /// The same among the files that were uploaded before a moment.
-  public Optional<SdistCandidate> newest(
-      ProjectName project, SpecifierSet specifier, Version python, Instant before) {
+  /// Like [#selectBest], but ignores files uploaded at or after `cutoff`, and returns empty if
+  /// nothing matches.
+  public Optional<SdistCandidate> findNewestBefore(
+      ProjectName project, SpecifierSet specifier, Version python, Instant cutoff) {
     return index
-        .project(project)
-        .flatMap(found ->
-            best(
-                fitting(found, python, file -> file.uploadTime().map(before::isAfter).orElse(true)),
+        .findProject(project)
+        .flatMap(listing ->
+            pickBest(
+                compatibleSdists(listing, python, file -> file.uploadTime().map(cutoff::isAfter).orElse(true)),
                 specifier,
                 Prereleases.IF_NEEDED));
   }
 
-  private static List<SdistCandidate> fitting(
-      IndexProjectListing project, Version python, Predicate<DistributionFile> wanted) {
-    return project.files().stream()
-        .filter(file -> file.yanked().isEmpty() && file.isFor(python))
-        .filter(wanted)
-        .flatMap(file -> SdistCandidate.of(file, project.name()).stream())
+  private static List<SdistCandidate> compatibleSdists(
+      IndexProjectListing listing, Version python, Predicate<DistributionFile> filter) {
+    return listing.files().stream()
+        .filter(file -> file.yanked().isEmpty() && file.supportsPython(python))
+        .filter(filter)
+        .flatMap(file -> SdistCandidate.of(file, listing.name()).stream())
         .sorted(BEST_FIRST)
         .toList();
   }
 
-  private static Optional<SdistCandidate> best(
+  private static Optional<SdistCandidate> pickBest(
       List<SdistCandidate> sdists, SpecifierSet specifier, Prereleases prereleases) {
     return specifier
         .pick(sdists.stream().map(SdistCandidate::version).toList(), prereleases)
-        .flatMap(version -> ofVersion(sdists, version).findFirst());
+        .flatMap(version -> filterByVersion(sdists, version).findFirst());
   }
 
-  public record Fetched(SdistCandidate sdist, Digest content) {}
+  public record FetchedSdist(SdistCandidate sdist, Digest digest) {}
 
-  /// Fetches the first of the candidates that has an expected hash; only the best few are tried.
-  public Fetched fetch(List<SdistCandidate> candidates, List<Hash> expected, CacheStore store) {
-    int last = Math.min(candidates.size(), MOST_FETCHED) - 1;
+  /// Downloads up to [#MAX_DOWNLOADS] candidates in order, and returns the first that matches an
+  /// expected hash.
+  public FetchedSdist fetch(List<SdistCandidate> candidates, List<Hash> expectedHashes, CacheStore store) {
+    int lastIndex = Math.min(candidates.size(), MAX_DOWNLOADS) - 1;
     for (int i = 0; ; i++) {
       SdistCandidate sdist = candidates.get(i);
       try {
-        return new Fetched(sdist, index.download(sdist.file(), expected, store));
+        return new FetchedSdist(sdist, index.download(sdist.file(), expectedHashes, store));
       } catch (AsamanException e) {
-        if (i == last || !(e.problem() instanceof Problem.HashMismatch)) {
+        if (i == lastIndex || !(e.problem() instanceof Problem.HashMismatch)) {
           throw e;
         }
       }
     }
   }
 
-  private IndexProjectListing required(ProjectName project) {
+  private IndexProjectListing requireProject(ProjectName project) {
     return index
-        .project(project)
+        .findProject(project)
         .orElseThrow(() ->
             AsamanException.notFound(
-                project.value(), index.places(), "check its name and which index is configured"));
+                project.value(), index.describeLocations(), "check its name and which index is configured"));
   }
 
-  private static List<SdistCandidate> sdists(
+  private static List<SdistCandidate> findSdists(
       List<DistributionFile> files, ProjectName project, Version version) {
     Stream<SdistCandidate> sdists = files.stream().flatMap(file -> SdistCandidate.of(file, project).stream());
-    return ofVersion(sdists.toList(), version).sorted(BEST_FIRST).toList();
+    return filterByVersion(sdists.toList(), version).sorted(BEST_FIRST).toList();
   }
 
-  /// As in pip, 1.0 may also be 1.0+local.
-  private static Stream<SdistCandidate> ofVersion(List<SdistCandidate> sdists, Version version) {
+  /// Returns the sdists that match `==version`. As in pip, `1.0` also matches `1.0+local`.
+  private static Stream<SdistCandidate> filterByVersion(List<SdistCandidate> sdists, Version version) {
     SpecifierSet pin = SpecifierSet.pinnedTo(version);
     return sdists.stream().filter(sdist -> pin.contains(sdist.version()));
   }
 
-  private static List<SdistCandidate> having(List<SdistCandidate> sdists, List<Hash> hashes) {
-    return sdists.stream().filter(sdist -> sdist.file().has(hashes)).toList();
+  private static List<SdistCandidate> filterByHash(List<SdistCandidate> sdists, List<Hash> hashes) {
+    return sdists.stream().filter(sdist -> sdist.file().hasAnyHash(hashes)).toList();
   }
 
-  /// What cannot be read forbids nothing, as with pip.
-  public static boolean allows(String requiresPython, Version python) {
+  /// Returns true if a `requires-python` specifier allows the version. As in pip, an invalid
+  /// specifier allows every version.
+  public static boolean allowsPython(String requiresPython, Version python) {
     return ExceptionTranslator.parse(() -> SpecifierSet.parse(requiresPython).contains(python)).orElse(true);
   }
 
-  /// The names of the wheels that a line allows. The index is asked only if the line names no
-  /// files.
-  public List<String> wheels(RequirementLine line) {
-    if (!line.files().isEmpty() || !(line.target() instanceof RequirementTarget.Named(Requirement named))) {
+  /// Returns the file names of the wheels that a requirement allows. Queries the index only if the
+  /// requirement lists no files.
+  public List<String> findWheelNames(RequirementLine line) {
+    if (!line.files().isEmpty() || !(line.target() instanceof RequirementTarget.Named(Requirement requirement))) {
       return Stream.concat(
               line.target().fileName().stream(), line.files().stream().map(LockedFile::name))
           .filter(ArchiveExtensions::isWheel)
           .toList();
     }
-    Predicate<DistributionFile> allowed =
+    Predicate<DistributionFile> isAllowed =
         file ->
-            file.version(named.name()).filter(line.target()::allows).isPresent()
-                && file.mayHave(line.hashes());
-    List<DistributionFile> linked = index.linked(named.name());
+            file.version(requirement.name()).filter(line.target()::allows).isPresent()
+                && file.mayHaveAnyHash(line.hashes());
+    List<DistributionFile> findLinksFiles = index.listFindLinksFiles(requirement.name());
     List<DistributionFile> files =
-        linked.stream().filter(DistributionFile::isWheel).anyMatch(allowed)
-            ? linked
-            : index.files(named.name());
+        findLinksFiles.stream().filter(DistributionFile::isWheel).anyMatch(isAllowed)
+            ? findLinksFiles
+            : index.listFiles(requirement.name());
     return files.stream()
         .filter(DistributionFile::isWheel)
-        .filter(allowed)
+        .filter(isAllowed)
         .map(DistributionFile::filename)
         .toList();
   }
 
-  /// The advice for a package that cannot be built.
-  public static String takeWheel(String project) {
+  /// Returns the hint to use the published wheel of a package that cannot be built.
+  public static String onlyBinaryHint(String project) {
     return "take the published wheel with --only-binary " + project;
   }
 
-  /// Why nothing is taken of a version that has these sdists.
-  private static Problem whyNone(
-      IndexProjectListing project, Version version, List<SdistCandidate> sdists, List<Hash> listed) {
-    String subject = project.name().value() + " " + version;
+  /// Returns the error for a pinned version without a usable sdist: the version is unknown, it has
+  /// only wheels, or none of its `sdists` has an allowed hash.
+  private static Problem explainMissingPin(
+      IndexProjectListing listing, Version version, List<SdistCandidate> sdists, List<Hash> allowedHashes) {
+    String subject = listing.name().value() + " " + version;
     List<DistributionFile> wheels =
-        project.files().stream()
+        listing.files().stream()
             .filter(DistributionFile::isWheel)
-            .filter(wheel -> wheel.version(project.name()).filter(version::equals).isPresent())
+            .filter(wheel -> wheel.version(listing.name()).filter(version::equals).isPresent())
             .toList();
     if (sdists.isEmpty()) {
       return wheels.isEmpty()
-          ? new Problem.NotFound(subject, project.from(), "check the version")
+          ? new Problem.NotFound(subject, listing.location(), "check the version")
           : Problem.NotFound.sdistOf(
-              subject, project.from(), "it has only wheels; " + takeWheel(project.name().value()));
+              subject, listing.location(), "it has only wheels; " + onlyBinaryHint(listing.name().value()));
     }
-    List<String> listedWheels =
+    List<String> allowedWheels =
         wheels.stream()
-            .filter(wheel -> wheel.hashes().stream().anyMatch(listed::contains))
+            .filter(wheel -> wheel.hashes().stream().anyMatch(allowedHashes::contains))
             .map(DistributionFile::filename)
             .toList();
-    DistributionFile first = sdists.getFirst().file();
-    return listedWheels.isEmpty()
+    DistributionFile bestSdist = sdists.getFirst().file();
+    return allowedWheels.isEmpty()
         ? new Problem.HashMismatch(
-            first.filename(),
-            listed.stream().map(Hash::toString).toList(),
-            String.join(", ", first.hashes().stream().map(Hash::toString).toList()))
+            bestSdist.filename(),
+            allowedHashes.stream().map(Hash::toString).toList(),
+            String.join(", ", bestSdist.hashes().stream().map(Hash::toString).toList()))
         : Problem.NotFound.sdistOf(
             subject + " with a listed hash",
-            project.from(),
+            listing.location(),
             "only wheels are listed ("
-                + some(listedWheels.stream())
+                + joinTruncated(allowedWheels.stream())
                 + "); list the hash of "
-                + first.filename()
+                + bestSdist.filename()
                 + " too, or "
-                + takeWheel(project.name().value()));
+                + onlyBinaryHint(listing.name().value()));
   }
 
-  private static Problem whyNone(IndexProjectListing project, SpecifierSet specifier, List<SdistCandidate> fitting) {
+  private static Problem explainNoMatch(IndexProjectListing listing, SpecifierSet specifier, List<SdistCandidate> candidates) {
     Stream<Version> versions =
-        fitting.stream().map(SdistCandidate::version).distinct().sorted(Comparator.reverseOrder());
+        candidates.stream().map(SdistCandidate::version).distinct().sorted(Comparator.reverseOrder());
     return new Problem.NotFound(
-        "a source distribution of " + (project.name().value() + " " + specifier).strip(),
-        project.from(),
-        fitting.isEmpty()
+        "a source distribution of " + (listing.name().value() + " " + specifier).strip(),
+        listing.location(),
+        candidates.isEmpty()
             ? "there is none that this interpreter may use; if it has wheels, "
-                + takeWheel(project.name().value())
-            : "there are " + some(versions),
+                + onlyBinaryHint(listing.name().value())
+            : "there are " + joinTruncated(versions),
         /* ofSdist= */ true);
   }
 
-  private static String some(Stream<?> all) {
-    List<String> names = all.map(Object::toString).toList();
-    String first = String.join(", ", names.stream().limit(SHOWN).toList());
-    return names.size() > SHOWN ? first + ", …" : first;
+  private static String joinTruncated(Stream<?> items) {
+    List<String> names = items.map(Object::toString).toList();
+    String firstNames = String.join(", ", names.stream().limit(MAX_NAMES_IN_MESSAGE).toList());
+    return names.size() > MAX_NAMES_IN_MESSAGE ? firstNames + ", …" : firstNames;
   }
 }

@@ -38,123 +38,125 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Gets a page of the simple repository API: JSON (PEP 691, 592, 700, 740 and 792), else HTML (PEP
-/// 503, 592, 629), as which any page of links to archives is read. Empty: not found.
+/// Requests and parses a page of the Simple Repository API, in JSON (PEP 691, 592, 700, 740 and
+/// 792) or HTML (PEP 503, 592 and 629). Any other page of links to archives is parsed as HTML too.
+/// The result is empty if the page does not exist.
 ///
-/// What an entry holds beside that is ignored; an entry without a name or address is left out.
-record SimpleApiReader(ReleaseFilter wanted, Map<String, String> conditions, int mostBytes)
+/// Unknown fields are ignored, and entries without a file name or URL are skipped.
+record SimpleApiReader(ReleaseFilter releaseFilter, Map<String, String> conditionalHeaders, int maxBytes)
     implements IndexTransport.Exchange<Optional<SimpleApiReader.Listing>> {
-  /// What a page lists.
+  /// The files and project status on one index page.
   ///
-  /// @param validators the headers that ask whether it has changed since
-  /// @param unchanged whether the server says only that it has not
+  /// @param revalidationHeaders headers such as `If-None-Match`, for a later conditional request
+  /// @param notModified true if the server responded with 304, in which case `files` is empty
   record Listing(
       List<DistributionFile> files,
       Optional<IndexProjectListing.Status> status,
-      Map<String, String> validators,
-      boolean unchanged) {
+      Map<String, String> revalidationHeaders,
+      boolean notModified) {
     Listing(List<DistributionFile> files, Optional<IndexProjectListing.Status> status) {
-      this(files, status, Map.of(), /* unchanged= */ false);
+      this(files, status, Map.of(), /* notModified= */ false);
     }
   }
 
-  static final int MOST_BYTES = 64 << 20;
+  static final int MAX_PAGE_BYTES = 64 << 20;
   private static final String ACCEPT =
       "application/vnd.pypi.simple.v1+json, application/vnd.pypi.simple.v1+html;q=0.2,"
           + " text/html;q=0.01";
-  private static final Pattern SIMPLE =
+  private static final Pattern MEDIA_TYPE_PATTERN =
       Pattern.compile("application/vnd\\.pypi\\.simple\\.v(\\d+)\\+(json|html)");
 
-  private static final Pattern WHEEL_PATH = Pattern.compile("\\.whl/*+$");
-  private static final Pattern CHARSET = Pattern.compile("charset\\s*=\\s*\"?([^\\s\";]+)");
+  private static final Pattern WHEEL_PATH_PATTERN = Pattern.compile("\\.whl/*+$");
+  private static final Pattern CHARSET_PATTERN = Pattern.compile("charset\\s*=\\s*\"?([^\\s\";]+)");
 
-  private static final ObjectReader PART =
+  private static final ObjectReader SUBTREE_READER =
       JsonMapper.shared().reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
-  SimpleApiReader(ReleaseFilter wanted, Map<String, String> conditions) {
-    this(wanted, conditions, MOST_BYTES);
+  SimpleApiReader(ReleaseFilter releaseFilter, Map<String, String> conditionalHeaders) {
+    this(releaseFilter, conditionalHeaders, MAX_PAGE_BYTES);
   }
 
   @Override
-  public boolean takes(int status) {
-    return status == 304 && !conditions.isEmpty();
+  public boolean handlesStatus(int status) {
+    return status == 304 && !conditionalHeaders.isEmpty();
   }
 
-  private static Listing validated(Listing listing, HttpResponse answer) {
-    Map<String, String> validators = new HashMap<>();
+  private static Listing withRevalidationHeaders(Listing listing, HttpResponse response) {
+    Map<String, String> revalidationHeaders = new HashMap<>();
     Map.of("ETag", "If-None-Match", "Last-Modified", "If-Modified-Since")
-        .forEach((stated, asked) ->
-            answer
-                .header(stated)
+        .forEach((responseHeader, requestHeader) ->
+            response
+                .header(responseHeader)
                 .filter(value -> value.matches("[ -~]{1,200}"))
-                .ifPresent(value -> validators.put(asked, value)));
-    return new Listing(listing.files(), listing.status(), validators, /* unchanged= */ false);
+                .ifPresent(value -> revalidationHeaders.put(requestHeader, value)));
+    return new Listing(listing.files(), listing.status(), revalidationHeaders, /* notModified= */ false);
   }
 
   @Override
   public Map<String, String> requestHeaders() {
-    Map<String, String> headers = new HashMap<>(conditions);
+    Map<String, String> headers = new HashMap<>(conditionalHeaders);
     headers.putAll(
         Map.of("Accept", ACCEPT, "Accept-Encoding", "gzip", "Cache-Control", "max-age=0"));
     return headers;
   }
 
   @Override
-  public Optional<Listing> read(HttpResponse answer) throws IOException {
-    if (answer.isNotFound()) {
+  public Optional<Listing> read(HttpResponse response) throws IOException {
+    if (response.isNotFound()) {
       return Optional.empty();
     }
-    if (takes(answer.status())) {
+    if (handlesStatus(response.status())) {
       return Optional.of(
-          new Listing(List.of(), Optional.empty(), conditions, /* unchanged= */ true));
+          new Listing(List.of(), Optional.empty(), conditionalHeaders, /* notModified= */ true));
     }
-    byte[] body = decoded(answer).readNBytes(mostBytes + 1);
-    if (body.length > mostBytes) {
+    byte[] body = decompressBody(response).readNBytes(maxBytes + 1);
+    if (body.length > maxBytes) {
       throw NetworkErrors.requestError(
-          answer.url(), "the page is larger than " + (mostBytes >> 20) + " MiB", "");
+          response.url(), "the page is larger than " + (maxBytes >> 20) + " MiB", "");
     }
     try {
-      String header = answer.header("Content-Type").orElse("text/html");
-      String type = header.replaceFirst(";.*", "").strip().toLowerCase(Locale.ROOT);
-      Matcher simple = SIMPLE.matcher(type);
-      if (simple.matches()) {
-        checkVersion(simple.group(1));
-      } else if (!type.equals("text/html")) {
-        throw new IllegalArgumentException("its content type is '" + type + "'");
+      String contentType = response.header("Content-Type").orElse("text/html");
+      String mediaType = contentType.replaceFirst(";.*", "").strip().toLowerCase(Locale.ROOT);
+      Matcher matcher = MEDIA_TYPE_PATTERN.matcher(mediaType);
+      if (matcher.matches()) {
+        requireSupportedVersion(matcher.group(1));
+      } else if (!mediaType.equals("text/html")) {
+        throw new IllegalArgumentException("its content type is '" + mediaType + "'");
       }
-      Listing listing = listing(answer.url(), body, type, header, wanted);
+      Listing listing = parsePage(response.url(), body, mediaType, contentType, releaseFilter);
       return Optional.of(
-          validated(
-              wanted.isMetBy(listing.files())
+          withRevalidationHeaders(
+              releaseFilter.matchesAny(listing.files())
                   ? listing
-                  : listing(answer.url(), body, type, header, ReleaseFilter.ALL),
-              answer));
+                  : parsePage(response.url(), body, mediaType, contentType, ReleaseFilter.ALL),
+              response));
     } catch (IllegalArgumentException | JacksonException e) {
-      String why = e instanceof JacksonException ? "not JSON" : e.getMessage();
+      String reason = e instanceof JacksonException ? "not JSON" : e.getMessage();
       throw NetworkErrors.requestError(
-          answer.url(), "is not a page of a package index: " + why, "check the index url");
+          response.url(), "is not a page of a package index: " + reason, "check the index url");
     }
   }
 
-  private static Listing listing(
-      URI page, byte[] body, String type, String header, ReleaseFilter wanted) throws IOException {
-    return type.endsWith("json")
-        ? json(page, body, wanted)
-        : html(page, body, charset(header), wanted);
+  private static Listing parsePage(
+      URI pageUrl, byte[] body, String mediaType, String contentType, ReleaseFilter releaseFilter) throws IOException {
+    return mediaType.endsWith("json")
+        ? parseJson(pageUrl, body, releaseFilter)
+        : parseHtml(pageUrl, body, parseCharset(contentType), releaseFilter);
   }
 
-  private static InputStream decoded(HttpResponse answer) throws IOException {
-    String coding = answer.header("Content-Encoding").orElse("identity");
-    return switch (coding.toLowerCase(Locale.ROOT)) {
-      case "gzip", "x-gzip" -> new GZIPInputStream(answer.body());
-      case "identity", "" -> answer.body();
+  private static InputStream decompressBody(HttpResponse response) throws IOException {
+    String encoding = response.header("Content-Encoding").orElse("identity");
+    return switch (encoding.toLowerCase(Locale.ROOT)) {
+      case "gzip", "x-gzip" -> new GZIPInputStream(response.body());
+      case "identity", "" -> response.body();
       default ->
-          throw NetworkErrors.requestError(answer.url(), "sends an unknown encoding '" + coding + "'", "");
+          throw NetworkErrors.requestError(response.url(), "sends an unknown encoding '" + encoding + "'", "");
     };
   }
 
-  /// PEP 629: another major version may mean anything.
-  private static void checkVersion(String version) {
+  /// Throws unless the API's major version is 1, since another major version may be incompatible
+  /// (PEP 629).
+  private static void requireSupportedVersion(String version) {
     String major = version.replaceFirst("\\..*", "");
     if (!major.equals("1")) {
       throw new IllegalArgumentException(
@@ -162,29 +164,29 @@ record SimpleApiReader(ReleaseFilter wanted, Map<String, String> conditions, int
     }
   }
 
-  private static Listing html(URI page, byte[] body, @Nullable String charset, ReleaseFilter wanted)
+  private static Listing parseHtml(URI pageUrl, byte[] body, @Nullable String charset, ReleaseFilter releaseFilter)
       throws IOException {
     Document document = Jsoup.parse(new ByteArrayInputStream(body), charset, "");
     Element version = document.selectFirst("meta[name=pypi:repository-version]");
     if (version != null) {
-      checkVersion(version.attr("content"));
+      requireSupportedVersion(version.attr("content"));
     }
     Element base = document.selectFirst("base[href]");
-    URI start = base == null ? page : Urls.resolveLink(page, base.attr("href")).orElse(page);
+    URI baseUrl = base == null ? pageUrl : Urls.resolveLink(pageUrl, base.attr("href")).orElse(pageUrl);
     return new Listing(
         document.select("a[href]").stream()
             .filter(
-                link -> !wanted.skips(ReleaseFilter.filename(link.attr("href")), link.attr("href")))
-            .flatMap(link -> file(start, link))
+                link -> !releaseFilter.skips(ReleaseFilter.filenameFromUrl(link.attr("href")), link.attr("href")))
+            .flatMap(link -> parseHtmlLink(baseUrl, link))
             .toList(),
-        status(
+        parseStatus(
             document.select("meta[name=pypi:project-status]").attr("content"),
             document.select("meta[name=pypi:project-status-reason]").attr("content")));
   }
 
-  /// Null: as the page itself says.
-  private static @Nullable String charset(String contentType) {
-    Matcher matcher = CHARSET.matcher(contentType);
+  /// Returns the charset in a `Content-Type` header, or null to let jsoup detect it from the page.
+  private static @Nullable String parseCharset(String contentType) {
+    Matcher matcher = CHARSET_PATTERN.matcher(contentType);
     try {
       return matcher.find() && Charset.isSupported(matcher.group(1)) ? matcher.group(1) : null;
     } catch (IllegalCharsetNameException _) {
@@ -192,16 +194,16 @@ record SimpleApiReader(ReleaseFilter wanted, Map<String, String> conditions, int
     }
   }
 
-  private static Stream<DistributionFile> file(URI base, Element link) {
-    return address(base, link.attr("href"))
-        .filter(url -> DistributionFile.isFileName(Urls.fileName(url)))
+  private static Stream<DistributionFile> parseHtmlLink(URI base, Element link) {
+    return resolveLink(base, link.attr("href"))
+        .filter(url -> DistributionFile.isValidFileName(Urls.fileName(url)))
         .map(DistributionFile::of)
         .map(file ->
             new DistributionFile(
                 file.filename(),
                 file.url(),
                 file.hashes(),
-                attribute(link, "data-upload-time").flatMap(SimpleApiReader::instant),
+                attribute(link, "data-upload-time").flatMap(SimpleApiReader::parseInstant),
                 file.size(),
                 attribute(link, "data-requires-python").filter(text -> !text.isBlank()),
                 attribute(link, "data-yanked"),
@@ -210,22 +212,23 @@ record SimpleApiReader(ReleaseFilter wanted, Map<String, String> conditions, int
                     .or(() -> attribute(link, "data-dist-info-metadata"))
                     .map(text -> text.split("=", 2))
                     .filter(parts -> parts.length == 2)
-                    .flatMap(parts -> DistributionFile.hash(parts[0], parts[1]))))
+                    .flatMap(parts -> DistributionFile.tryParseHash(parts[0], parts[1]))))
         .stream();
   }
 
-  private static Optional<URI> address(URI base, String href) {
+  private static Optional<URI> resolveLink(URI base, String href) {
     Optional<URI> url = Urls.resolveLink(base, href);
-    if (url.map(Urls::fileName).filter(DistributionFile::isFileName).isEmpty()) {
-      refuseWheel(href);
+    if (url.map(Urls::fileName).filter(DistributionFile::isValidFileName).isEmpty()) {
+      throwIfWheel(href);
     }
     return url;
   }
 
-  /// A wheel is never left out silently: installers follow more kinds of link than asaman does.
-  private static void refuseWheel(String href) {
+  /// Throws if an invalid link points to a wheel. A wheel must never be skipped silently, because
+  /// installers follow more kinds of links than asaman does.
+  private static void throwIfWheel(String href) {
     String path = href.strip().split("[?#]", 2)[0].replaceAll("[\t\r\n]", "");
-    if (WHEEL_PATH.matcher(Urls.decode(path.replaceAll("%(?!\\p{XDigit}{2})", "%25"))).find()) {
+    if (WHEEL_PATH_PATTERN.matcher(Urls.decode(path.replaceAll("%(?!\\p{XDigit}{2})", "%25"))).find()) {
       throw new IllegalArgumentException("it links to a wheel by an invalid name or address");
     }
   }
@@ -234,22 +237,23 @@ record SimpleApiReader(ReleaseFilter wanted, Map<String, String> conditions, int
     return link.hasAttr(name) ? Optional.of(link.attr(name)) : Optional.empty();
   }
 
-  /// Reads one entry at a time, so that those of other releases never fill memory.
-  private static JsonNode tree(byte[] body, ReleaseFilter wanted) {
+  /// Parses a JSON page one file entry at a time, so that filtered-out entries do not accumulate in
+  /// memory.
+  private static JsonNode readFilteredTree(byte[] body, ReleaseFilter releaseFilter) {
     ObjectNode page = JsonMapper.shared().createObjectNode();
-    try (JsonParser parser = PART.createParser(body)) {
+    try (JsonParser parser = SUBTREE_READER.createParser(body)) {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
         return JsonMapper.shared().readTree(body);
       }
       for (String name = parser.nextName(); name != null; name = parser.nextName()) {
         if (parser.nextToken() != JsonToken.START_ARRAY || !name.equals("files")) {
-          page.set(name, PART.readTree(parser));
+          page.set(name, SUBTREE_READER.readTree(parser));
           continue;
         }
         ArrayNode files = page.putArray(name);
         while (parser.nextToken() != JsonToken.END_ARRAY) {
-          JsonNode entry = PART.readTree(parser);
-          if (!wanted.skips(text(entry, "filename").orElse(""), text(entry, "url").orElse(""))) {
+          JsonNode entry = SUBTREE_READER.readTree(parser);
+          if (!releaseFilter.skips(stringField(entry, "filename").orElse(""), stringField(entry, "url").orElse(""))) {
             files.add(entry);
           }
         }
@@ -261,68 +265,68 @@ record SimpleApiReader(ReleaseFilter wanted, Map<String, String> conditions, int
     return page;
   }
 
-  private static Listing json(URI page, byte[] body, ReleaseFilter wanted) {
-    JsonNode json = tree(body, wanted);
-    checkVersion(json.path("meta").path("api-version").asString("1.0"));
+  private static Listing parseJson(URI pageUrl, byte[] body, ReleaseFilter releaseFilter) {
+    JsonNode json = readFilteredTree(body, releaseFilter);
+    requireSupportedVersion(json.path("meta").path("api-version").asString("1.0"));
     if (!json.path("files").isArray()) {
       throw new IllegalArgumentException("it lists no files");
     }
     return new Listing(
-        json.path("files").valueStream().flatMap(entry -> file(page, entry)).toList(),
-        status(
+        json.path("files").valueStream().flatMap(entry -> parseJsonEntry(pageUrl, entry)).toList(),
+        parseStatus(
             json.at("/project-status/status").asString(""),
             json.at("/project-status/reason").asString("")));
   }
 
-  private static Optional<IndexProjectListing.Status> status(String word, String reason) {
-    return word.isEmpty() ? Optional.empty() : Optional.of(new IndexProjectListing.Status(word, reason));
+  private static Optional<IndexProjectListing.Status> parseStatus(String marker, String reason) {
+    return marker.isEmpty() ? Optional.empty() : Optional.of(new IndexProjectListing.Status(marker, reason));
   }
 
-  private static Stream<DistributionFile> file(URI page, JsonNode entry) {
-    Optional<String> name = text(entry, "filename").filter(DistributionFile::isFileName);
-    Optional<URI> url = text(entry, "url").flatMap(href -> address(page, href));
+  private static Stream<DistributionFile> parseJsonEntry(URI pageUrl, JsonNode entry) {
+    Optional<String> name = stringField(entry, "filename").filter(DistributionFile::isValidFileName);
+    Optional<URI> url = stringField(entry, "url").flatMap(href -> resolveLink(pageUrl, href));
     if (name.isEmpty() || url.isEmpty()) {
       if (entry.has("url")) {
-        refuseWheel(name.orElse(""));
-        refuseWheel(text(entry, "url").orElse(""));
+        throwIfWheel(name.orElse(""));
+        throwIfWheel(stringField(entry, "url").orElse(""));
       }
       return Stream.empty();
     }
     if (!Urls.fileName(url.get()).equals(name.get())) {
-      // pip goes by the address, uv by the name.
+      // The entry is ambiguous: pip takes the file name from `url`, and uv from `filename`.
       throw new IllegalArgumentException("it lists " + name.get() + " at " + Urls.redact(url.get()));
     }
     return Stream.of(
         new DistributionFile(
             name.get(),
             Urls.withoutFragment(url.get()),
-            hashes(entry.path("hashes")),
-            text(entry, "upload-time").flatMap(SimpleApiReader::instant),
-            size(entry.path("size")),
-            text(entry, "requires-python"),
-            yanked(entry.path("yanked")),
-            text(entry, "provenance").flatMap(href -> Urls.resolveLink(page, href)),
-            hashes(entry.path("core-metadata")).stream().findFirst()));
+            parseHashes(entry.path("hashes")),
+            stringField(entry, "upload-time").flatMap(SimpleApiReader::parseInstant),
+            parseSize(entry.path("size")),
+            stringField(entry, "requires-python"),
+            parseYanked(entry.path("yanked")),
+            stringField(entry, "provenance").flatMap(href -> Urls.resolveLink(pageUrl, href)),
+            parseHashes(entry.path("core-metadata")).stream().findFirst()));
   }
 
-  private static Optional<String> text(JsonNode entry, String name) {
+  private static Optional<String> stringField(JsonNode entry, String name) {
     return entry.path(name).stringValueOpt().filter(text -> !text.isBlank());
   }
 
-  private static List<Hash> hashes(JsonNode hashes) {
-    List<Hash> found = new ArrayList<>();
-    for (var entry : hashes.properties()) {
+  private static List<Hash> parseHashes(JsonNode node) {
+    List<Hash> hashes = new ArrayList<>();
+    for (var entry : node.properties()) {
       entry
           .getValue()
           .stringValueOpt()
-          .flatMap(hex -> DistributionFile.hash(entry.getKey(), hex))
-          .ifPresent(found::add);
+          .flatMap(hex -> DistributionFile.tryParseHash(entry.getKey(), hex))
+          .ifPresent(hashes::add);
     }
-    Collections.sort(found);
-    return List.copyOf(found);
+    Collections.sort(hashes);
+    return List.copyOf(hashes);
   }
 
-  private static Optional<Instant> instant(String text) {
+  private static Optional<Instant> parseInstant(String text) {
     try {
       return Optional.of(Instant.parse(text));
     } catch (DateTimeParseException _) {
@@ -330,13 +334,13 @@ record SimpleApiReader(ReleaseFilter wanted, Map<String, String> conditions, int
     }
   }
 
-  private static OptionalLong size(JsonNode size) {
+  private static OptionalLong parseSize(JsonNode size) {
     return size.canConvertToLong() && size.isIntegralNumber() && size.longValue() >= 0
         ? OptionalLong.of(size.longValue())
         : OptionalLong.empty();
   }
 
-  private static Optional<String> yanked(JsonNode yanked) {
+  private static Optional<String> parseYanked(JsonNode yanked) {
     return yanked.isBoolean() && yanked.booleanValue()
         ? Optional.of("")
         : yanked.stringValueOpt().filter(reason -> !reason.isEmpty());

@@ -27,194 +27,202 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 
-/// Where a team keeps its wheels: an index, a folder, or a server of files. Nobody trusts it, so a
-/// wheel counts only by a hash that is known beforehand.
+/// Downloads wheels from a team's own index, folder or static file server. A wheelhouse is
+/// untrusted, so each wheel must match a hash that is known in advance.
 public final class Wheelhouse {
-  /// Of a wheel whose size is not known.
-  public static final long MOST_BYTES = 1L << 30;
+  /// The download limit for a wheel of unknown size.
+  public static final long MAX_WHEEL_BYTES = 1L << 30;
 
-  /// Of a project's page. Many are read at once.
-  private static final int LARGEST_PAGE = 4 << 20;
+  /// The size limit for a project page. It is low because many pages are read concurrently.
+  private static final int MAX_PROJECT_PAGE_BYTES = 4 << 20;
 
-  /// Of the files that a page lists for one release.
-  private static final int MOST_TRIED = 10;
+  /// Limits how many of a release's listed files are tried for one wheel.
+  private static final int MAX_CANDIDATES = 10;
 
-  private final URI address;
+  private final URI baseUrl;
   private final Lazy<IndexTransport> transport;
   private final CacheStore store;
   private final ProgressListener listener;
-  private final OnceMap<ProjectName, List<DistributionFile>> pages = new OnceMap<>();
-  private final Lazy<List<DistributionFile>> links = new Lazy<>(this::links);
+  private final OnceMap<ProjectName, List<DistributionFile>> projectPages = new OnceMap<>();
+  private final Lazy<List<DistributionFile>> rootListing = new Lazy<>(this::listRoot);
 
-  /// Once the whole wheelhouse has failed, no other wheel waits for it.
-  private volatile Optional<Miss> fault = Optional.empty();
+  /// Set when the wheelhouse as a whole has failed, so that later requests fail without waiting for
+  /// it.
+  private volatile Optional<Miss> fatalMiss = Optional.empty();
 
-  /// Once it has given a file by its name, it is no index, and nobody asks it for pages.
-  private volatile boolean servesFiles;
+  /// Set once a wheel was found directly at `baseUrl/FILENAME`. The wheelhouse is then not an
+  /// index, so project pages are no longer requested.
+  private volatile boolean isFileServer;
 
-  /// Whether it has sent a page or a file, which shows that it does not hide them from this user.
-  private volatile boolean hasServed;
+  /// Set once the server has sent a page or a file, which proves that it does not hide its content
+  /// from this user.
+  private volatile boolean hasReadAccess;
 
-  /// A wheel with a known hash.
+  /// A request for a wheel with a known hash.
   ///
-  /// @param fileName without it, only a list of files can lead to the wheel
-  public record Wanted(Release release, Hash hash, Optional<String> fileName, long mostBytes) {}
+  /// @param fileName if empty, the wheel can only be found through a page or folder listing
+  public record WheelRequest(Release release, Hash hash, Optional<String> fileName, long maxBytes) {}
 
-  public sealed interface Answer {}
+  public sealed interface FetchResult {}
 
-  /// The wheel is in the store.
-  public record Found(String fileName, Digest content) implements Answer {}
+  /// The wheel was found, and is now in the cache.
+  public record Hit(String fileName, Digest digest) implements FetchResult {}
 
-  /// Why there is no wheel.
+  /// The wheel could not be fetched.
   ///
-  /// @param detail may be empty
-  public record Miss(Reason reason, String detail) implements Answer {
-    public static final Miss ABSENT = new Miss(Reason.ABSENT, "");
-    public static final Miss OTHER_HASH = new Miss(Reason.OTHER_HASH, "");
+  /// @param detail an explanation for the user, or an empty string
+  public record Miss(MissReason reason, String detail) implements FetchResult {
+    public static final Miss ABSENT = new Miss(MissReason.ABSENT, "");
+    public static final Miss HASH_MISMATCH = new Miss(MissReason.HASH_MISMATCH, "");
   }
 
-  public enum Reason {
+  public enum MissReason {
     ABSENT,
-    /// Some hosts, such as GitHub, answer 404 for a private file if the login is missing.
+    /// The file is missing or private. Some hosts, such as GitHub, respond with 404 to an
+    /// unauthenticated request for a private file.
     ABSENT_OR_HIDDEN,
-    OTHER_HASH,
-    NO_LOGIN,
-    NO_ANSWER
+    HASH_MISMATCH,
+    UNAUTHORIZED,
+    REQUEST_FAILED
   }
 
-  /// @param address may have a token in its query, which each request below it then gets
-  /// @param network has the user's logins, proxy, certificates and limits
+  /// @param baseUrl may have an access token in its query, which is then added to every request
+  ///   under this URL
+  /// @param networkSettings supplies the user's credentials, proxy, certificates, timeout and
+  ///   retries
   public Wheelhouse(
-      URI address,
-      Supplier<IndexConfiguration> network,
+      URI baseUrl,
+      Supplier<IndexConfiguration> networkSettings,
       Map<String, String> environment,
       CacheStore store,
       ProgressListener listener) {
-    this.address = address;
+    this.baseUrl = baseUrl;
     this.store = store;
     this.listener = listener;
     this.transport =
         new Lazy<>(() -> {
-          IndexConfiguration usual = network.get();
-          // A stored login must not travel where others can read it.
+          IndexConfiguration configuration = networkSettings.get();
+          // Do not send stored credentials over an insecure connection.
           return new IndexTransport(
-              usual.isSecure(address) ? usual.alsoAt(address) : usual,
+              configuration.isSecure(baseUrl) ? configuration.withAdditionalIndex(baseUrl) : configuration,
               environment,
               Backoff.DEFAULT,
               Map.of(),
-              url -> Urls.withQueryOf(address, url));
+              url -> Urls.withQueryOf(baseUrl, url));
         });
   }
 
-  /// Without its login and its query.
+  /// Returns the wheelhouse's URL without credentials and query.
   @Override
   public String toString() {
-    return Urls.redact(address);
+    return Urls.redact(baseUrl);
   }
 
-  public Answer fetch(Wanted wanted) {
-    Optional<Digest> had = store.findBySha256(wanted.hash().hex());
-    if (had.isPresent() && wanted.fileName().isPresent()) {
-      return new Found(wanted.fileName().get(), had.get());
+  public FetchResult fetch(WheelRequest request) {
+    Optional<Digest> cachedDigest = store.findBySha256(request.hash().hex());
+    if (cachedDigest.isPresent() && request.fileName().isPresent()) {
+      return new Hit(request.fileName().get(), cachedDigest.get());
     }
     try {
-      return fault.isPresent() ? fault.get() : search(wanted);
+      return fatalMiss.isPresent() ? fatalMiss.get() : search(request);
     } catch (SetupException e) {
-      return failed(Reason.NO_LOGIN, e.fault());
+      return recordFatalError(MissReason.UNAUTHORIZED, e.fault());
     } catch (AsamanException e) {
-      return failed(Reason.NO_ANSWER, e);
+      return recordFatalError(MissReason.REQUEST_FAILED, e);
     }
   }
 
-  /// Returns what a miss means in view of all other answers. Call it after the last [#fetch].
-  public Miss explain(Miss miss) {
-    return miss.equals(Miss.ABSENT) && Urls.isValidHttpUrl(address) && !hasServed
-        ? new Miss(Reason.ABSENT_OR_HIDDEN, "")
+  /// Turns `ABSENT` into `ABSENT_OR_HIDDEN` if the server has never sent any content, since
+  /// credentials may be missing. Call this after the last [#fetch].
+  public Miss refineMiss(Miss miss) {
+    return miss.equals(Miss.ABSENT) && Urls.isValidHttpUrl(baseUrl) && !hasReadAccess
+        ? new Miss(MissReason.ABSENT_OR_HIDDEN, "")
         : miss;
   }
 
-  private Miss failed(Reason reason, AsamanException e) {
-    if (!(e.problem() instanceof Problem.IndexFailed failed)) {
+  private Miss recordFatalError(MissReason reason, AsamanException e) {
+    if (!(e.problem() instanceof Problem.IndexFailed failure)) {
       throw e;
     }
-    Miss miss = new Miss(reason, failed.what());
-    fault = Optional.of(miss);
+    Miss miss = new Miss(reason, failure.what());
+    fatalMiss = Optional.of(miss);
     return miss;
   }
 
-  private Answer search(Wanted wanted) {
-    ProjectName project = wanted.release().name();
-    List<DistributionFile> indexed =
-        servesFiles
+  private FetchResult search(WheelRequest request) {
+    ProjectName project = request.release().name();
+    List<DistributionFile> projectFiles =
+        isFileServer
             ? List.of()
-            : pages.get(project, () -> page(below(project + "/"), LARGEST_PAGE));
-    if (indexed.stream().anyMatch(file -> file.version(project).isPresent())) {
-      return among(indexed, wanted);
+            : projectPages.get(project, () -> fetchPage(resolveUrl(project + "/"), MAX_PROJECT_PAGE_BYTES));
+    if (projectFiles.stream().anyMatch(file -> file.version(project).isPresent())) {
+      return fetchFromListing(projectFiles, request);
     }
-    Answer byName =
-        wanted
+    FetchResult directResult =
+        request
             .fileName()
-            .map(name -> download(DistributionFile.of(below(name)), wanted))
+            .map(name -> download(DistributionFile.of(resolveUrl(name)), request))
             .orElse(Miss.ABSENT);
-    if (byName instanceof Miss miss && miss.reason() == Reason.ABSENT) {
-      Answer linked = among(links.get(), wanted);
-      return linked.equals(Miss.ABSENT) ? miss : linked;
+    if (directResult instanceof Miss miss && miss.reason() == MissReason.ABSENT) {
+      FetchResult listingResult = fetchFromListing(rootListing.get(), request);
+      return listingResult.equals(Miss.ABSENT) ? miss : listingResult;
     }
-    if (byName instanceof Found) {
-      servesFiles = true;
+    if (directResult instanceof Hit) {
+      isFileServer = true;
     }
-    return byName;
+    return directResult;
   }
 
-  private URI below(String name) {
+  private URI resolveUrl(String name) {
     return Urls.withPath(
-        address, address.getRawPath().replaceFirst("/*$", "/") + name.replace("+", "%2B"));
+        baseUrl, baseUrl.getRawPath().replaceFirst("/*$", "/") + name.replace("+", "%2B"));
   }
 
-  private Answer among(List<DistributionFile> files, Wanted wanted) {
-    Answer answer = Miss.ABSENT;
+  private FetchResult fetchFromListing(List<DistributionFile> files, WheelRequest request) {
+    FetchResult result = Miss.ABSENT;
     for (DistributionFile file :
-        files.stream().filter(one -> mayBe(one, wanted)).limit(MOST_TRIED).toList()) {
-      answer = file.mayHave(List.of(wanted.hash())) ? download(file, wanted) : Miss.OTHER_HASH;
-      if (answer instanceof Found) {
+        files.stream().filter(candidate -> isCandidate(candidate, request)).limit(MAX_CANDIDATES).toList()) {
+      result = file.mayHaveAnyHash(List.of(request.hash())) ? download(file, request) : Miss.HASH_MISMATCH;
+      if (result instanceof Hit) {
         break;
       }
-      if (answer.equals(Miss.ABSENT) && address.getRawQuery() != null) {
-        answer =
+      if (result.equals(Miss.ABSENT) && baseUrl.getRawQuery() != null) {
+        result =
             new Miss(
-                Reason.NO_ANSWER,
+                MissReason.REQUEST_FAILED,
                 "it lists the wheel, but its link gives status 404; only files below this address get its token");
       }
     }
-    return answer;
+    return result;
   }
 
-  private static boolean mayBe(DistributionFile file, Wanted wanted) {
-    return wanted
+  private static boolean isCandidate(DistributionFile file, WheelRequest request) {
+    return request
         .fileName()
         .map(file.filename()::equals)
         .orElseGet(() ->
             WheelName.tryParse(file.filename())
-                .filter(name -> name.release().isBuildOf(wanted.release()))
+                .filter(name -> name.release().isBuildOf(request.release()))
                 .isPresent());
   }
 
-  private List<DistributionFile> links() {
-    Optional<Path> folder = IndexOptions.path(address).filter(path -> !Files.isRegularFile(path));
+  private List<DistributionFile> listRoot() {
+    Optional<Path> folder = IndexOptions.localPath(baseUrl).filter(path -> !Files.isRegularFile(path));
     if (folder.filter(path -> !Files.isDirectory(path)).isPresent()) {
-      throw NetworkErrors.requestError(address, "is no folder", "");
+      throw NetworkErrors.requestError(baseUrl, "is no folder", "");
     }
-    return folder.map(FindLinksReader::folder).orElseGet(() -> page(address, SimpleApiReader.MOST_BYTES));
+    return folder.map(FindLinksReader::listFolder).orElseGet(() -> fetchPage(baseUrl, SimpleApiReader.MAX_PAGE_BYTES));
   }
 
-  /// A server of files may answer anything for a folder. That means only that there is no page.
-  private List<DistributionFile> page(URI url, int mostBytes) {
-    if (IndexOptions.path(url).filter(path -> !Files.exists(path)).isPresent()) {
+  /// Returns the files that a page lists. An unusable response counts as an empty page, because a
+  /// static file server may respond with anything for a folder. Network errors are thrown.
+  private List<DistributionFile> fetchPage(URI url, int maxBytes) {
+    if (IndexOptions.localPath(url).filter(path -> !Files.exists(path)).isPresent()) {
       return List.of();
     }
     try {
-      Optional<SimpleApiReader.Listing> page = transport.get().untrustedPage(url, mostBytes);
-      page.ifPresent(_ -> hasServed = true);
+      Optional<SimpleApiReader.Listing> page = transport.get().fetchUntrustedPage(url, maxBytes);
+      page.ifPresent(_ -> hasReadAccess = true);
       return page.map(SimpleApiReader.Listing::files).orElse(List.of());
     } catch (AsamanException e) {
       if (e.getCause() instanceof IOException) {
@@ -224,29 +232,30 @@ public final class Wheelhouse {
     }
   }
 
-  /// What the wheelhouse states of a file's size or hash does not count.
-  private Answer download(DistributionFile listed, Wanted wanted) {
+  /// Downloads a wheel into the cache. Checks it against the request only, and ignores the size and
+  /// hashes that the untrusted wheelhouse lists.
+  private FetchResult download(DistributionFile listedFile, WheelRequest request) {
     Path folder = store.createTempFolder("download");
     Path target = folder.resolve("file");
-    DistributionFile file = new DistributionFile(listed.filename(), listed.url(), List.of());
-    try (ResumableDownload download = new ResumableDownload(file, List.of(wanted.hash()), target, listener)) {
-      download.limit = Math.min(wanted.mostBytes(), ResumableDownload.MOST_BYTES);
-      Optional<Miss> miss = receive(file.url(), download, target);
-      if (download.status() == 200 || miss.isEmpty()) {
-        hasServed = true;
+    DistributionFile file = new DistributionFile(listedFile.filename(), listedFile.url(), List.of());
+    try (ResumableDownload download = new ResumableDownload(file, List.of(request.hash()), target, listener)) {
+      download.maxBytes = Math.min(request.maxBytes(), ResumableDownload.MAX_FILE_BYTES);
+      Optional<Miss> miss = tryDownload(file.url(), download, target);
+      if (download.lastStatus() == 200 || miss.isEmpty()) {
+        hasReadAccess = true;
       }
       if (miss.isPresent()) {
         return miss.get();
       }
       store.moveIn(target, download.digest());
       store.indexBySha256(download.digest());
-      return new Found(file.filename(), download.digest());
+      return new Hit(file.filename(), download.digest());
     } finally {
       store.discard(folder);
     }
   }
 
-  private Optional<Miss> receive(URI url, ResumableDownload download, Path target) {
+  private Optional<Miss> tryDownload(URI url, ResumableDownload download, Path target) {
     try {
       transport.get().get(url, download);
       return Optional.empty();
@@ -256,20 +265,20 @@ public final class Wheelhouse {
             case Problem.NotFound _ -> Miss.ABSENT;
             case Problem.HashMismatch _ ->
                 new Miss(
-                    Reason.OTHER_HASH, LfsPointer.isPointer(target) ? "it has a pointer of Git LFS" : "");
-            case Problem.IndexFailed _ when download.isTooLong() -> Miss.OTHER_HASH;
-            // Storage buckets answer so where there is no such file.
-            case Problem.IndexFailed _ when download.status() == 403 ->
-                new Miss(Reason.ABSENT, "status 403, so the file is missing, or no login");
-            case Problem.IndexFailed _ when download.status() == 401 ->
+                    MissReason.HASH_MISMATCH, LfsPointer.isPointer(target) ? "it has a pointer of Git LFS" : "");
+            case Problem.IndexFailed _ when download.isTooLarge() -> Miss.HASH_MISMATCH;
+            // Storage buckets respond with 403 for a missing file.
+            case Problem.IndexFailed _ when download.lastStatus() == 403 ->
+                new Miss(MissReason.ABSENT, "status 403, so the file is missing, or no login");
+            case Problem.IndexFailed _ when download.lastStatus() == 401 ->
                 new Miss(
-                    Reason.NO_LOGIN,
+                    MissReason.UNAUTHORIZED,
                     Urls.isHttps(url)
                         ? ""
                         : "over plain HTTP, only a --trusted-host gets a stored login");
             case Problem.IndexFailed _ when e.getCause() instanceof SocketTimeoutException ->
                 throw e;
-            case Problem.IndexFailed failed -> new Miss(Reason.NO_ANSWER, failed.what());
+            case Problem.IndexFailed failure -> new Miss(MissReason.REQUEST_FAILED, failure.what());
             default -> throw e;
           });
     }

@@ -97,7 +97,7 @@ public final class BundleCreator {
     }
     publishedWheels
         .fetchAll(published)
-        .forEach(wheel -> add("wheels", wheel.filename(), wheel.content().orElseThrow()));
+        .forEach(wheel -> add("wheels", wheel.filename(), wheel.digest().orElseThrow()));
     BuildToolWheelProvider wheels = tools.wheelProviderFor(requested.getFirst());
     for (PinnedBuildRequirement pin : pins) {
       fetches.add(() -> fetch(pin.release().subject(), () -> wheel(wheels, pin)));

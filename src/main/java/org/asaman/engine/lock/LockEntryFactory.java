@@ -52,7 +52,7 @@ public record LockEntryFactory(
     return new DistributionFile(
         file.fileName(),
         place,
-        FileHasher.of(sources.store().verifiedPath(file.digest()), algorithms),
+        FileHasher.hashFile(sources.store().verifiedPath(file.digest()), algorithms),
         sources.uploadTime(source),
         OptionalLong.of(file.digest().size()));
   }
@@ -72,7 +72,7 @@ public record LockEntryFactory(
                 files(buildIndex, pin, offered.fetch(user.subject(), pin)).stream()
                     .filter(file ->
                         constraints.stream()
-                            .allMatch(limit -> limit.allows(pin.release(), file::has)))
+                            .allMatch(limit -> limit.allows(pin.release(), file::hasAnyHash)))
                     .toList()),
         Optional.empty());
   }
@@ -80,8 +80,8 @@ public record LockEntryFactory(
   /// Every file of the version that an index states a hash of, and the one that was installed.
   private static List<DistributionFile> files(
       IndexClient index, PinnedBuildRequirement pin, BuildToolWheel installed) {
-    return index.files(pin.name()).stream()
-        .filter(file -> file.isOf(pin.release()))
+    return index.listFiles(pin.name()).stream()
+        .filter(file -> file.belongsTo(pin.release()))
         .flatMap(file -> {
           boolean here = file.filename().equals(installed.fileName());
           Set<Hash> hashes = new TreeSet<>(file.hashes());
@@ -93,7 +93,7 @@ public record LockEntryFactory(
               : Stream.of(
                   new DistributionFile(
                       file.filename(),
-                      IndexClient.place(file.url()),
+                      IndexClient.urlForLock(file.url()),
                       List.copyOf(hashes),
                       file.uploadTime(),
                       here ? OptionalLong.of(installed.digest().size()) : file.size()));

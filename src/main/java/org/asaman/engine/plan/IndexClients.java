@@ -36,7 +36,7 @@ public record IndexClients(
           IndexClient index =
               plan.request()
                   .offlineSource()
-                  .map(IndexClient::none)
+                  .map(IndexClient::offline)
                   .orElseGet(() ->
                       new IndexClient(options, configuration, host.environment())
                           .reportingTo(listener));
@@ -58,8 +58,8 @@ public record IndexClients(
       Optional<Interpreter> python, IndexOptions options, BuildContext host, ProgressListener listener) {
     IndexConfiguration found =
         PipConfiguration.of(python, host.environment(), host.hostFileCache())
-            .with(options, new DefaultIndex(host.uv(), host.hostFileCache()));
-    found.notTaken().forEach(listener::note);
+            .resolve(options, new DefaultIndex(host.uv(), host.hostFileCache()));
+    found.ignoredSettingNotes().forEach(listener::note);
     return found;
   }
 }

@@ -31,7 +31,7 @@ public record OutputFolderGuard(Path output, List<RequirementLine> lines) {
                 Stream.of(
                         index.index().stream(),
                         index.extraIndexes().stream(),
-                        index.sources().stream().flatMap(source -> source.index().stream()))
+                        index.configuredIndexes().stream().flatMap(source -> source.index().stream()))
                     .flatMap(all -> all)
                     .map(IndexUrl::url))
             .filter(this::holds)
@@ -51,13 +51,13 @@ public record OutputFolderGuard(Path output, List<RequirementLine> lines) {
         Stream.concat(
                 index.findLinks().stream().filter(link -> !holds(link)),
                 inside.stream()
-                    .flatMap(place -> IndexOptions.folder(place).stream())
+                    .flatMap(place -> IndexOptions.localFolder(place).stream())
                     .flatMap(folder -> ProjectFiles.glob(folder, "*").stream())
                     .filter(file -> pinning(file).isPresent())
                     .map(Path::toUri))
             .distinct()
             .toList(),
-        index.sources().stream()
+        index.configuredIndexes().stream()
             .filter(source -> source.index().filter(one -> holds(one.url())).isEmpty())
             .toList());
   }
@@ -70,7 +70,7 @@ public record OutputFolderGuard(Path output, List<RequirementLine> lines) {
             line.project().flatMap(named::version).filter(line.target()::allows).isPresent()
                 || line.target().fileName().equals(Optional.of(named.filename())))
         .filter(
-            line -> FileHasher.hasAny(file, line.hashes()) || FileHasher.hasAny(file, line.wheelHashes()))
+            line -> FileHasher.matchesAny(file, line.hashes()) || FileHasher.matchesAny(file, line.wheelHashes()))
         .findFirst();
   }
 
@@ -93,13 +93,13 @@ public record OutputFolderGuard(Path output, List<RequirementLine> lines) {
     // It leads nowhere.
     return ExceptionTranslator.parse(() ->
             (place.contains("://") || place.startsWith("file:"))
-                ? holds(IndexOptions.location(place))
+                ? holds(IndexOptions.parseLocation(place))
                 : holds(base.resolve(place)))
         .orElse(false);
   }
 
   public boolean holds(URI place) {
-    return IndexOptions.path(place).filter(this::holds).isPresent();
+    return IndexOptions.localPath(place).filter(this::holds).isPresent();
   }
 
   /// A link in the folder may lead out of it, and one outside may lead in.

@@ -43,7 +43,7 @@ final class ProjectIndexCollector {
             .flatMap(file ->
                 PackageManagerSettings.readIndexes(file, host.environment(), markers, publicIndex).stream())
             .map(source ->
-                isThisServer(source, request.index().ownPort()) ? source.withoutAddress() : source)
+                isThisServer(source, request.index().ownPort()) ? source.withoutUrl() : source)
             .distinct()
             .toList(),
         lines);

@@ -30,7 +30,7 @@ public record PublishedWheelCheck(BuildLock lock, RequirementLine line, Distribu
     boolean mayBe32Bit =
         lock.hermetic().isEmpty() && wheel.filename().matches(".*_(i686|armv7l)\\.whl");
     return wheel.isPermittedBy(line)
-        && wheel.mayHave(line.hashesOf(wheel.filename()))
+        && wheel.mayHaveAnyHash(line.hashesOf(wheel.filename()))
         && WheelName.tryParse(wheel.filename())
             .filter(name -> mayBe32Bit || lock.mayBuild(name))
             .isPresent();
@@ -58,7 +58,7 @@ public record PublishedWheelCheck(BuildLock lock, RequirementLine line, Distribu
     List<DistributionFile> candidates =
         Stream.concat(
                 Stream.of(wheel),
-                index.get().files(release.name()).stream().filter(this::isAlternative))
+                index.get().listFiles(release.name()).stream().filter(this::isAlternative))
             .toList();
     Function<BestWheelSelector, Stream<String>> best =
         system -> system.select(release, candidates).map(DistributionFile::filename).stream();
@@ -77,9 +77,9 @@ public record PublishedWheelCheck(BuildLock lock, RequirementLine line, Distribu
   /// as `--find-links` may offer the renamed wheel from the output folder.
   private void requireListedName(PinFile file, Release release, IndexClient index) {
     List<String> names =
-        index.indexed(release.name()).stream()
+        index.findProjectOnIndex(release.name()).stream()
             .flatMap(project -> project.files().stream())
-            .filter(listed -> listed.has(wheel.hashes()))
+            .filter(listed -> listed.hasAnyHash(wheel.hashes()))
             .map(DistributionFile::filename)
             .toList();
     if (!names.isEmpty() && !names.contains(wheel.filename())) {
@@ -96,7 +96,7 @@ public record PublishedWheelCheck(BuildLock lock, RequirementLine line, Distribu
   }
 
   private boolean isAlternative(DistributionFile other) {
-    return other.isPermittedBy(line) && (!line.files().isEmpty() || other.has(line.hashes()));
+    return other.isPermittedBy(line) && (!line.files().isEmpty() || other.hasAnyHash(line.hashes()));
   }
 
   /// Returns the systems that the wheel may have been chosen for. A hermetic lock pins one. Any

@@ -398,7 +398,7 @@ final class BuildComponentFactory {
         indexes.uv().version(),
         actionFactory.salt(actionRunner.systemToolchain()),
         plan.python().markers().toString(),
-        indexes.sdists().places(),
-        indexes.tools().places());
+        indexes.sdists().describeLocations(),
+        indexes.tools().describeLocations());
   }
 }

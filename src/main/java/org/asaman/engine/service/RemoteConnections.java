@@ -73,7 +73,7 @@ final class RemoteConnections implements AutoCloseable {
   private static RemoteConnectionOptions withDefaultCaCertificates(RemoteConnectionOptions options, Map<String, String> environment) {
     return options.address().tls() && options.authorities().isEmpty()
         ? options.withAuthorities(
-            PipConfiguration.of(BuildRequest.DEFAULT_PYTHON, environment).trust().findBundle(environment))
+            PipConfiguration.of(BuildRequest.DEFAULT_PYTHON, environment).caCertificates().findBundle(environment))
         : options;
   }
 

@@ -377,7 +377,7 @@ public final class BillOfMaterials {
     return part.file()
         .map(file ->
             component
-                .withHash("SHA-512", FileHasher.of(file, List.of("sha512")).getFirst().hex())
+                .withHash("SHA-512", FileHasher.hashFile(file, List.of("sha512")).getFirst().hex())
                 .withLicenses(licenses(WheelMetadataReader.of(file))))
         .orElse(component);
   }

@@ -47,6 +47,6 @@ public record ShippedWheel(
                 sdist.filename(),
                 sha256,
                 IndexClient.publicUrl(sdist.url())
-                    .filter(url -> IndexOptions.path(url).isEmpty())));
+                    .filter(url -> IndexOptions.localPath(url).isEmpty())));
   }
 }

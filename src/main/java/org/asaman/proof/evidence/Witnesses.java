@@ -155,7 +155,7 @@ public record Witnesses(
                   question.wheel(), question.kind().word, key.name(), InTotoStatement.SUFFIX);
       try {
         Optional<byte[]> content =
-            index.read(IndexOptions.below(builder.evidenceLocation(), path), InTotoStatement.LIMIT);
+            index.fetchBytes(IndexOptions.resolveUrl(builder.evidenceLocation(), path), InTotoStatement.LIMIT);
         if (content.isPresent()) {
           useful.add(name);
           Votes.File statement = new Votes.File(path, Digest.of(content.get()).hash());
@@ -211,7 +211,7 @@ public record Witnesses(
     DistributionFile file =
         new DistributionFile(
             wheel.sha256() + ".whl",
-            IndexOptions.below(builder.evidenceLocation(), wheel.path()),
+            IndexOptions.resolveUrl(builder.evidenceLocation(), wheel.path()),
             List.of(hash));
     return ExceptionTranslator.get(() -> index.download(file, List.of(hash), store));
   }

@@ -56,7 +56,7 @@ public record HostedWheels(CacheStore store, IndexClient index) {
 
   /// The newest setuptools that had a wheel at a moment.
   public Optional<Version> setuptools(Instant moment) {
-    return index.files(SETUPTOOLS).stream()
+    return index.listFiles(SETUPTOOLS).stream()
         .filter(file -> file.isWheel() && file.yanked().isEmpty())
         .filter(file -> file.uploadTime().filter(moment::isAfter).isPresent())
         .flatMap(file -> file.version(SETUPTOOLS).stream())
@@ -67,7 +67,7 @@ public record HostedWheels(CacheStore store, IndexClient index) {
 
   /// The newest earlier release that has a source distribution.
   public Optional<Version> lastSdistBefore(Release release) {
-    return index.allReleases(release.name()).stream()
+    return index.listFilesUnfiltered(release.name()).stream()
         .filter(file -> !file.isWheel())
         .flatMap(file -> file.version(release.name()).stream())
         .filter(version -> version.compareTo(release.version()) < 0)
@@ -113,8 +113,8 @@ public record HostedWheels(CacheStore store, IndexClient index) {
             wheel
                 .source()
                 .orElseThrow(
-                    () -> AsamanException.notFound(Problem.NotFound.SDIST, index.places(), "")));
-    List<DistributionFile> all = index.everywhere(name);
+                    () -> AsamanException.notFound(Problem.NotFound.SDIST, index.describeLocations(), "")));
+    List<DistributionFile> all = index.listFilesFromAllIndexes(name);
     String version = wheel.release().version().toString();
     SpecifierSet pin = SpecifierSet.pinnedTo(Version.parse(version.replaceFirst("\\+.*", "")));
     Predicate<DistributionFile> own = file -> file.version(name).filter(pin::contains).isPresent();
@@ -122,7 +122,7 @@ public record HostedWheels(CacheStore store, IndexClient index) {
         Optional.of(file(wheel)),
         withHash(
             all.stream()
-                .filter(file -> !file.isWheel() && file.mayHave(List.of(source)))
+                .filter(file -> !file.isWheel() && file.mayHaveAnyHash(List.of(source)))
                 .filter(own)
                 .toList(),
             source,
@@ -132,7 +132,7 @@ public record HostedWheels(CacheStore store, IndexClient index) {
 
   public DistributionFile file(Original.Published wheel) {
     return withHash(
-        index.everywhere(wheel.release().name()).stream()
+        index.listFilesFromAllIndexes(wheel.release().name()).stream()
             .filter(file -> file.filename().equals(wheel.filename()))
             .toList(),
         Hash.sha256(wheel.sha256()),
@@ -151,8 +151,8 @@ public record HostedWheels(CacheStore store, IndexClient index) {
                     files.size() == 1
                         || index.download(file, List.of(), store).hash().equals(hash.hex()))
                 .findFirst())
-        .orElseThrow(() -> AsamanException.notFound(what, index.places(), ""))
-        .with(hash);
+        .orElseThrow(() -> AsamanException.notFound(what, index.describeLocations(), ""))
+        .withHash(hash);
   }
 
   /// The content of a published wheel.
@@ -162,7 +162,7 @@ public record HostedWheels(CacheStore store, IndexClient index) {
 
   /// The SHA-256 of the hosted wheel of a file's name, if there is one.
   public Optional<String> sha256(WheelName name) {
-    return index.files(name.name()).stream()
+    return index.listFiles(name.name()).stream()
         .filter(file -> file.filename().equals(name.fileName()))
         .findFirst()
         .map(file -> file.sha256().orElseGet(() -> fetch(name.name(), file).hash()));
@@ -176,7 +176,7 @@ public record HostedWheels(CacheStore store, IndexClient index) {
   /// Who published a wheel; empty if the index does not list it.
   public Optional<Publisher> publisher(WheelName name) {
     return index
-        .project(name.name())
+        .findProject(name.name())
         .flatMap(project ->
             project.files().stream()
                 .filter(file -> file.filename().equals(name.fileName()))
@@ -212,7 +212,7 @@ public record HostedWheels(CacheStore store, IndexClient index) {
         wheels.stream().filter(file -> file.filename().equals(name.fileName())).findFirst();
     try {
       SdistCandidate sdist =
-          new SdistFinder(index).pinned(release.name(), release.version(), List.of()).getFirst();
+          new SdistFinder(index).findPinned(release.name(), release.version(), List.of()).getFirst();
       boolean alsoNative = wheels.stream().anyMatch(file -> !isPure(file));
       return new Files(wheel, sdist.file(), alsoNative);
     } catch (AsamanException e) {
@@ -238,14 +238,14 @@ public record HostedWheels(CacheStore store, IndexClient index) {
       throw new AsamanException(
           new Problem.BadArchive(file.filename(), "", "is a file that the index does not have"));
     }
-    URI url = IndexClient.stated(file.url());
+    URI url = IndexClient.sanitizeUntrustedUrl(file.url());
     return new DistributionFile(file.filename(), url, List.of(hash));
   }
 
   private IndexProjectListing project(ProjectName name) {
-    index.refuseQuarantined(name);
+    index.requireNotQuarantined(name);
     return index
-        .project(name)
+        .findProject(name)
         .orElseThrow(() ->
             AsamanException.notFound(
                 name.value(), "in the index", "check its name and which index is configured"));
@@ -280,18 +280,18 @@ public record HostedWheels(CacheStore store, IndexClient index) {
 
   /// The content of a hosted wheel, fetched once and checked against the index's hash.
   public Digest fetch(ProjectName project, DistributionFile wheel) {
-    return index.downloadKnown(project, wheel, store);
+    return index.downloadPinned(project, wheel, store);
   }
 
   private Publisher publisher(IndexProjectListing project, DistributionFile file) {
-    String name = index.publisher(file).orElse("");
+    String name = index.fetchPublisher(file).orElse("");
     Instant uploaded = file.uploadTime().orElse(Instant.MAX);
     String before =
         project.files().stream()
             .filter(one -> one.uploadTime().filter(uploaded::isAfter).isPresent())
             .filter(one -> !one.version(project.name()).equals(file.version(project.name())))
             .max(Comparator.comparing(one -> one.uploadTime().orElseThrow()))
-            .flatMap(index::publisher)
+            .flatMap(index::fetchPublisher)
             .filter(other -> !other.equals(name))
             .orElse("");
     return new Publisher(name, before);

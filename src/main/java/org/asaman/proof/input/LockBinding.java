@@ -40,11 +40,11 @@ record LockBinding(List<MissingFile> missing, List<String> otherPlatforms, List<
       List<DistributionFile> named =
           files.stream().filter(file -> file.filename().equals(name)).toList();
       boolean otherPlatform = !allPlatforms && names.isForOtherPlatform(name);
-      if (name.isEmpty() || named.stream().anyMatch(file -> file.has(hash))) {
+      if (name.isEmpty() || named.stream().anyMatch(file -> file.hasAnyHash(hash))) {
         continue;
       }
-      boolean renamed = files.stream().anyMatch(file -> file.has(hash));
-      boolean replaced = !named.isEmpty() && named.stream().noneMatch(file -> file.mayHave(hash));
+      boolean renamed = files.stream().anyMatch(file -> file.hasAnyHash(hash));
+      boolean replaced = !named.isEmpty() && named.stream().noneMatch(file -> file.mayHaveAnyHash(hash));
       if (renamed || (replaced && elsewhere.isEmpty())) {
         throw contradiction(dependency, locked.hash(), name);
       }
@@ -74,7 +74,7 @@ record LockBinding(List<MissingFile> missing, List<String> otherPlatforms, List<
       Dependency dependency, List<DistributionFile> files, InstallableNames names) {
     List<DistributionFile> wheels = files.stream().filter(names::isInstallable).toList();
     return !wheels.isEmpty()
-        && wheels.stream().allMatch(wheel -> wheel.has(dependency.hashes()))
+        && wheels.stream().allMatch(wheel -> wheel.hasAnyHash(dependency.hashes()))
         && !noneListed(files.stream().filter(file -> !file.isWheel()).toList(), dependency);
   }
 
@@ -97,7 +97,7 @@ record LockBinding(List<MissingFile> missing, List<String> otherPlatforms, List<
   }
 
   private static boolean noneListed(List<DistributionFile> files, Dependency dependency) {
-    return !files.isEmpty() && files.stream().noneMatch(file -> file.has(dependency.hashes()));
+    return !files.isEmpty() && files.stream().noneMatch(file -> file.hasAnyHash(dependency.hashes()));
   }
 
   private static AsamanException contradiction(Dependency dependency, Hash hash, String file) {

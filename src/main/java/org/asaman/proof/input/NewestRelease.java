@@ -20,8 +20,8 @@ final class NewestRelease {
     InstallableNames names = new InstallableNames(python);
     Version running = Version.parse(python.version());
     List<Version> versions =
-        index.everywhere(name).stream()
-            .filter(file -> file.yanked().isEmpty() && file.isFor(running))
+        index.listFilesFromAllIndexes(name).stream()
+            .filter(file -> file.yanked().isEmpty() && file.supportsPython(running))
             .filter(file -> !file.isWheel() || names.isInstallable(file))
             .flatMap(file -> file.version(name).stream())
             .toList();

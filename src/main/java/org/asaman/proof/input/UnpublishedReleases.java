@@ -25,7 +25,7 @@ record UnpublishedReleases(IndexClient index, CacheStore store) {
     return ProjectFiles.glob(folder, "*.tar.gz").stream()
         .filter(file -> own.test(DistributionFile.of(file.toUri())))
         .findFirst()
-        .filter(_ -> index.everywhere(release.name()).stream().noneMatch(own))
+        .filter(_ -> index.listFilesFromAllIndexes(release.name()).stream().noneMatch(own))
         .map(sdist -> {
           FileOwnership.requireTrusted(sdist, folder);
           return new Original.OnDisk(wheel.path(), wheel.name(), Optional.of(listed(sdist, store)));

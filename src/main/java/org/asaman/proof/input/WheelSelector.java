@@ -82,10 +82,10 @@ public record WheelSelector(
   /// Fails if the index contradicts the input, or lacks a release that no lock describes.
   public Selected select(Dependency dependency) {
     Release release = dependency.release();
-    index.refuseQuarantined(release.name());
+    index.requireNotQuarantined(release.name());
     Optional<LockedIndex> elsewhere =
         dependency.index().filter(named -> !isConfigured(release.name(), named));
-    List<DistributionFile> all = index.everywhere(release.name());
+    List<DistributionFile> all = index.listFilesFromAllIndexes(release.name());
     boolean described = !dependency.files().isEmpty() || elsewhere.isPresent();
     List<DistributionFile> files =
         all.isEmpty() && described ? List.of() : withHashes(ofRelease(release, all), dependency);
@@ -95,14 +95,14 @@ public record WheelSelector(
         permitted(
             files.stream()
                 .filter(DistributionFile::isWheel)
-                .filter(file -> complete || file.has(dependency.hashes()))
+                .filter(file -> complete || file.hasAnyHash(dependency.hashes()))
                 .toList(),
             dependency);
     List<DistributionFile> taken = chosen(permitted);
     List<DistributionFile> chosen =
         taken.stream().filter(wheel -> MissingFile.isValidName(wheel.filename())).toList();
     if (complete && taken.isEmpty() && files.stream().allMatch(DistributionFile::isWheel)) {
-      List<SdistCandidate> _ = new SdistFinder(index).pinned(release.name(), release.version(), List.of());
+      List<SdistCandidate> _ = new SdistFinder(index).findPinned(release.name(), release.version(), List.of());
     }
     return new Selected(
         chosen.stream().map(wheel -> published(wheel, files, dependency)).distinct().toList(),
@@ -163,7 +163,7 @@ public record WheelSelector(
             .flatMap(wheel -> source(name(wheel).release(), files, dependency).stream())
             .collect(Collectors.toSet());
     return files.stream()
-        .filter(file -> !wheels.isEmpty() && !file.isWheel() && file.has(dependency.hashes()))
+        .filter(file -> !wheels.isEmpty() && !file.isWheel() && file.hasAnyHash(dependency.hashes()))
         .filter(file ->
             SdistCandidate.of(file, dependency.release().name()).isPresent()
                 && compared.stream().noneMatch(one -> one.sha256().equals(file.sha256())))
@@ -192,12 +192,12 @@ public record WheelSelector(
         !file.isWheel()
                 || names.isInstallable(file)
                 || (kind == HostedWheels.Kind.PURE && HostedWheels.isPure(file))
-                || (allPlatforms && file.mayHave(dependency.hashes()))
+                || (allPlatforms && file.mayHaveAnyHash(dependency.hashes()))
             ? hashed(file, dependency)
             : file);
     List<Hash> open = new ArrayList<>(LockBinding.unexplained(dependency, files));
     for (int i = 0; i < files.size() && !open.isEmpty(); i++) {
-      if (files.get(i).mayHave(open)) {
+      if (files.get(i).mayHaveAnyHash(open)) {
         files.set(i, hashed(files.get(i), dependency));
         open.removeAll(files.get(i).hashes());
       }
@@ -210,7 +210,7 @@ public record WheelSelector(
   public List<DistributionFile> listed(Dependency dependency) {
     Release release = dependency.release();
     List<DistributionFile> files =
-        ofRelease(release, index.files(release.name())).stream()
+        ofRelease(release, index.listFiles(release.name())).stream()
             .filter(file -> !file.isWheel() || names.isInstallable(file))
             .map(file -> dependency.listedAt().isPresent() ? hashed(file, dependency) : file)
             .toList();
@@ -237,7 +237,7 @@ public record WheelSelector(
   private static List<DistributionFile> permitted(
       List<DistributionFile> files, Dependency dependency) {
     List<DistributionFile> listed =
-        files.stream().filter(file -> file.has(dependency.hashes())).toList();
+        files.stream().filter(file -> file.hasAnyHash(dependency.hashes())).toList();
     return listed.isEmpty() ? files : listed;
   }
 
@@ -263,7 +263,7 @@ public record WheelSelector(
         .flatMap(file -> SdistCandidate.of(file, release.name()).stream())
         .min(
             Comparator.comparing((SdistCandidate sdist) -> !sdist.version().equals(release.version()))
-                .thenComparingInt(SdistCandidate::preference))
+                .thenComparingInt(SdistCandidate::formatRank))
         .map(SdistCandidate::file);
   }
 
@@ -281,7 +281,7 @@ public record WheelSelector(
     dependency.hashes().forEach(hash -> algorithms.add(hash.algorithm()));
     // Installers may download a wheel whose stated hash is not listed, and accept it by its bytes.
     boolean unlisted =
-        file.isWheel() && dependency.files().isEmpty() && !file.has(dependency.hashes());
+        file.isWheel() && dependency.files().isEmpty() && !file.hasAnyHash(dependency.hashes());
     if (!unlisted
         && algorithms.size() == 1
         && file.hashes().stream()
@@ -292,10 +292,10 @@ public record WheelSelector(
       return file;
     }
     Path content = store.verifiedPath(index.download(file, List.of(), store));
-    file.hashes().forEach(stated -> FileHasher.check(file.filename(), content, List.of(stated)));
+    file.hashes().forEach(stated -> FileHasher.verify(file.filename(), content, List.of(stated)));
     DistributionFile known = file;
-    for (Hash hash : FileHasher.of(content, algorithms)) {
-      known = known.with(hash);
+    for (Hash hash : FileHasher.hashFile(content, algorithms)) {
+      known = known.withHash(hash);
     }
     return known;
   }

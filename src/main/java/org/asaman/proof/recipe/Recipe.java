@@ -70,7 +70,7 @@ public record Recipe(
   /// A file of the index; its SHA-256 decides, its address is where it was.
   public record ListedFile(String filename, String sha256, Optional<URI> url) {
     public ListedFile {
-      if (!DistributionFile.isFileName(filename)) {
+      if (!DistributionFile.isValidFileName(filename)) {
         throw new IllegalArgumentException("'" + filename + "' is not a file name");
       }
       check(sha256, "[0-9a-f]{64}");

@@ -73,7 +73,7 @@ final class PublishedRun {
                     python.libc(),
                     options.allPlatforms(),
                     options.kind(),
-                    hosted.index().places())
+                    hosted.index().describeLocations())
                 .toString());
   }
 
@@ -89,7 +89,7 @@ final class PublishedRun {
     if (options.quick() && checks.sources().isEmpty()) {
       hosted
           .index()
-          .narrowTo(
+          .filterToReleases(
               Stream.of(
                       targets.dependencies.stream().map(Dependency::release),
                       targets.dependencies.stream()

@@ -41,7 +41,7 @@ record RebuildCheck(
       ProgressListener listener) {
     RecipeRebuilder first = builds.rebuilders().getFirst();
     String places =
-        builds.index().places()
+        builds.index().describeLocations()
             + options.request().settings().toolchain().mirror().map(" with "::concat).orElse("");
     String conditions =
         List.of(

@@ -75,12 +75,12 @@ final class SelectionCache {
     }
     try {
       Heap.trim();
-      if (known.isPresent() && index.isUnchanged(name, known.get().validators())) {
+      if (known.isPresent() && index.isPageUnchanged(name, known.get().validators())) {
         return keep(key, known.get().validators(), known.get().selected());
       }
       WheelSelector.Selected selected = selector.select(dependency);
       if (isPinned(dependency, selected) || (isComplete(selected) && index.isRemote(name))) {
-        return keep(key, index.validators(name), selected);
+        return keep(key, index.conditionalHeaders(name), selected);
       }
       known.ifPresent(_ -> forget(key));
       return selected;

@@ -111,7 +111,7 @@ record SinceAccepted(HostedWheels hosted, Policy policy) {
 
   private Optional<ReleaseFiles> fetch(ProjectName project, String filename) {
     return ExceptionTranslator.find(() ->
-        hosted.index().allReleases(project).stream()
+        hosted.index().listFilesUnfiltered(project).stream()
             .filter(file -> file.filename().equals(filename))
             .findFirst()
             .map(file ->

@@ -123,9 +123,9 @@ final class SourceCheck {
     try {
       List<RepositoryOutcome> outcomes = new ArrayList<>();
       for (SdistCandidate sdist :
-          new SdistFinder(hosted.index()).pinned(release.name(), release.version(), hashes)) {
+          new SdistFinder(hosted.index()).findPinned(release.name(), release.version(), hashes)) {
         Digest content = hosted.index().download(sdist.file(), hashes, hosted.store());
-        ScreenedSource source = screen(release, sdist.file().with(Hash.sha256(content.hash())));
+        ScreenedSource source = screen(release, sdist.file().withHash(Hash.sha256(content.hash())));
         Optional<CommitProof> proof = source.rest().proof();
         outcomes.add(
             source

@@ -30,11 +30,11 @@ record TakenWheel(SyncedWheels.Published wheel) {
     RequirementLine line = wheel.line();
     List<Hash> permitted = line.hashesOf(wheel.name().fileName());
     boolean pinned = !line.hashes().isEmpty() || !line.files().isEmpty();
-    if (pinned && !FileHasher.hasAny(wheel.file(), permitted)) {
+    if (pinned && !FileHasher.matchesAny(wheel.file(), permitted)) {
       return refused("has no hash of " + line.origin());
     }
     if (!pinned && line.target() instanceof RequirementTarget.ArchivePath own) {
-      pinned = FileHasher.hasAny(own.path(), List.of(Hash.sha256(wheel.sha256())));
+      pinned = FileHasher.matchesAny(own.path(), List.of(Hash.sha256(wheel.sha256())));
     }
     boolean ofIndex = line.target() instanceof RequirementTarget.Named;
     if (wheel.stated() && pinned && line.listsOnlyWheels() && !(withCommit && ofIndex)) {

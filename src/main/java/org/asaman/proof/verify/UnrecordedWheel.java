@@ -25,7 +25,7 @@ record UnrecordedWheel(Original.OnDisk wheel, ExpectedBuildInputs expected) {
           "has no build record, and %s builds it from source; delete it and run asaman build, or run asaman lock --only-binary %s"
               .formatted(expected.deciding(), wheel.name().name()));
     }
-    return allowed.isEmpty() || FileHasher.hasAny(wheel.path(), allowed)
+    return allowed.isEmpty() || FileHasher.matchesAny(wheel.path(), allowed)
         ? Optional.empty()
         : refusal(
             "has neither a build record nor a hash of "

@@ -73,7 +73,7 @@ public final class FetchStep {
     if (wheelhouses.isEmpty() && request.sources().mayBuild() && !onlyDownloads) {
       return plan;
     }
-    Map<Wheelhouse.Wanted, PlannedWheel> wanted = new LinkedHashMap<>();
+    Map<Wheelhouse.WheelRequest, PlannedWheel> wanted = new LinkedHashMap<>();
     plan.wheels()
         .forEach(
             planned -> plan.fetchable(planned).forEach(file -> wanted.putIfAbsent(file, planned)));
@@ -114,13 +114,13 @@ public final class FetchStep {
     return fetched;
   }
 
-  private Download fetch(PlannedWheel planned, Wheelhouse.Wanted wanted)
+  private Download fetch(PlannedWheel planned, Wheelhouse.WheelRequest wanted)
       throws InterruptedException {
     List<Miss> misses = new ArrayList<>();
     for (Wheelhouse wheelhouse : wheelhouses) {
       switch (wheelhouse.fetch(wanted)) {
         case Wheelhouse.Miss cause -> misses.add(new Miss(wheelhouse, cause));
-        case Wheelhouse.Found(String fileName, Digest content) -> {
+        case Wheelhouse.Hit(String fileName, Digest content) -> {
           WheelFile wheel = WheelFile.inCache(store, fileName, content, WheelFile.Origin.FETCHED);
           // If the wheelhouse chose the file name, its tags must match those in the `WHEEL` file.
           if (wanted.fileName().isPresent() || wheel.hasOriginalTags()) {
@@ -148,7 +148,7 @@ public final class FetchStep {
             WheelFile.inCache(
                 store,
                 file.filename(),
-                indexes.get().sdists().downloadKnown(planned.lockedRelease().name(), file, store),
+                indexes.get().sdists().downloadPinned(planned.lockedRelease().name(), file, store),
                 WheelFile.Origin.DOWNLOADED));
   }
 
@@ -172,7 +172,7 @@ public final class FetchStep {
   }
 
   private static String text(Miss miss) {
-    Wheelhouse.Miss cause = miss.wheelhouse().explain(miss.cause());
+    Wheelhouse.Miss cause = miss.wheelhouse().refineMiss(miss.cause());
     String where = miss.wheelhouse() + (cause.detail().isEmpty() ? "" : ": " + cause.detail());
     return switch (cause.reason()) {
       case ABSENT -> "absent from " + where;
@@ -180,9 +180,9 @@ public final class FetchStep {
           "missing from "
               + where
               + ", or hidden without a login (status 404); upload the wheels, or check the address and its login";
-      case OTHER_HASH -> "another hash in " + where;
-      case NO_LOGIN -> "no login for " + where;
-      case NO_ANSWER -> "no answer from " + where;
+      case HASH_MISMATCH -> "another hash in " + where;
+      case UNAUTHORIZED -> "no login for " + where;
+      case REQUEST_FAILED -> "no answer from " + where;
     };
   }
 }

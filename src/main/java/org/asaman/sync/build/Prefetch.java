@@ -172,8 +172,8 @@ final class Prefetch implements AutoCloseable {
                 .toList();
         if (files.size() == 1 && isOnIndex(tool.name())) {
           Digest _ =
-              index.exclusively(
-                  tool.name(), () -> index.downloadKnown(tool.name(), files.getFirst(), store));
+              index.withFetchLock(
+                  tool.name(), () -> index.downloadPinned(tool.name(), files.getFirst(), store));
         }
       }
     }
@@ -183,10 +183,10 @@ final class Prefetch implements AutoCloseable {
       if (line.hashes().isEmpty()) {
         DistributionFile file =
             new SdistFinder(indexes.sdists())
-                .pinned(name, pin(line).orElseThrow(), List.of())
+                .findPinned(name, pin(line).orElseThrow(), List.of())
                 .getFirst()
                 .file();
-        if (file.sha256().isEmpty() && IndexOptions.path(file.url()).isEmpty()) {
+        if (file.sha256().isEmpty() && IndexOptions.localPath(file.url()).isEmpty()) {
           return; // The cache finds a download only by its hash, so the build would repeat it.
         }
       }
@@ -202,7 +202,7 @@ final class Prefetch implements AutoCloseable {
               tool.appliesTo(target.markers(), Set.of())
                   && tool.url().isEmpty()
                   && isOnIndex(tool.name()))
-          .forEach(tool -> indexes.tools().project(tool.name()));
+          .forEach(tool -> indexes.tools().findProject(tool.name()));
     }
 
     private PackagePins choosePins(SourcePackage source) {

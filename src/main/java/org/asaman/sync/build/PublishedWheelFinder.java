@@ -149,7 +149,7 @@ final class PublishedWheelFinder {
             return indexFailed && line.files().isEmpty()
                 ? Optional.empty()
                 : Optional.of(
-                    finder.get().wheels(line).stream()
+                    finder.get().findWheelNames(line).stream()
                         .flatMap(name -> WheelName.tryParse(name).stream())
                         .toList());
           } catch (AsamanException | SetupException _) {

@@ -209,7 +209,7 @@ record EnvironmentInstaller(BuildContext host, ProjectEnvironment environment, I
   /// Whether the user's uv settings list asaman's wheel folder under `find-links`.
   private boolean searchesOutputFolder(SyncRequest request) {
     UvConfigFiles files =
-        new UvConfigFiles(ManagerSettingsReader.beside(request.input(), host.environment(), python.markers()));
+        new UvConfigFiles(ManagerSettingsReader.forInputFile(request.input(), host.environment(), python.markers()));
     List<String> locations = new ArrayList<>();
     files.readAll(files.readProjectSettings()).stream()
         .flatMap(uv -> Stream.of(uv, uv.tableOrEmpty("pip")))

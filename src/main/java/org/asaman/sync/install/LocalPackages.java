@@ -58,7 +58,7 @@ record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
     if (LocalProjects.readName(project).isEmpty()) {
       return false;
     }
-    TomlTableReader settings = ManagerSettingsReader.tool(project, tool);
+    TomlTableReader settings = ManagerSettingsReader.readToolTable(project, tool);
     return settings.has(key)
         ? settings.isTrue(key)
         : !settings.textIfAny("package-type").equals(Optional.of("application"));

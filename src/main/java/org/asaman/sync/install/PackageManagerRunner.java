@@ -66,8 +66,8 @@ public record PackageManagerRunner(
     Stream.of(".env", ".python-version", ".tool-versions", "mise.toml", ".venv/pyvenv.cfg")
         .forEach(name -> files.add(project.resolve(name)));
     settings
-        .variable("PYENV_ROOT")
-        .or(() -> settings.variable("HOME").map(home -> home + "/.pyenv"))
+        .environmentVariable("PYENV_ROOT")
+        .or(() -> settings.environmentVariable("HOME").map(home -> home + "/.pyenv"))
         .ifPresent(root -> files.add(Path.of(root, "version")));
     return files.stream();
   }

@@ -50,8 +50,8 @@ final class PdmEnvironmentAdapter implements EnvironmentAdapter {
   public List<Path> locationFiles(ManagerSettingsReader settings, Path venv) {
     List<Path> files = new ArrayList<>();
     files.add(settings.folder().resolve(".pdm-python"));
-    settings.userFolder("pdm").ifPresent(folder -> files.add(folder.resolve("config.toml")));
-    settings.variable("PDM_CONFIG_FILE").map(Path::of).ifPresent(files::add);
+    settings.userConfigFolder("pdm").ifPresent(folder -> files.add(folder.resolve("config.toml")));
+    settings.environmentVariable("PDM_CONFIG_FILE").map(Path::of).ifPresent(files::add);
     return files;
   }
 

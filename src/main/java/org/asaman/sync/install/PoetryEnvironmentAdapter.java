@@ -39,7 +39,7 @@ final class PoetryEnvironmentAdapter implements EnvironmentAdapter {
   public List<Path> locationFiles(ManagerSettingsReader settings, Path venv) {
     List<Path> files = new ArrayList<>();
     files.add(venv.resolveSibling("envs.toml")); // Poetry records its active environment here.
-    Stream.of(settings.variable("POETRY_CONFIG_DIR").map(Path::of), settings.userFolder("pypoetry"))
+    Stream.of(settings.environmentVariable("POETRY_CONFIG_DIR").map(Path::of), settings.userConfigFolder("pypoetry"))
         .flatMap(Optional::stream)
         .forEach(folder -> files.add(folder.resolve("config.toml")));
     return files;
@@ -68,7 +68,7 @@ final class PoetryEnvironmentAdapter implements EnvironmentAdapter {
   /// constraint with alternatives.
   private static boolean needsPoetry(Path project) {
     TomlTableReader file =
-        ManagerSettingsReader.file(project.resolve("pyproject.toml"))
+        ManagerSettingsReader.readTomlIfExists(project.resolve("pyproject.toml"))
             .orElseGet(() -> TomlTableReader.parse("", "", ""));
     return (!file.has("build-system") && !file.has("project"))
         || file.at("tool.poetry.dependencies").leaves().entrySet().stream()

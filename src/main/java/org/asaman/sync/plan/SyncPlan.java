@@ -225,7 +225,7 @@ public final class SyncPlan {
   }
 
   /// Returns the hashes and file names to look for in a wheelhouse, instead of building the wheel.
-  public List<Wheelhouse.Wanted> fetchable(PlannedWheel planned) {
+  public List<Wheelhouse.WheelRequest> fetchable(PlannedWheel planned) {
     return planned.isMissing() && planned.release().isPresent()
         ? new WheelReuseCheck(project, List.of()).listedFiles(planned)
         : List.of();
@@ -245,7 +245,7 @@ public final class SyncPlan {
         .map(wheel ->
             new WheelFile(
                 request().output().resolve(wheel.fileName().orElseThrow()),
-                new Digest(wheel.hash().hex(), wheel.mostBytes()),
+                new Digest(wheel.hash().hex(), wheel.maxBytes()),
                 Optional.empty(),
                 WheelFile.Origin.LISTED))
         .toList();

@@ -126,30 +126,30 @@ public final class WheelReuseCheck {
   }
 
   /// Returns the wheels in the verified file that could be reused if they were downloaded.
-  List<Wheelhouse.Wanted> listedFiles(PlannedWheel planned) {
+  List<Wheelhouse.WheelRequest> listedFiles(PlannedWheel planned) {
     Release release = planned.lockedRelease();
-    List<Wheelhouse.Wanted> files = new ArrayList<>();
+    List<Wheelhouse.WheelRequest> files = new ArrayList<>();
     for (Hash hash : new TreeSet<>(listed.hashesOf(release))) {
       if (planned.published().isPresent()) {
         DistributionFile file = planned.published().get();
         if (file.hashes().equals(List.of(hash))) {
           files.add(
-              new Wheelhouse.Wanted(
+              new Wheelhouse.WheelRequest(
                   release,
                   hash,
                   Optional.of(file.filename()),
-                  file.size().orElse(Wheelhouse.MOST_BYTES)));
+                  file.size().orElse(Wheelhouse.MAX_WHEEL_BYTES)));
         }
       } else if (keepsPins(planned)) {
         String seal = seal(planned, hash);
         if (listed.assumedSeals().contains(seal)) {
-          files.add(new Wheelhouse.Wanted(release, hash, Optional.empty(), Wheelhouse.MOST_BYTES));
+          files.add(new Wheelhouse.WheelRequest(release, hash, Optional.empty(), Wheelhouse.MAX_WHEEL_BYTES));
         }
         listed.notesOf(release).stream()
             .filter(note -> note.seal().equals(Optional.of(seal)))
             .forEach(note ->
                 files.add(
-                    new Wheelhouse.Wanted(
+                    new Wheelhouse.WheelRequest(
                         release, hash, Optional.of(note.fileName()), note.size())));
       }
     }

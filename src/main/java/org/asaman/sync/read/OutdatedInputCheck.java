@@ -94,7 +94,7 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
 
   /// The folders of the uv workspace whose root has the lock.
   private List<Path> workspace() {
-    ManagerSettingsReader settings = ManagerSettingsReader.beside(project.request().input(), Map.of(), Map.of());
+    ManagerSettingsReader settings = ManagerSettingsReader.forInputFile(project.request().input(), Map.of(), Map.of());
     List<Path> folders = new UvConfigFiles(settings).workspaceProjects();
     return folders.getFirst().equals(settings.folder()) ? folders : List.of();
   }

@@ -42,7 +42,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
               "UV_MALWARE_CHECK", "run uv audit"));
 
   public static UvSettings of(Path input, Map<String, String> variables) {
-    UvConfigFiles uv = new UvConfigFiles(ManagerSettingsReader.beside(input, variables, Map.of()));
+    UvConfigFiles uv = new UvConfigFiles(ManagerSettingsReader.forInputFile(input, variables, Map.of()));
     return new UvSettings(
         input, variables, PackageManager.UV.isProjectLock(input) ? uv.readAll(uv.readProjectSettings()) : List.of());
   }

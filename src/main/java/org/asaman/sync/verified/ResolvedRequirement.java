@@ -78,7 +78,7 @@ record ResolvedRequirement(ProjectName name, Optional<Version> version, String l
             .map(Stream::of)
             .orElseGet(() -> possibleNames(fileName))
             .flatMap(name ->
-                SdistCandidate.version(fileName, name).map(version -> new Release(name, version)).stream())
+                SdistCandidate.parseVersion(fileName, name).map(version -> new Release(name, version)).stream())
             .findFirst();
     ProjectName name =
         declaredName

@@ -141,7 +141,7 @@ public record VerifiedFileGenerator(
     if (!wheel.readable() || wheel.buildRecord().isPresent()) {
       return wheel.foreign();
     }
-    boolean published = FileHasher.hasAny(wheel.file(), line.wheelHashes());
+    boolean published = FileHasher.matchesAny(wheel.file(), line.wheelHashes());
     if (wheel.foreign() && !published && !line.hashes().isEmpty()) {
       throw AsamanException.badWheel(
           wheel.file(),

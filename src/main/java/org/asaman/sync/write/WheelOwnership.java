@@ -88,7 +88,7 @@ public final class WheelOwnership {
     boolean published =
         old.record().isEmpty()
             && !isSupplied(old)
-            && FileHasher.hasAny(old.file(), planned.line().wheelHashes())
+            && FileHasher.matchesAny(old.file(), planned.line().wheelHashes())
             && planned.entry().filter(entry -> !folder.holds(entry.sdist().url())).isPresent();
     boolean changed =
         old.record().isPresent() && old.inputs().equals(planned.chosenWheel().inputs());
@@ -128,7 +128,7 @@ public final class WheelOwnership {
   }
 
   private boolean isDownload(WheelFile wheel) {
-    return origins(wheel).anyMatch(url -> IndexOptions.path(url).isEmpty());
+    return origins(wheel).anyMatch(url -> IndexOptions.localPath(url).isEmpty());
   }
 
   /// Whether an earlier sync wrote, or was about to write, the wheel that a record describes.
@@ -168,11 +168,11 @@ public final class WheelOwnership {
     if (wheel.record().isEmpty()) {
       return origins(wheel)
           .anyMatch(url ->
-              IndexOptions.path(url)
+              IndexOptions.localPath(url)
                   .map(file ->
                       Files.isRegularFile(file)
                           && !folder.holds(file)
-                          && FileHasher.hasAny(file, List.of(wheel.hash())))
+                          && FileHasher.matchesAny(file, List.of(wheel.hash())))
                   .orElse(true));
     }
     // If the verified file has another hash for the same build inputs, somebody edited this wheel.

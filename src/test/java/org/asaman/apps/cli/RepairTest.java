@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.index.UsualIndex;
+import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
@@ -51,8 +51,8 @@ final class RepairTest {
   private static boolean isOffered(String project) {
     Map<String, String> environment = System.getenv();
     try {
-      return new IndexClient(UsualIndex.OPTIONS, () -> Needed.configuredIndex(), environment)
-          .project(ProjectName.of(project))
+      return new IndexClient(IndexOptionsFixture.DEFAULT, () -> Needed.configuredIndex(), environment)
+          .findProject(ProjectName.of(project))
           .isPresent();
     } catch (AsamanException _) {
       return false;

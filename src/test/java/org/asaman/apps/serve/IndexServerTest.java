@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.index.UsualIndex;
+import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.digest.Digest;
@@ -81,7 +81,7 @@ final class IndexServerTest {
     @Override
     public List<DistributionFile> choose(Dependency listed) {
       ProjectName name = listed.release().name();
-      return index.project(name).stream()
+      return index.findProject(name).stream()
           .flatMap(project -> project.files().stream())
           .filter(file -> file.version(name).equals(Optional.of(listed.release().version())))
           .limit(1)
@@ -125,7 +125,7 @@ final class IndexServerTest {
     behind.add("tool", BAD, "other".getBytes(StandardCharsets.US_ASCII));
     behind.add("tool", SDIST, new byte[] {3}, Map.of("requires-python", ">=3.8"));
     IndexClient index =
-        new IndexClient(UsualIndex.OPTIONS, () -> IndexConfiguration.of(behind.index()), Map.of());
+        new IndexClient(IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(behind.index()), Map.of());
     wheels = Wheels.open(folder.resolve("asaman.db").toString());
     server =
         new IndexServer(

@@ -15,15 +15,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 class HtmlUploadTimeTest {
   @Test
-  void aLinkMayStateItsUploadTime(@TempDir Path folder) throws IOException {
+  void parsesUploadTimeAndIgnoresInvalidValue(@TempDir Path folder) throws IOException {
     Files.writeString(
         Files.createDirectory(folder.resolve("a")).resolve("index.html"),
         "<a href='a-1.tar.gz' data-upload-time='2024-01-02T03:04:05.678Z'>a-1.tar.gz</a>"
             + "<a href='a-2.tar.gz' data-upload-time='soon'>a-2.tar.gz</a>");
     var index =
         new IndexClient(
-            UsualIndex.OPTIONS, () -> IndexConfiguration.of(new IndexUrl(folder.toUri())), Map.of());
-    assertThat(index.project(ProjectName.of("a")).orElseThrow().files())
+            IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(new IndexUrl(folder.toUri())), Map.of());
+    assertThat(index.findProject(ProjectName.of("a")).orElseThrow().files())
         .extracting(DistributionFile::uploadTime)
         .containsExactly(Optional.of(Instant.parse("2024-01-02T03:04:05.678Z")), Optional.empty());
   }

@@ -25,34 +25,34 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class IndexClientTest {
-  private static final String JSON = "application/vnd.pypi.simple.v1+json";
+  private static final String JSON_MEDIA_TYPE = "application/vnd.pypi.simple.v1+json";
   private static final ProjectName FOO = ProjectName.of("Foo");
   private static final byte[] CONTENT = {1, 2, 3};
 
   @TempDir Path folder;
-  private final FakeIndex fake = new FakeIndex();
+  private final FakeIndex server = new FakeIndex();
 
   @AfterEach
   void close() {
-    fake.close();
+    server.close();
   }
 
-  private IndexClient index(IndexUrl... indexes) {
-    return new IndexClient(UsualIndex.OPTIONS, () -> IndexConfiguration.of(indexes), Map.of());
+  private IndexClient createClient(IndexUrl... indexes) {
+    return new IndexClient(IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(indexes), Map.of());
   }
 
-  private List<DistributionFile> files() {
-    return index(fake.index()).project(FOO).orElseThrow().files();
+  private List<DistributionFile> listFiles() {
+    return createClient(server.index()).findProject(FOO).orElseThrow().files();
   }
 
   @ParameterizedTest
   @EnumSource
-  void readsBothFormsOfTheApi(FakeIndex.Form form) {
-    fake.serving(form)
+  void parsesJsonAndHtmlPages(FakeIndex.Form form) {
+    server.serving(form)
         .add("foo", "foo-1.0.tar.gz", CONTENT, Map.of("requires-python", ">=3.6,<4"))
         .add("foo", "foo-0.9.tar.gz", CONTENT, Map.of("yanked", "broken & bad"));
 
-    List<DistributionFile> files = files();
+    List<DistributionFile> files = listFiles();
 
     assertThat(files)
         .extracting(DistributionFile::filename)
@@ -61,30 +61,31 @@ class IndexClientTest {
         .extracting(DistributionFile::yanked)
         .containsExactly(Optional.of("broken & bad"), Optional.empty());
     DistributionFile file = files.getLast();
-    assertThat(file.url()).isEqualTo(fake.url("/files/foo-1.0.tar.gz"));
+    assertThat(file.url()).isEqualTo(server.url("/files/foo-1.0.tar.gz"));
     assertThat(file.hashes()).containsExactly(new Hash("sha256", FakeIndex.sha256(CONTENT)));
     assertThat(file.requiresPython()).contains(">=3.6,<4");
   }
 
-  /// pip would install the file under the one name, and uv under the other.
+  /// pip would take the file name from `url` and uv from `filename`, so they would install the file
+  /// differently.
   @Test
-  void aFileWithTwoNamesIsRefused() {
-    fake.add(
+  void rejectsFilenameThatDiffersFromUrl() {
+    server.add(
         "foo", "foo-1.0.tar.gz", CONTENT, Map.of("url", "../../files/foo-1.0-py3-none-any.whl"));
-    assertThatThrownBy(this::files)
+    assertThatThrownBy(this::listFiles)
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("it lists foo-1.0.tar.gz at ");
   }
 
-  /// Some make the resolving of a path take for ever.
+  /// Resolving a link with very many path segments can take extremely long.
   @Test
-  void aLinkThatIsLongerThanServersTakeIsIgnored() {
-    fake.page(
+  void ignoresOverlongLink() {
+    server.page(
         "/simple/foo/",
         "text/html",
         "<a href='" + "a/".repeat(5_000) + "foo-1.tar.gz'>x</a><a href='foo-2.tar.gz'>y</a>");
 
-    assertThat(files()).extracting(DistributionFile::filename).containsExactly("foo-2.tar.gz");
+    assertThat(listFiles()).extracting(DistributionFile::filename).containsExactly("foo-2.tar.gz");
   }
 
   @ParameterizedTest
@@ -99,51 +100,51 @@ class IndexClientTest {
         "application/vnd.pypi.simple.v1+json | '' | lists no files",
         "application/zip | PK | content type",
       })
-  void refusesWhatItDoesNotUnderstand(String type, String content, String explanation) {
-    fake.page("/simple/foo/", type, content);
+  void rejectsMalformedOrUnsupportedPage(String contentType, String content, String expectedMessage) {
+    server.page("/simple/foo/", contentType, content);
 
-    assertThatThrownBy(this::files)
+    assertThatThrownBy(this::listFiles)
         .isInstanceOf(AsamanException.class)
-        .hasMessageContaining(fake.url("/simple/foo/").toString())
-        .hasMessageContaining(explanation);
-    assertThat(fake.requestsFor("/simple/foo/")).isOne();
+        .hasMessageContaining(server.url("/simple/foo/").toString())
+        .hasMessageContaining(expectedMessage);
+    assertThat(server.requestsFor("/simple/foo/")).isOne();
   }
 
   @Test
-  void refusesDeeplyNestedJson() {
-    fake.page("/simple/foo/", JSON, "[".repeat(100_000));
+  void rejectsDeeplyNestedJson() {
+    server.page("/simple/foo/", JSON_MEDIA_TYPE, "[".repeat(100_000));
 
-    assertThatThrownBy(this::files)
+    assertThatThrownBy(this::listFiles)
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("not JSON");
   }
 
   @Test
-  void refusesAPageThatUnpacksToTooMuch() {
-    fake.add("foo", "foo-1.tar.gz", CONTENT, Map.of("padding", " ".repeat(65 << 20)));
+  void rejectsPageOverDecompressedSizeLimit() {
+    server.add("foo", "foo-1.tar.gz", CONTENT, Map.of("padding", " ".repeat(65 << 20)));
 
-    assertThatThrownBy(this::files)
+    assertThatThrownBy(this::listFiles)
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("64 MiB");
   }
 
   @Test
-  void anIndexMayLieOnThisMachine() throws IOException {
-    Path page = Files.createDirectories(folder.resolve("simple/foo"));
-    Files.write(page.resolve("foo-1.0.tar.gz"), CONTENT);
-    Files.writeString(page.resolve("index.html"), "<a href='foo-1.0.tar.gz'>x</a>");
-    IndexClient index = index(IndexUrl.of(folder.resolve("simple").toString()));
+  void downloadsFromIndexInLocalFolder() throws IOException {
+    Path projectFolder = Files.createDirectories(folder.resolve("simple/foo"));
+    Files.write(projectFolder.resolve("foo-1.0.tar.gz"), CONTENT);
+    Files.writeString(projectFolder.resolve("index.html"), "<a href='foo-1.0.tar.gz'>x</a>");
+    IndexClient index = createClient(IndexUrl.of(folder.resolve("simple").toString()));
 
-    DistributionFile file = index.project(FOO).orElseThrow().files().getFirst();
+    DistributionFile file = index.findProject(FOO).orElseThrow().files().getFirst();
     index.download(file, List.of(), folder.resolve("target"));
 
     assertThat(folder.resolve("target")).hasBinaryContent(CONTENT);
-    assertThat(index.project(ProjectName.of("bar"))).isEmpty();
+    assertThat(index.findProject(ProjectName.of("bar"))).isEmpty();
   }
 
   @Test
-  void nothingIsAskedBeforeItIsNeeded() {
-    IndexOptions options = UsualIndex.onlyFindLinks(folder.toUri());
+  void doesNotLoadConfigurationForLocalFindLinks() {
+    IndexOptions options = IndexOptionsFixture.onlyFindLinks(folder.toUri());
     IndexClient index =
         new IndexClient(
             options,
@@ -152,17 +153,17 @@ class IndexClientTest {
             },
             Map.of());
 
-    assertThat(index.project(FOO)).isEmpty();
+    assertThat(index.findProject(FOO)).isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"foo-1.0.tar.gz", "Foo-1.0-py3-none-any.whl", "foo-1.0.zip"})
-  void findLinksListsTheArchivesOfAFolder(String fileName) throws IOException {
+  void listsProjectArchivesInFindLinksFolder(String fileName) throws IOException {
     Files.write(folder.resolve(fileName), CONTENT);
     Files.write(folder.resolve("other-1.0.tar.gz"), CONTENT);
     Files.createDirectory(folder.resolve("foo-2.0.tar.gz"));
 
-    List<DistributionFile> files = linked(folder.toString());
+    List<DistributionFile> files = listFindLinksFiles(folder.toString());
 
     assertThat(files).extracting(DistributionFile::filename).containsExactly(fileName);
     assertThat(files.getFirst().url()).isEqualTo(folder.resolve(fileName).toUri());
@@ -170,47 +171,47 @@ class IndexClientTest {
   }
 
   @Test
-  void aFileThatAStrangerPutIntoASharedFolderIsRefused() throws IOException {
-    Path theirs = Files.write(folder.resolve("foo-1.0.tar.gz"), CONTENT);
+  void rejectsOtherUsersFileInWorldWritableFolder() throws IOException {
+    Path otherUsersFile = Files.write(folder.resolve("foo-1.0.tar.gz"), CONTENT);
     Files.write(folder.resolve("bar-1.0.tar.gz"), CONTENT);
-    OtherUser.owns(theirs);
-    assertThat(linked(folder.toString())).hasSize(1);
+    OtherUser.owns(otherUsersFile);
+    assertThat(listFindLinksFiles(folder.toString())).hasSize(1);
     Files.setAttribute(folder, "unix:mode", 01777);
-    assertThatThrownBy(() -> linked(folder.toString()))
+    assertThatThrownBy(() -> listFindLinksFiles(folder.toString()))
         .isInstanceOf(AsamanException.class)
-        .hasMessageContaining(theirs + ": belongs to ");
-    assertThat(linked(theirs.toString())).as("it is named itself").hasSize(1);
+        .hasMessageContaining(otherUsersFile + ": belongs to ");
+    assertThat(listFindLinksFiles(otherUsersFile.toString())).as("it is named itself").hasSize(1);
   }
 
   @Test
-  void findLinksReadsPagesAndSingleFiles() throws IOException {
+  void acceptsPagesAndSingleFilesAsFindLinks() throws IOException {
     Files.write(folder.resolve("foo-1.tar.gz"), CONTENT);
     Path page = Files.writeString(folder.resolve("page.html"), "<a href='foo-1.tar.gz'>x</a>");
-    fake.page("/links", "text/html", "<a href='foo-2.tar.gz'>x</a><a href='bar-2.tar.gz'>y</a>");
+    server.page("/links", "text/html", "<a href='foo-2.tar.gz'>x</a><a href='bar-2.tar.gz'>y</a>");
 
-    assertThat(linked(page.toString()))
+    assertThat(listFindLinksFiles(page.toString()))
         .extracting(DistributionFile::filename)
         .containsExactly("foo-1.tar.gz");
-    assertThat(linked(folder.resolve("foo-1.tar.gz").toUri().toString())).hasSize(1);
-    assertThat(linked(fake.url("/links").toString()))
+    assertThat(listFindLinksFiles(folder.resolve("foo-1.tar.gz").toUri().toString())).hasSize(1);
+    assertThat(listFindLinksFiles(server.url("/links").toString()))
         .extracting(DistributionFile::filename)
         .containsExactly("foo-2.tar.gz");
   }
 
   @Test
-  void findLinksThatLeadNowhereAreAProblem() {
-    assertThatThrownBy(() -> linked(folder.resolve("missing").toString()))
+  void rejectsMissingFindLinksLocation() {
+    assertThatThrownBy(() -> listFindLinksFiles(folder.resolve("missing").toString()))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("--find-links");
-    assertThatThrownBy(() -> linked(fake.url("/missing").toString()))
+    assertThatThrownBy(() -> listFindLinksFiles(server.url("/missing").toString()))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("--find-links");
   }
 
-  private List<DistributionFile> linked(String location) {
-    IndexOptions options = UsualIndex.onlyFindLinks(IndexOptions.location(location));
-    return new IndexClient(options, () -> IndexConfiguration.of().with(options), Map.of())
-        .project(FOO)
+  private List<DistributionFile> listFindLinksFiles(String location) {
+    IndexOptions options = IndexOptionsFixture.onlyFindLinks(IndexOptions.parseLocation(location));
+    return new IndexClient(options, () -> IndexConfiguration.of().withOptions(options), Map.of())
+        .findProject(FOO)
         .orElseThrow()
         .files();
   }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Certificates, over real TLS connections.
+/// Tests certificate verification, client certificates and proxy tunnels over real TLS connections.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class IndexTlsTest {
   private static final ProjectName FOO = ProjectName.of("foo");
@@ -37,52 +37,52 @@ class IndexTlsTest {
   private Path folder;
   private Tls tls;
   private FakeIndex server;
-  private FakeIndex strict;
+  private FakeIndex mutualTlsServer;
 
   @BeforeAll
-  void open(@TempDir Path shared) throws Exception {
-    folder = shared;
+  void startServers(@TempDir Path tempDir) throws Exception {
+    folder = tempDir;
     tls = Tls.create(folder);
     server = new FakeIndex(tls.context(), false).add("foo", "foo-1.tar.gz", CONTENT);
-    strict = new FakeIndex(tls.context(), true).add("foo", "foo-1.tar.gz", CONTENT);
+    mutualTlsServer = new FakeIndex(tls.context(), true).add("foo", "foo-1.tar.gz", CONTENT);
   }
 
   @AfterAll
-  void close() {
+  void stopServers() {
     server.close();
-    strict.close();
+    mutualTlsServer.close();
   }
 
-  private record Setting(
-      Optional<Path> cert, Optional<Path> clientCert, Optional<URI> proxy, List<String> trusted) {
-    static final Setting NONE =
-        new Setting(Optional.empty(), Optional.empty(), Optional.empty(), List.of());
+  private record ClientSettings(
+      Optional<Path> cert, Optional<Path> clientCert, Optional<URI> proxy, List<String> trustedHosts) {
+    static final ClientSettings DEFAULT =
+        new ClientSettings(Optional.empty(), Optional.empty(), Optional.empty(), List.of());
 
-    Setting cert(Path file) {
-      return new Setting(Optional.of(file), clientCert, proxy, trusted);
+    ClientSettings withCert(Path file) {
+      return new ClientSettings(Optional.of(file), clientCert, proxy, trustedHosts);
     }
 
-    Setting clientCert(Path file) {
-      return new Setting(cert, Optional.of(file), proxy, trusted);
+    ClientSettings withClientCert(Path file) {
+      return new ClientSettings(cert, Optional.of(file), proxy, trustedHosts);
     }
 
-    Setting proxy(String url) {
-      return new Setting(cert, clientCert, Optional.of(URI.create(url)), trusted);
+    ClientSettings withProxy(String url) {
+      return new ClientSettings(cert, clientCert, Optional.of(URI.create(url)), trustedHosts);
     }
 
-    Setting trusting(String... hosts) {
-      return new Setting(cert, clientCert, proxy, List.of(hosts));
+    ClientSettings withTrustedHosts(String... hosts) {
+      return new ClientSettings(cert, clientCert, proxy, List.of(hosts));
     }
   }
 
-  private static boolean finds(FakeIndex at, Setting setting, Map<String, String> environment) {
+  private static boolean canFindProject(FakeIndex index, ClientSettings settings, Map<String, String> environment) {
     IndexConfiguration configuration =
         new IndexConfiguration(
-            List.of(at.index()),
-            new CaCertificates(setting.cert(), Optional.empty()),
-            setting.clientCert(),
-            setting.proxy(),
-            setting.trusted(),
+            List.of(index.index()),
+            new CaCertificates(settings.cert(), Optional.empty()),
+            settings.clientCert(),
+            settings.proxy(),
+            settings.trustedHosts(),
             Duration.ofSeconds(10),
             5,
             /* noIndex= */ false,
@@ -90,103 +90,103 @@ class IndexTlsTest {
             List.of(),
             IndexRouter.NONE,
             Keyring.NONE);
-    Backoff atOnce = new Backoff(Duration.ofMillis(1), Duration.ofMillis(1));
+    Backoff fastBackoff = new Backoff(Duration.ofMillis(1), Duration.ofMillis(1));
     return new IndexClient(
-            UsualIndex.OPTIONS, () -> configuration, environment, atOnce, Optional.empty())
-        .project(FOO)
+            IndexOptionsFixture.DEFAULT, () -> configuration, environment, fastBackoff, Optional.empty())
+        .findProject(FOO)
         .isPresent();
   }
 
   @Test
-  void anUnknownCertificateIsRefusedAtOnce() {
-    int before = server.requests().size();
+  void rejectsUntrustedCertificateWithoutRetry() {
+    int requestCount = server.requests().size();
 
-    assertThatThrownBy(() -> finds(server, Setting.NONE, Map.of()))
+    assertThatThrownBy(() -> canFindProject(server, ClientSettings.DEFAULT, Map.of()))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("no secure connection")
         .hasMessageContaining("SSL_CERT_FILE")
         .hasMessageNotContaining("tried");
-    assertThat(server.requests()).hasSize(before);
+    assertThat(server.requests()).hasSize(requestCount);
   }
 
   @Test
-  void pipsCertificatesAreUsed() {
-    assertThat(finds(server, Setting.NONE.cert(tls.certificate()), Map.of())).isTrue();
-    assertThat(finds(server, Setting.NONE.cert(folder), Map.of())).as("a folder").isTrue();
+  void usesCaCertificatesFromPipConfiguration() {
+    assertThat(canFindProject(server, ClientSettings.DEFAULT.withCert(tls.certificate()), Map.of())).isTrue();
+    assertThat(canFindProject(server, ClientSettings.DEFAULT.withCert(folder), Map.of())).as("a folder").isTrue();
   }
 
   @Test
-  void theEnvironmentsCertificatesAreUsed() {
+  void usesCaBundleFromEnvironmentVariables() {
     String bundle = tls.certificate().toString();
 
-    assertThat(finds(server, Setting.NONE, Map.of("SSL_CERT_FILE", bundle))).isTrue();
-    assertThat(finds(server, Setting.NONE, Map.of("REQUESTS_CA_BUNDLE", bundle))).isTrue();
-    assertThat(finds(server, Setting.NONE, Map.of("CURL_CA_BUNDLE", bundle))).isTrue();
+    assertThat(canFindProject(server, ClientSettings.DEFAULT, Map.of("SSL_CERT_FILE", bundle))).isTrue();
+    assertThat(canFindProject(server, ClientSettings.DEFAULT, Map.of("REQUESTS_CA_BUNDLE", bundle))).isTrue();
+    assertThat(canFindProject(server, ClientSettings.DEFAULT, Map.of("CURL_CA_BUNDLE", bundle))).isTrue();
   }
 
   @Test
-  void certificatesThatCannotBeReadAreOneLine() throws Exception {
-    Path noPem = Files.writeString(folder.resolve("no.txt"), "no certificate");
+  void reportsMissingOrInvalidCertificateFiles() throws Exception {
+    Path invalidPem = Files.writeString(folder.resolve("no.txt"), "no certificate");
 
-    assertBadFile(Setting.NONE.cert(noPem), Map.of(), noPem.toString());
-    assertBadFile(Setting.NONE.cert(Path.of("/missing.pem")), Map.of(), "/missing.pem");
-    assertBadFile(Setting.NONE, Map.of("SSL_CERT_FILE", "/missing.pem"), "SSL_CERT_FILE");
+    assertBadFile(ClientSettings.DEFAULT.withCert(invalidPem), Map.of(), invalidPem.toString());
+    assertBadFile(ClientSettings.DEFAULT.withCert(Path.of("/missing.pem")), Map.of(), "/missing.pem");
+    assertBadFile(ClientSettings.DEFAULT, Map.of("SSL_CERT_FILE", "/missing.pem"), "SSL_CERT_FILE");
     assertBadFile(
-        Setting.NONE.cert(tls.certificate()).clientCert(tls.certificate()),
+        ClientSettings.DEFAULT.withCert(tls.certificate()).withClientCert(tls.certificate()),
         Map.of(),
         "no unencrypted private key");
   }
 
-  private void assertBadFile(Setting setting, Map<String, String> environment, String part) {
-    assertThatThrownBy(() -> finds(server, setting, environment))
+  private void assertBadFile(ClientSettings settings, Map<String, String> environment, String expectedMessage) {
+    assertThatThrownBy(() -> canFindProject(server, settings, environment))
         .isInstanceOfSatisfying(
             AsamanException.class, e -> assertThat(e.problem()).isInstanceOf(Problem.BadFile.class))
-        .hasMessageContaining(part);
+        .hasMessageContaining(expectedMessage);
   }
 
   @Test
-  void aTrustedHostIsNotChecked() {
-    assertThat(finds(server, Setting.NONE.trusting("127.0.0.1"), Map.of())).isTrue();
-    assertThat(finds(server, Setting.NONE.trusting(server.authority()), Map.of())).isTrue();
+  void skipsCertificateCheckForTrustedHost() {
+    assertThat(canFindProject(server, ClientSettings.DEFAULT.withTrustedHosts("127.0.0.1"), Map.of())).isTrue();
+    assertThat(canFindProject(server, ClientSettings.DEFAULT.withTrustedHosts(server.authority()), Map.of())).isTrue();
   }
 
   @Test
-  void everyOtherHostIs() {
-    Setting setting = Setting.NONE.trusting("127.0.0.2", strict.authority(), "localhost");
+  void checksCertificateIfOnlyOtherHostsAreTrusted() {
+    ClientSettings settings = ClientSettings.DEFAULT.withTrustedHosts("127.0.0.2", mutualTlsServer.authority(), "localhost");
 
-    assertThatThrownBy(() -> finds(server, setting, Map.of()))
+    assertThatThrownBy(() -> canFindProject(server, settings, Map.of()))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("no secure connection");
   }
 
   @Test
-  void theClientShowsItsCertificate() throws Exception {
-    Setting setting = Setting.NONE.cert(tls.certificate());
-    // The PKCS #1 key is what PKCS #8 wraps, after a header of fixed length.
+  void authenticatesWithClientCertificate() throws Exception {
+    ClientSettings settings = ClientSettings.DEFAULT.withCert(tls.certificate());
+    // A PKCS #8 key wraps the PKCS #1 key after a 26-byte header.
     byte[] pkcs8 = tls.key().getEncoded();
-    Path rsa =
+    Path pkcs1Pem =
         Files.writeString(
             folder.resolve("rsa.pem"),
             Files.readString(tls.certificate())
                 + Tls.pem("RSA PRIVATE KEY", Arrays.copyOfRange(pkcs8, 26, pkcs8.length)));
 
-    assertThat(finds(strict, setting.clientCert(tls.identity()), Map.of())).isTrue();
-    assertThat(finds(strict, setting.clientCert(rsa), Map.of())).isTrue();
-    assertThatThrownBy(() -> finds(strict, setting, Map.of())).isInstanceOf(AsamanException.class);
+    assertThat(canFindProject(mutualTlsServer, settings.withClientCert(tls.identity()), Map.of())).isTrue();
+    assertThat(canFindProject(mutualTlsServer, settings.withClientCert(pkcs1Pem), Map.of())).isTrue();
+    assertThatThrownBy(() -> canFindProject(mutualTlsServer, settings, Map.of())).isInstanceOf(AsamanException.class);
   }
 
   @Test
-  void secureConnectionsGoThroughAProxyWithCredentials() throws Exception {
+  void tunnelsHttpsThroughAuthenticatedProxy() throws Exception {
     try (ConnectProxy proxy = new ConnectProxy("Basic bWU6c2VjcmV0")) {
-      Setting setting = Setting.NONE.cert(tls.certificate());
+      ClientSettings settings = ClientSettings.DEFAULT.withCert(tls.certificate());
 
-      assertThat(finds(server, setting.proxy("http://me:secret@" + proxy.authority()), Map.of()))
+      assertThat(canFindProject(server, settings.withProxy("http://me:secret@" + proxy.authority()), Map.of()))
           .isTrue();
       assertThat(proxy.requests()).containsExactly("CONNECT " + server.authority() + " HTTP/1.1");
       assertThat(server.requests().getLast().header("proxy-authorization")).isEmpty();
 
       assertThatThrownBy(
-              () -> finds(server, setting.proxy("http://me:wrong@" + proxy.authority()), Map.of()))
+              () -> canFindProject(server, settings.withProxy("http://me:wrong@" + proxy.authority()), Map.of()))
           .isInstanceOf(SetupException.class)
           .hasMessageContaining("proxy")
           .hasMessageNotContaining("wrong");
@@ -194,38 +194,38 @@ class IndexTlsTest {
   }
 
   @Test
-  void aTrustedPortIsThatOfTheServerAndNotOfTheProxy() throws Exception {
+  void matchesTrustedHostByServerPortNotProxyPort() throws Exception {
     try (ConnectProxy proxy = new ConnectProxy("Basic bWU6c2VjcmV0")) {
-      Setting setting = Setting.NONE.proxy("http://me:secret@" + proxy.authority());
-      assertThat(finds(server, setting.trusting(server.authority()), Map.of())).isTrue();
-      assertThatThrownBy(() -> finds(server, setting.trusting(proxy.authority()), Map.of()))
+      ClientSettings settings = ClientSettings.DEFAULT.withProxy("http://me:secret@" + proxy.authority());
+      assertThat(canFindProject(server, settings.withTrustedHosts(server.authority()), Map.of())).isTrue();
+      assertThatThrownBy(() -> canFindProject(server, settings.withTrustedHosts(proxy.authority()), Map.of()))
           .hasMessageContaining("no secure connection");
     }
   }
 
   @Test
-  void aProxyCannotAnswerForTheServer() throws Exception {
+  void reportsProxy404AsTunnelFailure() throws Exception {
     try (ConnectProxy proxy = new ConnectProxy("none", 404)) {
       assertThatThrownBy(
-              () -> finds(server, Setting.NONE.proxy("http://" + proxy.authority()), Map.of()))
+              () -> canFindProject(server, ClientSettings.DEFAULT.withProxy("http://" + proxy.authority()), Map.of()))
           .hasMessageContaining("the proxy refuses the tunnel");
     }
   }
 
   @Test
-  void noRedirectLeavesTls() {
-    try (FakeIndex plain = new FakeIndex().add("foo", "foo-1.tar.gz", CONTENT)) {
-      Setting setting = Setting.NONE.cert(tls.certificate());
-      String location = plain.url("/simple/foo/").toString();
+  void rejectsRedirectToHttpUnlessHostIsTrusted() {
+    try (FakeIndex httpServer = new FakeIndex().add("foo", "foo-1.tar.gz", CONTENT)) {
+      ClientSettings settings = ClientSettings.DEFAULT.withCert(tls.certificate());
+      String location = httpServer.url("/simple/foo/").toString();
 
       server.redirecting("/simple/foo/", location);
-      assertThatThrownBy(() -> finds(server, setting, Map.of()))
+      assertThatThrownBy(() -> canFindProject(server, settings, Map.of()))
           .isInstanceOf(AsamanException.class)
           .hasMessageContaining("redirects from https to http");
-      assertThat(plain.requests()).isEmpty();
+      assertThat(httpServer.requests()).isEmpty();
 
       server.redirecting("/simple/foo/", location);
-      assertThat(finds(server, setting.trusting(plain.authority()), Map.of())).isTrue();
+      assertThat(canFindProject(server, settings.withTrustedHosts(httpServer.authority()), Map.of())).isTrue();
     }
   }
 }

@@ -35,34 +35,34 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Faults, redirects, credentials and proxies, over real connections.
+/// Tests retries, timeouts, redirects, credentials and proxies over real HTTP connections.
 class IndexTransportTest {
   private static final ProjectName FOO = ProjectName.of("foo");
-  private static final String PAGE = "/simple/foo/";
-  private static final Backoff AT_ONCE = new Backoff(Duration.ofMillis(1), Duration.ofMillis(2));
-  private static final String ME = "Basic bWU6c2VjcmV0"; // me:secret
+  private static final String PAGE_PATH = "/simple/foo/";
+  private static final Backoff FAST_BACKOFF = new Backoff(Duration.ofMillis(1), Duration.ofMillis(2));
+  private static final String BASIC_AUTH_HEADER = "Basic bWU6c2VjcmV0"; // me:secret
 
   @TempDir Path folder;
-  private final FakeIndex fake = new FakeIndex().add("foo", "foo-1.tar.gz", new byte[] {1});
-  private final FakeIndex other = new FakeIndex().add("foo", "foo-1.tar.gz", new byte[] {1});
+  private final FakeIndex server = new FakeIndex().add("foo", "foo-1.tar.gz", new byte[] {1});
+  private final FakeIndex otherServer = new FakeIndex().add("foo", "foo-1.tar.gz", new byte[] {1});
 
   @AfterEach
   void close() {
-    fake.close();
-    other.close();
+    server.close();
+    otherServer.close();
   }
 
-  private static IndexClient index(URI url, Map<String, String> environment) {
-    return index(IndexConfiguration.of(new IndexUrl(url)), environment);
+  private static IndexClient createClient(URI url, Map<String, String> environment) {
+    return createClient(IndexConfiguration.of(new IndexUrl(url)), environment);
   }
 
-  private static IndexClient index(
+  private static IndexClient createClient(
       IndexConfiguration configuration, Map<String, String> environment) {
     return new IndexClient(
-        UsualIndex.OPTIONS, () -> configuration, environment, AT_ONCE, Optional.empty());
+        IndexOptionsFixture.DEFAULT, () -> configuration, environment, FAST_BACKOFF, Optional.empty());
   }
 
-  private static URI withLogin(URI url) {
+  private static URI withCredentials(URI url) {
     return URI.create(url.toString().replace("://", "://me:secret@"));
   }
 
@@ -70,58 +70,58 @@ class IndexTransportTest {
     return new Fault.Status(status, Map.of());
   }
 
-  private boolean finds() {
-    return index(fake.url("/simple/"), Map.of()).project(FOO).isPresent();
+  private boolean canFindProject() {
+    return createClient(server.url("/simple/"), Map.of()).findProject(FOO).isPresent();
   }
 
   @ParameterizedTest
   @ValueSource(ints = {500, 502, 503, 504, 429, 408})
-  void triesAgainAfterAFaultThatMayPass(int status) {
-    fake.failing(PAGE, status(status), status(status));
+  void retriesAfterTransientHttpStatus(int status) {
+    server.failing(PAGE_PATH, status(status), status(status));
 
-    assertThat(finds()).isTrue();
-    assertThat(fake.requestsFor(PAGE)).isEqualTo(3);
+    assertThat(canFindProject()).isTrue();
+    assertThat(server.requestsFor(PAGE_PATH)).isEqualTo(3);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"file:///dev/zero", "file:///dev/null"})
-  void readsRegularFilesOnly(String address) {
+  void rejectsFileUrlOfDevice(String url) {
     assertThatThrownBy(() ->
-            index(fake.url("/simple/"), Map.of())
+            createClient(server.url("/simple/"), Map.of())
                 .download(
-                    DistributionFile.of(URI.create(address)), List.of(), folder.resolve("file")))
+                    DistributionFile.of(URI.create(url)), List.of(), folder.resolve("file")))
         .hasMessageContaining("is not a regular file");
   }
 
   @Test
-  void triesAgainAfterABrokenConnectionOrBody() {
-    fake.failing(PAGE, new Fault.Reset(), new Fault.ShortBody(20), new Fault.Reset());
+  void retriesAfterConnectionResetOrTruncatedBody() {
+    server.failing(PAGE_PATH, new Fault.Reset(), new Fault.ShortBody(20), new Fault.Reset());
 
-    assertThat(finds()).isTrue();
-    assertThat(fake.requestsFor(PAGE)).isGreaterThanOrEqualTo(4);
+    assertThat(canFindProject()).isTrue();
+    assertThat(server.requestsFor(PAGE_PATH)).isGreaterThanOrEqualTo(4);
   }
 
-  /// Any answer is too slow for one that should have begun before it was asked for.
-  private record Impatient() implements IndexTransport.Exchange<byte[]> {
+  /// An exchange with a negative time limit, so that every response counts as too slow.
+  private record ExpiredExchange() implements IndexTransport.Exchange<byte[]> {
     @Override
-    public ResponseBodyStream.TimeLimit pace() {
+    public ResponseBodyStream.TimeLimit timeLimit() {
       return new ResponseBodyStream.TimeLimit(Duration.ofMinutes(-1), Long.MAX_VALUE);
     }
 
     @Override
-    public byte[] read(HttpResponse answer) throws IOException {
-      return answer.body().readAllBytes();
+    public byte[] read(HttpResponse response) throws IOException {
+      return response.body().readAllBytes();
     }
   }
 
   @Test
-  void givesUpWhatComesTooSlowly() {
-    IndexTransport transport = new IndexTransport(IndexConfiguration.of(), Map.of(), AT_ONCE, Map.of());
+  void abortsSlowResponseWithoutRetry() {
+    IndexTransport transport = new IndexTransport(IndexConfiguration.of(), Map.of(), FAST_BACKOFF, Map.of());
 
-    assertThatThrownBy(() -> transport.get(fake.url(PAGE), new Impatient()))
+    assertThatThrownBy(() -> transport.get(server.url(PAGE_PATH), new ExpiredExchange()))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("sends too slowly");
-    assertThat(fake.requestsFor(PAGE)).as("one try").isOne();
+    assertThat(server.requestsFor(PAGE_PATH)).as("one try").isOne();
   }
 
   @ParameterizedTest
@@ -132,36 +132,36 @@ class IndexTransportTest {
     "3600, 2000000, true",
     "9000, 8000000, true"
   })
-  void aSlowLineIsFastEnoughForAFile(int seconds, long bytes, boolean kept) {
-    DistributionFile file = DistributionFile.of(fake.url("demo-1.0.tar.gz"));
-    ResponseBodyStream.TimeLimit pace = new ResumableDownload(file, List.of(), Path.of("unused"), _ -> {}).pace();
-    assertThat(pace.allows(Duration.ofSeconds(seconds), bytes)).isEqualTo(kept);
+  void extendsDownloadTimeLimitAsBytesArrive(int seconds, long bytes, boolean isWithinLimit) {
+    DistributionFile file = DistributionFile.of(server.url("demo-1.0.tar.gz"));
+    ResponseBodyStream.TimeLimit timeLimit = new ResumableDownload(file, List.of(), Path.of("unused"), _ -> {}).timeLimit();
+    assertThat(timeLimit.allows(Duration.ofSeconds(seconds), bytes)).isEqualTo(isWithinLimit);
   }
 
   @Test
-  void waitsAsTheServerAsks() {
-    fake.failing(PAGE, new Fault.Status(429, Map.of("Retry-After", "86400")));
+  void capsRetryAfterAtMaximumBackoff() {
+    server.failing(PAGE_PATH, new Fault.Status(429, Map.of("Retry-After", "86400")));
 
-    assertThat(finds()).as("the back-off's longest wait bounds what a server may ask").isTrue();
+    assertThat(canFindProject()).as("the back-off's longest wait bounds what a server may ask").isTrue();
   }
 
   @Test
   void givesUpAfterFiveRetries() {
-    fake.failing(PAGE, IntStream.range(0, 10).mapToObj(_ -> status(503)).toArray(Fault[]::new));
+    server.failing(PAGE_PATH, IntStream.range(0, 10).mapToObj(_ -> status(503)).toArray(Fault[]::new));
 
-    assertThatThrownBy(this::finds)
+    assertThatThrownBy(this::canFindProject)
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("status 503 (tried 6 times)")
-        .hasMessageContaining(fake.url(PAGE).toString());
-    assertThat(fake.requestsFor(PAGE)).isEqualTo(6);
+        .hasMessageContaining(server.url(PAGE_PATH).toString());
+    assertThat(server.requestsFor(PAGE_PATH)).isEqualTo(6);
   }
 
   @Test
-  void givesUpOnAServerThatStalls() {
-    fake.failing(PAGE, new Fault.Stall(), new Fault.Stall());
-    IndexConfiguration impatient = configuration(Duration.ofMillis(300), 1);
+  void timesOutOnStalledServer() {
+    server.failing(PAGE_PATH, new Fault.Stall(), new Fault.Stall());
+    IndexConfiguration shortTimeout = configuration(Duration.ofMillis(300), 1);
 
-    assertThatThrownBy(() -> index(impatient, Map.of()).project(FOO))
+    assertThatThrownBy(() -> createClient(shortTimeout, Map.of()).findProject(FOO))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("sends nothing for")
         .hasMessageContaining("tried 2 times");
@@ -169,7 +169,7 @@ class IndexTransportTest {
 
   private IndexConfiguration configuration(Duration timeout, int retries) {
     return new IndexConfiguration(
-        List.of(fake.index()),
+        List.of(server.index()),
         CaCertificates.DEFAULT,
         Optional.empty(),
         Optional.empty(),
@@ -185,37 +185,37 @@ class IndexTransportTest {
 
   @ParameterizedTest
   @ValueSource(ints = {400, 403, 405, 451})
-  void aRefusalIsNotTriedAgain(int status) {
-    fake.failing(PAGE, status(status));
+  void doesNotRetryClientErrors(int status) {
+    server.failing(PAGE_PATH, status(status));
 
-    assertThatThrownBy(this::finds)
+    assertThatThrownBy(this::canFindProject)
         .isInstanceOfSatisfying(
             AsamanException.class,
             e -> assertThat(e.problem()).isInstanceOf(Problem.IndexFailed.class))
         .hasMessageContaining("status " + status);
-    assertThat(fake.requestsFor(PAGE)).isOne();
+    assertThat(server.requestsFor(PAGE_PATH)).isOne();
   }
 
   @Test
-  void aHostThatCannotBeReachedIsOneLine() {
-    URI url = fake.url("/simple/");
-    fake.close();
+  void reportsUnreachableHostAfterRetries() {
+    URI url = server.url("/simple/");
+    server.close();
 
-    assertThatThrownBy(() -> index(url, Map.of()).project(FOO))
+    assertThatThrownBy(() -> createClient(url, Map.of()).findProject(FOO))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("cannot be reached (tried 6 times)");
   }
 
   @Test
-  void credentialsOfTheIndexAreSentButNeverShown() {
-    fake.requiring(ME);
-    IndexClient index = index(withLogin(fake.url("/simple/")), Map.of());
+  void sendsUrlCredentialsButHidesThemInMessages() {
+    server.requiring(BASIC_AUTH_HEADER);
+    IndexClient index = createClient(withCredentials(server.url("/simple/")), Map.of());
 
-    DistributionFile file = index.project(FOO).orElseThrow().files().getFirst();
+    DistributionFile file = index.findProject(FOO).orElseThrow().files().getFirst();
     index.download(file, List.of(), folder.resolve("file"));
 
-    assertThat(index.project(FOO).orElseThrow().from()).doesNotContain("secret");
-    fake.failing("/files/foo-1.tar.gz", status(401));
+    assertThat(index.findProject(FOO).orElseThrow().location()).doesNotContain("secret");
+    server.failing("/files/foo-1.tar.gz", status(401));
     assertThatThrownBy(() -> index.download(file, List.of(), folder.resolve("file")))
         .isInstanceOf(SetupException.class)
         .hasMessageNotContaining("secret")
@@ -223,81 +223,82 @@ class IndexTransportTest {
   }
 
   @Test
-  void credentialsOfTheNetrcFileAreSent() throws IOException {
-    fake.requiring(ME);
+  void sendsNetrcCredentials() throws IOException {
+    server.requiring(BASIC_AUTH_HEADER);
     Files.writeString(folder.resolve(".netrc"), "machine 127.0.0.1 login me password secret");
 
     Map<String, String> environment = Map.of("HOME", folder.toString());
-    assertThat(index(fake.url("/simple/"), environment).project(FOO)).isPresent();
+    assertThat(createClient(server.url("/simple/"), environment).findProject(FOO)).isPresent();
   }
 
   @Test
-  void noOtherHostGetsTheCredentials() {
-    fake.redirecting(PAGE, other.url(PAGE).toString());
+  void dropsCredentialsOnCrossOriginRedirect() {
+    server.redirecting(PAGE_PATH, otherServer.url(PAGE_PATH).toString());
 
-    assertThat(index(withLogin(fake.url("/simple/")), Map.of()).project(FOO)).isPresent();
-    assertThat(fake.requests().getFirst().header("authorization")).contains(ME);
-    assertThat(other.requests().getFirst().header("authorization")).isEmpty();
+    assertThat(createClient(withCredentials(server.url("/simple/")), Map.of()).findProject(FOO)).isPresent();
+    assertThat(server.requests().getFirst().header("authorization")).contains(BASIC_AUTH_HEADER);
+    assertThat(otherServer.requests().getFirst().header("authorization")).isEmpty();
   }
 
   @Test
-  void aRedirectChoosesNoCredentials() throws IOException {
+  void sendsNoNetrcOrUrlCredentialsToRedirectTarget() throws IOException {
     Path netrc = Files.writeString(folder.resolve("n"), "default login me password secret");
-    fake.redirecting(PAGE, withLogin(other.url(PAGE)).toString());
+    server.redirecting(PAGE_PATH, withCredentials(otherServer.url(PAGE_PATH)).toString());
 
     Map<String, String> environment = Map.of("NETRC", netrc.toString());
-    assertThat(index(fake.url("/simple/"), environment).project(FOO)).isPresent();
-    assertThat(other.requests().getFirst().header("authorization")).isEmpty();
+    assertThat(createClient(server.url("/simple/"), environment).findProject(FOO)).isPresent();
+    assertThat(otherServer.requests().getFirst().header("authorization")).isEmpty();
   }
 
   @Test
-  void aFileOnAnotherHostGetsNoCredentials() {
-    fake.add(
+  void sendsNoCredentialsForFileOnOtherOrigin() {
+    server.add(
         "bar",
         "foo-1.tar.gz",
         new byte[] {1},
-        Map.of("url", other.url("/f/foo-1.tar.gz").toString()));
-    IndexClient index = index(withLogin(fake.url("/simple/")), Map.of());
+        Map.of("url", otherServer.url("/f/foo-1.tar.gz").toString()));
+    IndexClient index = createClient(withCredentials(server.url("/simple/")), Map.of());
 
-    DistributionFile file = index.project(ProjectName.of("bar")).orElseThrow().files().getFirst();
+    DistributionFile file = index.findProject(ProjectName.of("bar")).orElseThrow().files().getFirst();
     index.download(file, List.of(), folder.resolve("file"));
 
-    assertThat(other.requests().getFirst().header("authorization")).isEmpty();
+    assertThat(otherServer.requests().getFirst().header("authorization")).isEmpty();
   }
 
-  /// A page may link to any host, so its links choose nobody who gets a login.
+  /// An index page can link to any host, so a link must not decide who receives the user's
+  /// credentials.
   @ParameterizedTest
   @ValueSource(strings = {"default", "machine 127.0.0.1"})
-  void theNetrcFilesLoginIsForTheIndexAndNotForWhatItLinksTo(String entry) throws IOException {
+  void sendsNetrcCredentialsOnlyToIndexOrigin(String entry) throws IOException {
     Path netrc = Files.writeString(folder.resolve("n"), entry + " login me password secret");
-    fake.requiring(ME)
+    server.requiring(BASIC_AUTH_HEADER)
         .add(
             "bar",
             "foo-1.tar.gz",
             new byte[] {1},
-            Map.of("url", other.url("/f/foo-1.tar.gz").toString()));
-    IndexClient index = index(fake.url("/simple/"), Map.of("NETRC", netrc.toString()));
+            Map.of("url", otherServer.url("/f/foo-1.tar.gz").toString()));
+    IndexClient index = createClient(server.url("/simple/"), Map.of("NETRC", netrc.toString()));
 
     for (String project : List.of("foo", "bar")) {
       DistributionFile file =
-          index.project(ProjectName.of(project)).orElseThrow().files().getFirst();
+          index.findProject(ProjectName.of(project)).orElseThrow().files().getFirst();
       index.download(file, List.of(), folder.resolve(project));
     }
 
-    assertThat(fake.requestsFor("/files/foo-1.tar.gz")).isOne();
-    assertThat(other.requests().getFirst().header("authorization")).isEmpty();
+    assertThat(server.requestsFor("/files/foo-1.tar.gz")).isOne();
+    assertThat(otherServer.requests().getFirst().header("authorization")).isEmpty();
   }
 
   @Test
-  void redirectsEnd() {
+  void stopsAfterTenRedirects() {
     for (int i = 0; i < 20; i++) {
-      fake.redirecting(PAGE, PAGE);
+      server.redirecting(PAGE_PATH, PAGE_PATH);
     }
 
-    assertThatThrownBy(this::finds)
+    assertThatThrownBy(this::canFindProject)
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("redirects more than 10 times");
-    assertThat(fake.requestsFor(PAGE)).isEqualTo(11);
+    assertThat(server.requestsFor(PAGE_PATH)).isEqualTo(11);
   }
 
   @ParameterizedTest
@@ -311,22 +312,22 @@ class IndexTransportTest {
         "http://h:0/",
         "http://h:65536/"
       })
-  void redirectsLeadToTheWebOnly(String location) {
-    fake.redirecting(PAGE, location);
+  void rejectsRedirectToInvalidOrNonHttpUrl(String location) {
+    server.redirecting(PAGE_PATH, location);
 
-    assertThatThrownBy(this::finds)
+    assertThatThrownBy(this::canFindProject)
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("redirects to something");
   }
 
   @Test
-  void goesThroughTheProxyWithItsCredentials() {
-    URI elsewhere = URI.create("http://packages.example.invalid/simple/");
-    String proxy = "http://me:secret@" + fake.authority();
+  void authenticatesToHttpProxy() {
+    URI remoteUrl = URI.create("http://packages.example.invalid/simple/");
+    String proxy = "http://me:secret@" + server.authority();
 
-    IndexConfiguration trusting =
-        IndexConfiguration.of(new IndexUrl(elsewhere))
-            .with(
+    IndexConfiguration configuration =
+        IndexConfiguration.of(new IndexUrl(remoteUrl))
+            .withOptions(
                 new IndexOptions(
                     Optional.empty(),
                     List.of(),
@@ -334,45 +335,45 @@ class IndexTransportTest {
                     /* noIndex= */ false,
                     List.of(),
                     List.of()));
-    IndexClient index = index(trusting, Map.of("http_proxy", proxy));
+    IndexClient index = createClient(configuration, Map.of("http_proxy", proxy));
 
-    assertThat(index.project(FOO)).isPresent();
-    assertThat(fake.requests().getFirst().header("proxy-authorization")).contains(ME);
-    assertThat(fake.requests().getFirst().header("authorization")).isEmpty();
+    assertThat(index.findProject(FOO)).isPresent();
+    assertThat(server.requests().getFirst().header("proxy-authorization")).contains(BASIC_AUTH_HEADER);
+    assertThat(server.requests().getFirst().header("authorization")).isEmpty();
   }
 
   @Test
-  void anIndexWithoutTlsMustBeTrusted() {
-    URI elsewhere = URI.create("http://me:secret@packages.example.invalid/simple/");
-    String proxy = "http://" + fake.authority();
+  void requiresTrustedHostForPlainHttpIndex() {
+    URI remoteUrl = URI.create("http://me:secret@packages.example.invalid/simple/");
+    String proxy = "http://" + server.authority();
 
-    assertThatThrownBy(() -> index(elsewhere, Map.of("http_proxy", proxy)).project(FOO))
+    assertThatThrownBy(() -> createClient(remoteUrl, Map.of("http_proxy", proxy)).findProject(FOO))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("--trusted-host packages.example.invalid")
         .hasMessageNotContaining("secret");
-    assertThat(fake.requests()).isEmpty();
+    assertThat(server.requests()).isEmpty();
   }
 
   @Test
-  void exceptionsGoDirectlyAndWithoutTheProxysCredentials() {
+  void bypassesProxyForHostsInNoProxy() {
     Map<String, String> environment =
-        Map.of("http_proxy", "http://me:secret@" + other.authority(), "no_proxy", "127.0.0.1");
+        Map.of("http_proxy", "http://me:secret@" + otherServer.authority(), "no_proxy", "127.0.0.1");
 
-    assertThat(index(fake.url("/simple/"), environment).project(FOO)).isPresent();
-    assertThat(other.requests()).isEmpty();
-    assertThat(fake.requests().getFirst().header("proxy-authorization")).isEmpty();
+    assertThat(createClient(server.url("/simple/"), environment).findProject(FOO)).isPresent();
+    assertThat(otherServer.requests()).isEmpty();
+    assertThat(server.requests().getFirst().header("proxy-authorization")).isEmpty();
   }
 
   @Test
-  void anInterruptEndsTheWaitForAServer() throws Exception {
-    fake.failing(PAGE, new Fault.Stall());
-    FutureTask<?> asking =
-        new FutureTask<>(() -> index(configuration(Duration.ofDays(1), 0), Map.of()).project(FOO));
-    Thread thread = Thread.ofPlatform().start(asking);
-    while (fake.requestsFor(PAGE) == 0) {
+  void cancelsStalledRequestOnInterrupt() throws Exception {
+    server.failing(PAGE_PATH, new Fault.Stall());
+    FutureTask<?> request =
+        new FutureTask<>(() -> createClient(configuration(Duration.ofDays(1), 0), Map.of()).findProject(FOO));
+    Thread thread = Thread.ofPlatform().start(request);
+    while (server.requestsFor(PAGE_PATH) == 0) {
       Thread.sleep(10);
     }
     thread.interrupt();
-    assertThatThrownBy(asking::get).hasCauseInstanceOf(CancellationException.class);
+    assertThatThrownBy(request::get).hasCauseInstanceOf(CancellationException.class);
   }
 }

@@ -23,52 +23,53 @@ import org.asaman.testing.Needed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// With the real python3 and its real pip; only the user's own settings are left out.
+/// Tests against the real `python3` and its pip, isolated from the user's own pip settings.
 class PipConfigurationTest {
   private static final Path PYTHON = Path.of("python3");
 
   @TempDir Path folder;
 
-  private Map<String, String> environment(Map<String, String> more) {
+  private Map<String, String> environment(Map<String, String> overrides) {
     Map<String, String> environment = new HashMap<>();
     environment.put("PATH", System.getenv("PATH"));
     environment.put("HOME", folder.toString());
-    environment.put("PIP_CONFIG_FILE", "/dev/null"); // pip then reads no file at all
-    environment.putAll(more);
+    // Makes pip skip all configuration files.
+    environment.put("PIP_CONFIG_FILE", "/dev/null");
+    environment.putAll(overrides);
     return environment;
   }
 
-  private IndexConfiguration ask(Map<String, String> more) {
-    return ask(PYTHON, environment(more), UsualIndex.OPTIONS);
+  private IndexConfiguration load(Map<String, String> overrides) {
+    return load(PYTHON, environment(overrides), IndexOptionsFixture.DEFAULT);
   }
 
-  private static IndexConfiguration ask(
+  private static IndexConfiguration load(
       Path python, Map<String, String> environment, IndexOptions options) {
     return PipConfiguration.of(python.toString(), environment)
-        .with(options, new DefaultIndex(Needed.uv(), HostFileCache.disabled()));
+        .resolve(options, new DefaultIndex(Needed.uv(), HostFileCache.disabled()));
   }
 
-  private IndexConfiguration askWithFile(String content) throws IOException {
+  private IndexConfiguration loadWithPipConf(String content) throws IOException {
     Path file = Files.writeString(folder.resolve("pip.conf"), content);
-    return ask(Map.of("PIP_CONFIG_FILE", file.toString()));
+    return load(Map.of("PIP_CONFIG_FILE", file.toString()));
   }
 
   @Test
-  void knowsPipsOwnDefaults() {
-    IndexConfiguration configuration = ask(Map.of());
+  void usesPipDefaults() {
+    IndexConfiguration configuration = load(Map.of());
 
     assertThat(configuration.indexes()).hasSize(1);
     assertThat(configuration.indexes().getFirst().url()).hasScheme("https").hasPath("/simple/");
-    assertThat(configuration.timeout()).isEqualTo(IndexConfiguration.TIMEOUT);
-    assertThat(configuration.retries()).isEqualTo(IndexConfiguration.RETRIES);
+    assertThat(configuration.timeout()).isEqualTo(IndexConfiguration.DEFAULT_TIMEOUT);
+    assertThat(configuration.retries()).isEqualTo(IndexConfiguration.MAX_RETRIES);
     assertThat(configuration.caCertificates().configuredBundle()).isEmpty();
-    assertThat(configuration.notTaken()).isEmpty();
+    assertThat(configuration.ignoredSettingNotes()).isEmpty();
   }
 
   @Test
-  void takesTheEnvironment() {
+  void readsPipEnvironmentVariables() {
     IndexConfiguration configuration =
-        ask(
+        load(
             Map.of(
                 "PIP_INDEX_URL", "http://me:p%40ss@one.example/simple",
                 "PIP_EXTRA_INDEX_URL", "http://two.example/s/ http://three.example/",
@@ -94,9 +95,9 @@ class PipConfigurationTest {
   }
 
   @Test
-  void takesFilesSectionBySection() throws IOException {
+  void prefersDownloadThenGlobalThenInstallSection() throws IOException {
     IndexConfiguration configuration =
-        askWithFile(
+        loadWithPipConf(
             """
             [global]
             index-url = http://global.example/simple
@@ -120,54 +121,54 @@ class PipConfigurationTest {
   }
 
   @Test
-  void anIndexForInstallWinsOverThePublicOne() throws IOException {
-    String file = "[global]\nindex-url = %s\n[install]\nindex-url = http://own.example/\n";
-    assertThat(askWithFile(file.formatted(ask(Map.of()).indexes().getFirst())).indexes())
+  void prefersInstallSectionIndexOverPublicIndex() throws IOException {
+    String template = "[global]\nindex-url = %s\n[install]\nindex-url = http://own.example/\n";
+    assertThat(loadWithPipConf(template.formatted(load(Map.of()).indexes().getFirst())).indexes())
         .startsWith(IndexUrl.of("http://own.example/"));
   }
 
   @Test
-  void noBreakSpacesAreSpaces() throws IOException {
-    assertThat(askWithFile("[global]\nindex-url\u00A0=\u00A0http://own.example/\n").indexes())
+  void treatsNoBreakSpacesAsWhitespace() throws IOException {
+    assertThat(loadWithPipConf("[global]\nindex-url\u00A0=\u00A0http://own.example/\n").indexes())
         .startsWith(IndexUrl.of("http://own.example/"));
   }
 
   @Test
-  void aBadValueNamesItsSetting() {
+  void reportsSettingNameForInvalidValue() {
     Map.of("timeout", "NaN", "retries", "\"2\"", "cert", "a\0b")
         .forEach((name, value) ->
-            assertThatThrownBy(() -> askWithFile("[global]\n" + name + " = " + value))
+            assertThatThrownBy(() -> loadWithPipConf("[global]\n" + name + " = " + value))
                 .isInstanceOf(AsamanException.class)
                 .hasMessageContaining(name + " is not a"));
   }
 
   @Test
-  void aPythonWithDebiansPipIgnoresTheActiveEnvironment() throws IOException {
-    Path debian = folder.resolve("debian");
-    Path active = folder.resolve("active");
-    output(
+  void ignoresActiveVenvIfPythonHasDebianPip() throws IOException {
+    Path debianPrefix = folder.resolve("debian");
+    Path activeVenv = folder.resolve("active");
+    runCommand(
         environment(Map.of()),
         "python3",
         "-m",
         "venv",
         "--without-pip",
-        debian.toString(),
-        active.toString());
-    Files.createDirectories(debian.resolve("lib/python3/dist-packages/pip"));
-    Files.writeString(active.resolve("pip.conf"), "[global]\nindex-url = http://venv.example/\n");
+        debianPrefix.toString(),
+        activeVenv.toString());
+    Files.createDirectories(debianPrefix.resolve("lib/python3/dist-packages/pip"));
+    Files.writeString(activeVenv.resolve("pip.conf"), "[global]\nindex-url = http://venv.example/\n");
     Map<String, String> environment =
-        environment(Map.of("PATH", active + "/bin", "PIP_CONFIG_FILE", ""));
-    assertThat(ask(debian.resolve("bin/python3"), environment, UsualIndex.OPTIONS).indexes())
+        environment(Map.of("PATH", activeVenv + "/bin", "PIP_CONFIG_FILE", ""));
+    assertThat(load(debianPrefix.resolve("bin/python3"), environment, IndexOptionsFixture.DEFAULT).indexes())
         .hasSizeGreaterThan(0)
         .doesNotContain(IndexUrl.of("http://venv.example/"));
   }
 
   @Test
-  void theEnvironmentWinsOverFiles() throws IOException {
+  void environmentVariablesOverrideConfigFiles() throws IOException {
     Path file =
         Files.writeString(folder.resolve("c"), "[global]\nindex-url = http://file.example/\n");
     IndexConfiguration configuration =
-        ask(
+        load(
             Map.of(
                 "PIP_CONFIG_FILE",
                 file.toString(),
@@ -178,29 +179,29 @@ class PipConfigurationTest {
   }
 
   @Test
-  void saysWhatIsNotTaken() {
+  void ignoresConfiguredFindLinksAndNoIndex() {
     IndexConfiguration configuration =
-        ask(Map.of("PIP_FIND_LINKS", "/wheels", "PIP_NO_INDEX", "1"));
+        load(Map.of("PIP_FIND_LINKS", "/wheels", "PIP_NO_INDEX", "1"));
 
     assertThat(configuration.findLinks()).isEmpty();
     assertThat(configuration.noIndex()).isFalse();
     assertThat(configuration.indexes()).hasSize(1);
-    assertThat(configuration.notTaken())
+    assertThat(configuration.ignoredSettingNotes())
         .containsExactly("pip's configured no-index is not used; pass --no-index to use it");
   }
 
   @Test
-  void whatTheUserSaysWins() {
+  void userOptionsOverridePipConfiguration() {
     IndexOptions options =
         new IndexOptions(
             Optional.of(IndexUrl.of("http://mine.example/")),
             List.of(IndexUrl.of("http://extra.example/")),
             List.of("mine.example"),
             /* noIndex= */ false,
-            List.of(IndexOptions.location(folder.toString())),
+            List.of(IndexOptions.parseLocation(folder.toString())),
             List.of());
     IndexConfiguration configuration =
-        ask(
+        load(
             PYTHON,
             environment(
                 Map.of("PIP_INDEX_URL", "http://pip.example/", "PIP_TRUSTED_HOST", "pip.example")),
@@ -213,8 +214,8 @@ class PipConfigurationTest {
   }
 
   @Test
-  void aBrokenFileIsOneLine() {
-    assertThatThrownBy(() -> askWithFile("[global\n"))
+  void reportsMalformedPipConfWithoutTraceback() {
+    assertThatThrownBy(() -> loadWithPipConf("[global\n"))
         .isInstanceOfSatisfying(
             AsamanException.class,
             e -> assertThat(e.problem()).isInstanceOf(Problem.BadPlace.class))
@@ -223,56 +224,57 @@ class PipConfigurationTest {
   }
 
   @Test
-  void aBadIndexIsOneLineWithoutCredentials() {
-    assertThatThrownBy(() -> ask(Map.of("PIP_INDEX_URL", "ftp://me:secret@h/")))
+  void reportsInvalidIndexUrlWithoutCredentials() {
+    assertThatThrownBy(() -> load(Map.of("PIP_INDEX_URL", "ftp://me:secret@h/")))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("pip's configuration")
         .hasMessageNotContaining("secret");
   }
 
-  /// Python itself imports modules from there when it starts.
+  /// An empty `PYTHONPATH` entry means the working directory, from which Python would import
+  /// modules at startup.
   @Test
-  void anEmptyEntryOfPythonpathIsNotTheCurrentFolder() throws IOException {
+  void doesNotImportFromWorkingDirectoryViaPythonpath() throws IOException {
     for (String module : List.of("pip", "json", "encodings")) {
-      Path made = Files.createDirectory(folder.resolve(module));
-      Files.writeString(made.resolve("__init__.py"), "raise SystemExit('taken from here')\n");
+      Path moduleFolder = Files.createDirectory(folder.resolve(module));
+      Files.writeString(moduleFolder.resolve("__init__.py"), "raise SystemExit('taken from here')\n");
     }
     Path python = folder.resolve("python");
     Files.writeString(python, "#!/bin/sh\ncd '" + folder + "' && exec python3 \"$@\"\n");
     Files.setPosixFilePermissions(python, PosixFilePermissions.fromString("rwxr-xr-x"));
 
     for (String path : List.of(":/nowhere", "/nowhere::/elsewhere", ".", "./:/nowhere")) {
-      assertThat(ask(python, environment(Map.of("PYTHONPATH", path)), UsualIndex.OPTIONS).indexes())
+      assertThat(load(python, environment(Map.of("PYTHONPATH", path)), IndexOptionsFixture.DEFAULT).indexes())
           .as(path)
           .hasSize(1);
     }
   }
 
   @Test
-  void anEnvironmentWithoutPipHasItsOwnFile() throws IOException {
+  void readsPipConfOfVenvWithoutPip() throws IOException {
     Path venv = folder.resolve("venv");
-    output(environment(Map.of()), "python3", "-m", "venv", "--without-pip", venv.toString());
+    runCommand(environment(Map.of()), "python3", "-m", "venv", "--without-pip", venv.toString());
     Map<String, String> environment =
         environment(Map.of("PATH", venv + "/bin", "PIP_CONFIG_FILE", ""));
     Files.writeString(venv.resolve("pip.conf"), "[global]\nindex-url = http://venv.example/\n");
-    assertThat(ask(PYTHON, environment, UsualIndex.OPTIONS).indexes())
+    assertThat(load(PYTHON, environment, IndexOptionsFixture.DEFAULT).indexes())
         .startsWith(IndexUrl.of("http://venv.example/"));
   }
 
   @Test
-  void withoutAnyPythonTheDefaultIsThatOfPip() throws IOException {
-    assertThat(ask(Map.of("PATH", "/nowhere")).indexes())
-        .containsExactly(indexOfPip(environment(Map.of())));
+  void usesPipDefaultIndexIfPythonIsMissing() throws IOException {
+    assertThat(load(Map.of("PATH", "/nowhere")).indexes())
+        .containsExactly(queryPipIndexUrl(environment(Map.of())));
   }
 
   @Test
-  void filesOverrideEachOtherAsInPip() throws IOException {
+  void matchesConfigFilePrecedenceOfPip() throws IOException {
     Map<String, String> environment =
         environment(
             Map.of("XDG_CONFIG_DIRS", folder + "/system", "PIP_CONFIG_FILE", folder + "/named"));
     List<String> files =
         List.of("system/pip/pip.conf", ".pip/pip.conf", ".config/pip/pip.conf", "named");
-    List<String> forms =
+    List<String> templates =
         List.of(
             "[global]\nindex-url=%s",
             "; note\r\n[global]\r\n  Index_URL : %s\r\n  retries = 1\r\n",
@@ -281,23 +283,23 @@ class PipConfigurationTest {
     for (int i = 0; i < files.size(); i++) {
       Path file = folder.resolve(files.get(i));
       Files.createDirectories(file.getParent());
-      Files.writeString(file, forms.get(i).formatted("http://h.example/" + i));
-      assertThat(ask(PYTHON, environment, UsualIndex.OPTIONS).indexes())
+      Files.writeString(file, templates.get(i).formatted("http://h.example/" + i));
+      assertThat(load(PYTHON, environment, IndexOptionsFixture.DEFAULT).indexes())
           .as(files.get(i))
-          .startsWith(indexOfPip(environment));
+          .startsWith(queryPipIndexUrl(environment));
     }
   }
 
-  private static IndexUrl indexOfPip(Map<String, String> environment) throws IOException {
+  private static IndexUrl queryPipIndexUrl(Map<String, String> environment) throws IOException {
     return IndexUrl.of(
-        output(
+        runCommand(
             environment,
             "python3",
             "-c",
             "from pip._internal.commands import create_command as c; print(c('download').parse_args([])[0].index_url)"));
   }
 
-  private static String output(Map<String, String> environment, String... command)
+  private static String runCommand(Map<String, String> environment, String... command)
       throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().clear();

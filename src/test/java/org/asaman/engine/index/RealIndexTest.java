@@ -17,33 +17,33 @@ import org.asaman.testing.Needed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// With the index that this machine's pip is configured to use. Without network it is skipped, but
-/// never where CI says that everything must be there.
+/// Tests against the index that this machine's pip is configured to use. The test is skipped if the
+/// index is unreachable, except in CI.
 class RealIndexTest {
-  private static final Hash SIX =
+  private static final Hash SIX_SDIST_HASH =
       Hash.parse("sha256:1e61c37477a1626458e36f7b1d82aa5c9b094fa4802892072e49de9c60c4c926");
 
   @TempDir Path folder;
 
   @Test
-  void fetchesSixAsPipIsConfigured() {
+  void downloadsSdistFromConfiguredIndex() {
     Map<String, String> environment = System.getenv();
     IndexClient index =
-        new IndexClient(UsualIndex.OPTIONS, () -> Needed.configuredIndex(), environment);
+        new IndexClient(IndexOptionsFixture.DEFAULT, () -> Needed.configuredIndex(), environment);
     SdistFinder finder = new SdistFinder(index);
 
-    SdistFinder.Fetched six = fetch(finder);
+    SdistFinder.FetchedSdist six = fetchOrSkip(finder);
 
-    assertThat(six.sdist().plainName()).isEqualTo("six-1.16.0.tar.gz");
-    assertThat(six.content()).isEqualTo(new Digest(SIX.hex(), 34041));
+    assertThat(six.sdist().normalizedFileName()).isEqualTo("six-1.16.0.tar.gz");
+    assertThat(six.digest()).isEqualTo(new Digest(SIX_SDIST_HASH.hex(), 34041));
     assertThat(six.sdist().file().requiresPython()).isPresent();
   }
 
-  private SdistFinder.Fetched fetch(SdistFinder finder) {
+  private SdistFinder.FetchedSdist fetchOrSkip(SdistFinder finder) {
     try (CacheStore store = CacheStore.open(folder)) {
       List<SdistCandidate> sdists =
-          finder.pinned(ProjectName.of("six"), Version.parse("1.16.0"), List.of(SIX));
-      return finder.fetch(sdists, List.of(SIX), store);
+          finder.findPinned(ProjectName.of("six"), Version.parse("1.16.0"), List.of(SIX_SDIST_HASH));
+      return finder.fetch(sdists, List.of(SIX_SDIST_HASH), store);
     } catch (AsamanException e) {
       if (e.problem() instanceof Problem.IndexFailed && !"true".equals(System.getenv("CI"))) {
         return abort("the index cannot be reached: " + e.getMessage());

@@ -27,48 +27,48 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ResumableDownloadTest {
-  private static final String FILE = "/files/foo-1.0.tar.gz";
-  private static final byte[] CONTENT = content(300_000);
-  private static final Hash RIGHT = new Hash("sha256", FakeIndex.sha256(CONTENT));
-  private static final Hash WRONG = new Hash("sha256", "00".repeat(32));
+  private static final String FILE_PATH = "/files/foo-1.0.tar.gz";
+  private static final byte[] CONTENT = randomBytes(300_000);
+  private static final Hash CORRECT_HASH = new Hash("sha256", FakeIndex.sha256(CONTENT));
+  private static final Hash WRONG_HASH = new Hash("sha256", "00".repeat(32));
 
   @TempDir Path folder;
-  private final FakeIndex fake = new FakeIndex();
+  private final FakeIndex server = new FakeIndex();
 
   @AfterEach
   void close() {
-    fake.close();
+    server.close();
   }
 
-  private static byte[] content(int size) {
+  private static byte[] randomBytes(int size) {
     byte[] content = new byte[size];
     new Random(1).nextBytes(content);
     return content;
   }
 
-  private IndexClient index() {
+  private IndexClient createClient() {
     return new IndexClient(
-        UsualIndex.OPTIONS,
-        () -> IndexConfiguration.of(fake.index()),
+        IndexOptionsFixture.DEFAULT,
+        () -> IndexConfiguration.of(server.index()),
         Map.of(),
         new Backoff(Duration.ofMillis(1), Duration.ofMillis(2)),
         Optional.empty());
   }
 
-  private void download(Map<String, Object> entry, Hash... expected) {
-    fake.add("foo", "foo-1.0.tar.gz", CONTENT, entry);
-    IndexClient index = index();
-    DistributionFile file = index.project(ProjectName.of("foo")).orElseThrow().files().getFirst();
-    index.download(file, List.of(expected), folder.resolve("target"));
+  private void download(Map<String, Object> entry, Hash... expectedHashes) {
+    server.add("foo", "foo-1.0.tar.gz", CONTENT, entry);
+    IndexClient index = createClient();
+    DistributionFile file = index.findProject(ProjectName.of("foo")).orElseThrow().files().getFirst();
+    index.download(file, List.of(expectedHashes), folder.resolve("target"));
   }
 
-  private static Map<String, Object> withoutSize(Map<String, Object> more) {
-    Map<String, Object> entry = new HashMap<>(more);
+  private static Map<String, Object> withoutSize(Map<String, Object> fields) {
+    Map<String, Object> entry = new HashMap<>(fields);
     entry.put("size", "unknown");
     return entry;
   }
 
-  private void assertNothingIsLeft() {
+  private void assertNoFilesRemain() {
     assertThat(folder).isEmptyDirectory();
   }
 
@@ -78,134 +78,134 @@ class ResumableDownloadTest {
   }
 
   @Test
-  void takesAFileThatHasOneOfTheListedHashes() {
-    download(Map.of(), WRONG, RIGHT);
+  void acceptsFileMatchingAnyExpectedHash() {
+    download(Map.of(), WRONG_HASH, CORRECT_HASH);
 
     assertDownloaded();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"sha256", "sha384", "sha512"})
-  void aListedHashMayBeOfAnyAlgorithm(String algorithm) {
-    String right = HexFormat.of().formatHex(Digest.by(algorithm).digest(CONTENT));
+  void verifiesEachSupportedHashAlgorithm(String algorithm) {
+    String correctHex = HexFormat.of().formatHex(Digest.by(algorithm).digest(CONTENT));
 
-    download(Map.of(), WRONG, new Hash(algorithm, right));
+    download(Map.of(), WRONG_HASH, new Hash(algorithm, correctHex));
 
     assertDownloaded();
-    String wrong = right.replace('0', '1');
-    assertThatThrownBy(() -> download(Map.of(), new Hash(algorithm, wrong)))
-        .hasMessageContaining(right);
+    String wrongHex = correctHex.replace('0', '1');
+    assertThatThrownBy(() -> download(Map.of(), new Hash(algorithm, wrongHex)))
+        .hasMessageContaining(correctHex);
   }
 
   @Test
-  void aWrongHashLeavesNothingAndIsNotTriedAgain() {
-    assertThatThrownBy(() -> download(Map.of(), WRONG))
+  void deletesFileAndDoesNotRetryOnHashMismatch() {
+    assertThatThrownBy(() -> download(Map.of(), WRONG_HASH))
         .isInstanceOfSatisfying(
             AsamanException.class,
             e ->
                 assertThat(e.problem())
                     .isEqualTo(
                         new Problem.HashMismatch(
-                            "foo-1.0.tar.gz", List.of(WRONG.toString()), RIGHT.toString())));
-    assertNothingIsLeft();
-    assertThat(fake.requestsFor(FILE)).isOne();
+                            "foo-1.0.tar.gz", List.of(WRONG_HASH.toString()), CORRECT_HASH.toString())));
+    assertNoFilesRemain();
+    assertThat(server.requestsFor(FILE_PATH)).isOne();
   }
 
   @Test
-  void theIndexMustBeRightAboutItsOwnHash() {
-    assertThatThrownBy(() -> download(Map.of("hashes", Map.of("sha256", WRONG.hex())), RIGHT))
+  void rejectsFileIfIndexListsWrongHash() {
+    assertThatThrownBy(() -> download(Map.of("hashes", Map.of("sha256", WRONG_HASH.hex())), CORRECT_HASH))
         .isInstanceOfSatisfying(
             AsamanException.class,
             e -> assertThat(e.problem()).isInstanceOf(Problem.HashMismatch.class));
-    assertNothingIsLeft();
+    assertNoFilesRemain();
   }
 
   @Test
-  void aSwappedFileIsRefused() {
-    fake.failing(FILE, new Fault.Other(content(300_001)));
+  void rejectsTamperedContent() {
+    server.failing(FILE_PATH, new Fault.Other(randomBytes(300_001)));
 
-    assertThatThrownBy(() -> download(withoutSize(Map.of()), RIGHT))
+    assertThatThrownBy(() -> download(withoutSize(Map.of()), CORRECT_HASH))
         .isInstanceOfSatisfying(
             AsamanException.class,
             e -> assertThat(e.problem()).isInstanceOf(Problem.HashMismatch.class));
-    assertNothingIsLeft();
+    assertNoFilesRemain();
   }
 
   @Test
-  void aFileThatIsLongerThanStatedIsCutOffAtOnce() {
-    fake.failing(FILE, new Fault.Other(content(400_000)));
+  void abortsDownloadThatExceedsListedSize() {
+    server.failing(FILE_PATH, new Fault.Other(randomBytes(400_000)));
 
-    assertThatThrownBy(() -> download(Map.of(), RIGHT))
+    assertThatThrownBy(() -> download(Map.of(), CORRECT_HASH))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("more than the 300000 bytes");
-    assertNothingIsLeft();
-    assertThat(fake.requestsFor(FILE)).isOne();
+    assertNoFilesRemain();
+    assertThat(server.requestsFor(FILE_PATH)).isOne();
   }
 
   @Test
-  void aBrokenTransferGoesOnWhereItBroke() {
-    fake.failing(FILE, new Fault.ShortBody(100_000), new Fault.ShortBody(50_000));
+  void resumesInterruptedDownloadWithRangeRequest() {
+    server.failing(FILE_PATH, new Fault.ShortBody(100_000), new Fault.ShortBody(50_000));
 
-    download(Map.of(), RIGHT);
+    download(Map.of(), CORRECT_HASH);
 
     assertDownloaded();
-    assertThat(fake.requests().getLast().header("range")).isPresent();
-    assertThat(fake.requestsFor(FILE)).isEqualTo(3);
+    assertThat(server.requests().getLast().header("range")).isPresent();
+    assertThat(server.requestsFor(FILE_PATH)).isEqualTo(3);
   }
 
   @Test
-  void aFileThatChangedMeanwhileIsFetchedAnew() {
-    byte[] old = CONTENT.clone();
-    old[0]++;
-    fake.failing(FILE, new Fault.Replaced(old, 100_000));
+  void restartsDownloadIfFileChangedOnServer() {
+    byte[] oldContent = CONTENT.clone();
+    oldContent[0]++;
+    server.failing(FILE_PATH, new Fault.Replaced(oldContent, 100_000));
 
-    download(Map.of(), RIGHT);
+    download(Map.of(), CORRECT_HASH);
 
     assertDownloaded();
-    // Not all that was sent has arrived when the connection is lost.
-    assertThat(fake.requests().getLast().header("range").orElse("")).matches("bytes=[1-9]\\d*-");
+    // The resume offset varies, because bytes in transit may be lost when the connection drops.
+    assertThat(server.requests().getLast().header("range").orElse("")).matches("bytes=[1-9]\\d*-");
   }
 
   @Test
-  void aTransferThatStaysBrokenLeavesNothing() {
+  void deletesPartialFileAfterLastRetry() {
     for (int i = 0; i < 6; i++) {
-      fake.failing(FILE, new Fault.ShortBody(10));
+      server.failing(FILE_PATH, new Fault.ShortBody(10));
     }
 
-    assertThatThrownBy(() -> download(withoutSize(Map.of()), RIGHT))
+    assertThatThrownBy(() -> download(withoutSize(Map.of()), CORRECT_HASH))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("the connection was lost")
         .hasMessageContaining("tried 6 times");
-    assertNothingIsLeft();
+    assertNoFilesRemain();
   }
 
   @Test
-  void aFileThatTheIndexListsButDoesNotHaveIsNotFound() {
-    fake.failing("/files/foo-1.0.tar.gz", new FakeIndex.Fault.Status(404, Map.of()));
-    assertThatThrownBy(() -> download(Map.of(), RIGHT))
+  void reportsNotFoundIfListedFileReturns404() {
+    server.failing("/files/foo-1.0.tar.gz", new FakeIndex.Fault.Status(404, Map.of()));
+    assertThatThrownBy(() -> download(Map.of(), CORRECT_HASH))
         .isInstanceOfSatisfying(
             AsamanException.class,
             e -> assertThat(e.problem()).isInstanceOf(Problem.NotFound.class));
-    assertNothingIsLeft();
+    assertNoFilesRemain();
   }
 
   @Test
-  void aFolderThatCannotBeWrittenIsNotTheIndexsFault() {
-    fake.add("foo", "foo-1.0.tar.gz", CONTENT);
-    IndexClient index = index();
+  void reportsLocalWriteErrorWithoutRetry() {
+    server.add("foo", "foo-1.0.tar.gz", CONTENT);
+    IndexClient index = createClient();
     Path target = folder.resolve("missing/target");
 
     assertThatThrownBy(
-            () -> index.download(DistributionFile.of(fake.url(FILE)), List.of(RIGHT), target))
+            () -> index.download(DistributionFile.of(server.url(FILE_PATH)), List.of(CORRECT_HASH), target))
         .isInstanceOfSatisfying(
             AsamanException.class, e -> assertThat(e.problem()).isInstanceOf(Problem.BadFile.class))
         .hasMessageContaining(target.toString());
-    assertThat(fake.requestsFor(FILE)).isOne();
+    assertThat(server.requestsFor(FILE_PATH)).isOne();
   }
 
   @Test
-  void anAddressThatNoRequestCanBeSentToIsAProblem() {
-    IndexClient index = index();
+  void rejectsUnsupportedUrls() {
+    IndexClient index = createClient();
 
     for (String url : List.of("ftp://h/x", "http://a_b/x", "git+https://h/x", "mailto:x")) {
       assertThatThrownBy(() ->
@@ -217,18 +217,18 @@ class ResumableDownloadTest {
   }
 
   @Test
-  void anAddressMayCarryItsHash() {
-    fake.add("foo", "foo-1.0.tar.gz", CONTENT);
-    IndexClient index = index();
+  void verifiesHashInUrlFragment() {
+    server.add("foo", "foo-1.0.tar.gz", CONTENT);
+    IndexClient index = createClient();
 
     assertThatThrownBy(() ->
             index.download(
-                DistributionFile.of(fake.url(FILE + "#sha256=" + WRONG.hex())),
+                DistributionFile.of(server.url(FILE_PATH + "#sha256=" + WRONG_HASH.hex())),
                 List.of(),
                 folder.resolve("target")))
         .isInstanceOfSatisfying(
             AsamanException.class,
             e -> assertThat(e.problem()).isInstanceOf(Problem.HashMismatch.class));
-    assertNothingIsLeft();
+    assertNoFilesRemain();
   }
 }

@@ -11,8 +11,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SdistCandidateTest {
 
-  private static Optional<Version> version(String file, String project) {
-    URI url = URI.create("http://h/" + file);
+  private static Optional<Version> parseVersion(String filename, String project) {
+    URI url = URI.create("http://h/" + filename);
     return SdistCandidate.of(DistributionFile.of(url), ProjectName.of(project)).map(SdistCandidate::version);
   }
 
@@ -30,16 +30,16 @@ class SdistCandidateTest {
     "foo-1!2.0.tar.gz, foo, 1!2.0",
     "foo-v1.0.tar.gz, foo, 1.0",
   })
-  void findsWhereTheVersionStarts(String file, String project, String version) {
-    assertThat(version(file, project)).contains(Version.parse(version));
+  void parsesVersionFromFilename(String filename, String project, String version) {
+    assertThat(parseVersion(filename, project)).contains(Version.parse(version));
   }
 
   @ParameterizedTest
   @CsvSource({
-    "foo-bar-1.0.tar.gz, foo", // of foo-bar: 'bar-1.0' is no version
+    "foo-bar-1.0.tar.gz, foo", // Belongs to foo-bar, as "bar-1.0" is not a version.
     "foo-1.0.tar.gz, foo-bar",
     "foo-1.0-py3-none-any.whl, foo",
-    "foo-1.0.linux-x86_64.tar.gz, foo", // a binary dump of old times
+    "foo-1.0.linux-x86_64.tar.gz, foo", // A legacy bdist_dumb archive.
     "foo-1.0-py2.7.egg, foo",
     "foo-.tar.gz, foo",
     "foo--1.0.tar.gz, foo",
@@ -47,7 +47,7 @@ class SdistCandidateTest {
     "foo-1.0.exe, foo",
     "foo-1.0.TAR.GZ, foo",
   })
-  void isEmptyForWhatIsNoSdistOfTheProject(String file, String project) {
-    assertThat(version(file, project)).isEmpty();
+  void ignoresFilesThatAreNotSdistsOfProject(String filename, String project) {
+    assertThat(parseVersion(filename, project)).isEmpty();
   }
 }

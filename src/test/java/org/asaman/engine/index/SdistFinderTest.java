@@ -31,30 +31,30 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SdistFinderTest {
   private static final ProjectName FOO = ProjectName.of("foo");
-  private static final Version ONE = Version.parse("1.0");
+  private static final Version VERSION_1_0 = Version.parse("1.0");
   private static final Version PYTHON = Version.parse("3.11.7");
   private static final Map<String, Object> NO_HASH = Map.of("hashes", Map.of());
 
   @TempDir Path folder;
-  private final FakeIndex fake = new FakeIndex();
+  private final FakeIndex server = new FakeIndex();
 
   private CacheStore store;
 
   @BeforeEach
-  void open(@TempDir Path place) {
-    store = CacheStore.open(place);
+  void openCache(@TempDir Path cacheFolder) {
+    store = CacheStore.open(cacheFolder);
   }
 
   @AfterEach
   void close() {
     store.close();
-    fake.close();
+    server.close();
   }
 
-  private SdistFinder finder(Path... findLinks) {
+  private SdistFinder createFinder(Path... findLinks) {
     IndexOptions options =
         new IndexOptions(
-            Optional.of(fake.index()),
+            Optional.of(server.index()),
             List.of(),
             List.of(),
             /* noIndex= */ false,
@@ -63,7 +63,7 @@ class SdistFinderTest {
     return new SdistFinder(
         new IndexClient(
             options,
-            () -> IndexConfiguration.of().with(options),
+            () -> IndexConfiguration.of().withOptions(options),
             Map.of(),
             new Backoff(Duration.ofMillis(1), Duration.ofMillis(1)),
             Optional.empty()));
@@ -73,159 +73,159 @@ class SdistFinderTest {
     return content.getBytes(StandardCharsets.UTF_8);
   }
 
-  /// The content of every file is its name.
+  /// Returns the hash of a test file. Each test file has its own name as its content.
   private static Hash hash(String fileName) {
     return new Hash("sha256", FakeIndex.sha256(bytes(fileName)));
   }
 
-  private SdistFinderTest with(String fileName, Map<String, Object> extra) {
-    fake.add("foo", fileName, bytes(fileName), extra);
+  private SdistFinderTest publish(String fileName, Map<String, Object> extraFields) {
+    server.add("foo", fileName, bytes(fileName), extraFields);
     return this;
   }
 
-  private SdistFinderTest with(String... fileNames) {
-    List.of(fileNames).forEach(fileName -> with(fileName, Map.of()));
+  private SdistFinderTest publish(String... fileNames) {
+    List.of(fileNames).forEach(fileName -> publish(fileName, Map.of()));
     return this;
   }
 
-  private static List<String> names(List<SdistCandidate> sdists) {
+  private static List<String> fileNames(List<SdistCandidate> sdists) {
     return sdists.stream().map(sdist -> sdist.file().filename()).toList();
   }
 
   @Test
-  void takesTheSdistWhoseHashIsListed() {
-    with("foo-1.0.tar.gz", "foo-1.0.zip", "foo-1.0-py3-none-any.whl", "foo-1.0.1.tar.gz");
+  void selectsSdistByHashWithoutDownloading() {
+    publish("foo-1.0.tar.gz", "foo-1.0.zip", "foo-1.0-py3-none-any.whl", "foo-1.0.1.tar.gz");
 
-    assertThat(names(finder().pinned(FOO, ONE, List.of(hash("x"), hash("foo-1.0.zip")))))
+    assertThat(fileNames(createFinder().findPinned(FOO, VERSION_1_0, List.of(hash("x"), hash("foo-1.0.zip")))))
         .containsExactly("foo-1.0.zip");
     assertThat(
-            names(finder().pinned(FOO, ONE, List.of(hash("foo-1.0.zip"), hash("foo-1.0.tar.gz")))))
+            fileNames(createFinder().findPinned(FOO, VERSION_1_0, List.of(hash("foo-1.0.zip"), hash("foo-1.0.tar.gz")))))
         .containsExactly("foo-1.0.tar.gz", "foo-1.0.zip");
-    assertThat(fake.requestsFor("/files/foo-1.0.zip")).isZero();
+    assertThat(server.requestsFor("/files/foo-1.0.zip")).isZero();
   }
 
   @Test
-  void versionsCompareAsVersions() {
-    with("foo-1.tar.gz", "foo-1.0.1.tar.gz", "foo-11.0.tar.gz", "foo-bar-1.0.tar.gz");
+  void matchesEquivalentVersionSpellings() {
+    publish("foo-1.tar.gz", "foo-1.0.1.tar.gz", "foo-11.0.tar.gz", "foo-bar-1.0.tar.gz");
 
-    assertThat(names(finder().pinned(FOO, ONE, List.of()))).containsExactly("foo-1.tar.gz");
+    assertThat(fileNames(createFinder().findPinned(FOO, VERSION_1_0, List.of()))).containsExactly("foo-1.tar.gz");
   }
 
   @Test
-  void aYankedSdistIsTakenWhenPinned() {
-    with("foo-1.0.tar.gz", Map.of("yanked", true));
+  void acceptsYankedSdistWhenPinned() {
+    publish("foo-1.0.tar.gz", Map.of("yanked", true));
 
-    assertThat(finder().pinned(FOO, ONE, List.of(hash("foo-1.0.tar.gz")))).hasSize(1);
+    assertThat(createFinder().findPinned(FOO, VERSION_1_0, List.of(hash("foo-1.0.tar.gz")))).hasSize(1);
   }
 
   @Test
-  void withoutStatedHashesTheBytesDecide() throws IOException {
-    with("foo-1.0.tar.gz", NO_HASH).with("foo-1.0.zip", NO_HASH);
-    List<Hash> listed = List.of(hash("foo-1.0.zip"));
-    SdistFinder finder = finder();
+  void downloadsCandidatesIfIndexListsNoHashes() throws IOException {
+    publish("foo-1.0.tar.gz", NO_HASH).publish("foo-1.0.zip", NO_HASH);
+    List<Hash> allowedHashes = List.of(hash("foo-1.0.zip"));
+    SdistFinder finder = createFinder();
 
-    SdistFinder.Fetched fetched = finder.fetch(finder.pinned(FOO, ONE, listed), listed, store);
+    SdistFinder.FetchedSdist download = finder.fetch(finder.findPinned(FOO, VERSION_1_0, allowedHashes), allowedHashes, store);
 
-    assertThat(fetched.sdist().file().filename()).isEqualTo("foo-1.0.zip");
-    assertThat(store.read(fetched.content())).isEqualTo(bytes("foo-1.0.zip"));
+    assertThat(download.sdist().file().filename()).isEqualTo("foo-1.0.zip");
+    assertThat(store.read(download.digest())).isEqualTo(bytes("foo-1.0.zip"));
   }
 
   @Test
-  void ifNoBytesFitThatIsAMismatch() {
-    with("foo-1.0.tar.gz", NO_HASH).with("foo-1.0.zip", NO_HASH);
-    List<Hash> listed = List.of(hash("x"));
-    SdistFinder finder = finder();
+  void reportsHashMismatchIfNoDownloadMatches() {
+    publish("foo-1.0.tar.gz", NO_HASH).publish("foo-1.0.zip", NO_HASH);
+    List<Hash> allowedHashes = List.of(hash("x"));
+    SdistFinder finder = createFinder();
 
     assertProblem(
         Problem.HashMismatch.class,
-        () -> finder.fetch(finder.pinned(FOO, ONE, listed), listed, store));
+        () -> finder.fetch(finder.findPinned(FOO, VERSION_1_0, allowedHashes), allowedHashes, store));
   }
 
   @Test
-  void fetchesNoMoreThanTenToFindTheHash() {
+  void downloadsAtMostTenCandidates() {
     for (int i = 0; i < 20; i++) {
-      with("foo-1.0" + ".0".repeat(i) + ".tar.gz", NO_HASH);
+      publish("foo-1.0" + ".0".repeat(i) + ".tar.gz", NO_HASH);
     }
-    List<Hash> listed = List.of(hash("x"));
-    SdistFinder finder = finder();
+    List<Hash> allowedHashes = List.of(hash("x"));
+    SdistFinder finder = createFinder();
 
     assertProblem(
         Problem.HashMismatch.class,
-        () -> finder.fetch(finder.pinned(FOO, ONE, listed), listed, store));
-    assertThat(fake.requests()).hasSize(1 + 10);
+        () -> finder.fetch(finder.findPinned(FOO, VERSION_1_0, allowedHashes), allowedHashes, store));
+    assertThat(server.requests()).hasSize(1 + 10);
   }
 
   @Test
-  void theNameOnDiskIsNotTheIndexs() {
-    fake.add("a.b", "A..B-v1.0.TAR.tar.gz", bytes("x"), Map.of());
-    fake.add("a.b", "A.B-v1.0-1.tgz", bytes("x"), Map.of());
-    SdistFinder finder = finder();
+  void normalizesSdistFileName() {
+    server.add("a.b", "A..B-v1.0.TAR.tar.gz", bytes("x"), Map.of());
+    server.add("a.b", "A.B-v1.0-1.tgz", bytes("x"), Map.of());
+    SdistFinder finder = createFinder();
     ProjectName project = ProjectName.of("a-b");
 
-    List<SdistCandidate> sdists = finder.pinned(project, Version.parse("1.0.post1"), List.of());
+    List<SdistCandidate> sdists = finder.findPinned(project, Version.parse("1.0.post1"), List.of());
 
-    assertThat(sdists.getFirst().plainName()).isEqualTo("a_b-1.0.post1.tgz");
+    assertThat(sdists.getFirst().normalizedFileName()).isEqualTo("a_b-1.0.post1.tgz");
   }
 
   @Test
-  void findLinksAreEnoughIfTheyHaveIt() throws IOException {
+  void skipsIndexIfFindLinksHasMatch() throws IOException {
     Files.writeString(folder.resolve("foo-1.0.tar.gz"), "foo-1.0.tar.gz");
 
-    SdistFinder finder = finder(folder);
-    List<Hash> listed = List.of(hash("foo-1.0.tar.gz"));
-    assertThat(finder.pinned(FOO, ONE, listed)).hasSize(1);
-    assertThat(fake.requests()).isEmpty();
+    SdistFinder finder = createFinder(folder);
+    List<Hash> allowedHashes = List.of(hash("foo-1.0.tar.gz"));
+    assertThat(finder.findPinned(FOO, VERSION_1_0, allowedHashes)).hasSize(1);
+    assertThat(server.requests()).isEmpty();
   }
 
   @Test
-  void otherwiseTheIndexIsAsked() throws IOException {
-    with("foo-1.0.tar.gz");
+  void queriesIndexIfFindLinksFileHasWrongHash() throws IOException {
+    publish("foo-1.0.tar.gz");
     Files.writeString(folder.resolve("foo-1.0.tar.gz"), "another file");
 
-    SdistFinder finder = finder(folder);
-    assertThat(finder.pinned(FOO, ONE, List.of(hash("foo-1.0.tar.gz"))).getFirst().file().url())
-        .isEqualTo(fake.url("/files/foo-1.0.tar.gz"));
+    SdistFinder finder = createFinder(folder);
+    assertThat(finder.findPinned(FOO, VERSION_1_0, List.of(hash("foo-1.0.tar.gz"))).getFirst().file().url())
+        .isEqualTo(server.url("/files/foo-1.0.tar.gz"));
   }
 
   @Test
-  void saysThatOnlyWheelsAreListed() {
-    with("foo-1.0.tar.gz", "foo-1.0-py3-none-any.whl");
+  void reportsThatHashesMatchOnlyWheels() {
+    publish("foo-1.0.tar.gz", "foo-1.0-py3-none-any.whl");
 
     assertProblem(
             Problem.NotFound.class,
-            () -> finder().pinned(FOO, ONE, List.of(hash("foo-1.0-py3-none-any.whl"))))
+            () -> createFinder().findPinned(FOO, VERSION_1_0, List.of(hash("foo-1.0-py3-none-any.whl"))))
         .hasMessageContaining("only wheels are listed (foo-1.0-py3-none-any.whl)")
         .hasMessageContaining("foo-1.0.tar.gz");
   }
 
   @Test
-  void saysThatAVersionHasOnlyWheels() {
-    with("foo-1.0-py3-none-any.whl", "foo-1.1.tar.gz");
+  void reportsThatVersionHasOnlyWheels() {
+    publish("foo-1.0-py3-none-any.whl", "foo-1.1.tar.gz");
 
-    assertProblem(Problem.NotFound.class, () -> finder().pinned(FOO, ONE, List.of(hash("x"))))
+    assertProblem(Problem.NotFound.class, () -> createFinder().findPinned(FOO, VERSION_1_0, List.of(hash("x"))))
         .hasMessageContaining("source distribution of foo 1.0")
         .hasMessageContaining("it has only wheels");
   }
 
   @Test
-  void saysThatTheIndexHasAnotherFile() {
-    with("foo-1.0.tar.gz");
+  void reportsExpectedAndActualHashOnMismatch() {
+    publish("foo-1.0.tar.gz");
 
-    assertProblem(Problem.HashMismatch.class, () -> finder().pinned(FOO, ONE, List.of(hash("x"))))
+    assertProblem(Problem.HashMismatch.class, () -> createFinder().findPinned(FOO, VERSION_1_0, List.of(hash("x"))))
         .hasMessageContaining(hash("x").toString())
         .hasMessageContaining(hash("foo-1.0.tar.gz").toString());
   }
 
   @Test
-  void saysWhatIsMissingAndWhere() {
-    with("foo-1.1.tar.gz");
+  void reportsSearchedLocationsForMissingRelease() {
+    publish("foo-1.1.tar.gz");
 
-    assertProblem(Problem.NotFound.class, () -> finder().pinned(FOO, ONE, List.of()))
-        .hasMessageContaining("foo 1.0: not found in " + fake.url("/simple/"));
+    assertProblem(Problem.NotFound.class, () -> createFinder().findPinned(FOO, VERSION_1_0, List.of()))
+        .hasMessageContaining("foo 1.0: not found in " + server.url("/simple/"));
     assertProblem(
             Problem.NotFound.class,
-            () -> finder(folder).pinned(ProjectName.of("bar"), ONE, List.of()))
-        .hasMessageContaining("bar: not found in " + folder + ", " + fake.url("/simple/"));
+            () -> createFinder(folder).findPinned(ProjectName.of("bar"), VERSION_1_0, List.of()))
+        .hasMessageContaining("bar: not found in " + folder + ", " + server.url("/simple/"));
   }
 
   @ParameterizedTest
@@ -234,54 +234,54 @@ class SdistFinderTest {
     "'<1.5', IF_NEEDED, foo-1.0.tar.gz",
     "'', ALLOW, foo-2.0rc1.tar.gz",
     "'>=2.0rc1', IF_NEEDED, foo-2.0rc1.tar.gz",
-    "'>=1.95', IF_NEEDED, foo-2.0rc1.tar.gz", // there is nothing else
+    "'>=1.95', IF_NEEDED, foo-2.0rc1.tar.gz", // No final release matches.
   })
-  void choosesAsPipDoes(String specifier, Prereleases prereleases, String expected) {
-    with("foo-1.0.tar.gz", "foo-1.9.tar.gz", "foo-2.0rc1.tar.gz", "foo-1.9.5-py3-none-any.whl")
-        .with("foo-3.0.tar.gz", Map.of("yanked", ""))
-        .with("foo-1.9.1.tar.gz", Map.of("requires-python", ">=3.12"))
-        .with("foo-0.1.tar.gz", Map.of("requires-python", "nonsense"));
-    fake.serving(FakeIndex.Form.HTML);
+  void selectsNewestCompatibleVersionLikePip(String specifier, Prereleases prereleases, String expected) {
+    publish("foo-1.0.tar.gz", "foo-1.9.tar.gz", "foo-2.0rc1.tar.gz", "foo-1.9.5-py3-none-any.whl")
+        .publish("foo-3.0.tar.gz", Map.of("yanked", ""))
+        .publish("foo-1.9.1.tar.gz", Map.of("requires-python", ">=3.12"))
+        .publish("foo-0.1.tar.gz", Map.of("requires-python", "nonsense"));
+    server.serving(FakeIndex.Form.HTML);
 
-    SdistCandidate chosen =
-        finder().choose(FOO, SpecifierSet.parse(specifier), prereleases, PYTHON, List.of());
+    SdistCandidate sdist =
+        createFinder().selectBest(FOO, SpecifierSet.parse(specifier), prereleases, PYTHON, List.of());
 
-    assertThat(chosen.file().filename()).isEqualTo(expected);
+    assertThat(sdist.file().filename()).isEqualTo(expected);
   }
 
   @Test
-  void whatPythonAFileNeedsIsIgnoredIfItCannotBeRead() {
-    with("foo-0.1.tar.gz", Map.of("requires-python", "nonsense"));
+  void ignoresInvalidRequiresPython() {
+    publish("foo-0.1.tar.gz", Map.of("requires-python", "nonsense"));
 
-    assertThat(finder().choose(FOO, SpecifierSet.ANY, Prereleases.IF_NEEDED, PYTHON, List.of()))
+    assertThat(createFinder().selectBest(FOO, SpecifierSet.ANY, Prereleases.IF_NEEDED, PYTHON, List.of()))
         .isNotNull();
   }
 
   @Test
-  void aListedHashLimitsTheChoice() {
-    with("foo-1.0.tar.gz", "foo-1.9.tar.gz");
+  void selectsOlderVersionThatMatchesHash() {
+    publish("foo-1.0.tar.gz", "foo-1.9.tar.gz");
 
-    SdistCandidate chosen =
-        finder()
-            .choose(
+    SdistCandidate sdist =
+        createFinder()
+            .selectBest(
                 FOO,
                 SpecifierSet.ANY,
                 Prereleases.IF_NEEDED,
                 PYTHON,
                 List.of(hash("foo-1.0.tar.gz")));
 
-    assertThat(chosen.version()).isEqualTo(ONE);
+    assertThat(sdist.version()).isEqualTo(VERSION_1_0);
   }
 
   @Test
-  void saysWhatThereIsInstead() {
-    with("foo-1.0.tar.gz", "foo-1.9.tar.gz");
+  void reportsAvailableVersionsIfNoneMatches() {
+    publish("foo-1.0.tar.gz", "foo-1.9.tar.gz");
 
     assertProblem(
             Problem.NotFound.class,
             () ->
-                finder()
-                    .choose(
+                createFinder()
+                    .selectBest(
                         FOO, SpecifierSet.parse(">=2"), Prereleases.IF_NEEDED, PYTHON, List.of()))
         .hasMessageContaining("a source distribution of foo >=2")
         .hasMessageContaining("there are 1.9, 1.0");

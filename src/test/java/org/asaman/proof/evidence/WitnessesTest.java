@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.index.UsualIndex;
+import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
 import org.asaman.formats.config.TrustConfig;
@@ -246,7 +246,7 @@ final class WitnessesTest {
   }
 
   private Witnesses witnesses(int quorum, TrustConfig.TrustedBuilder... builders) {
-    IndexClient index = new IndexClient(UsualIndex.OPTIONS, IndexConfiguration::of, Map.of());
+    IndexClient index = new IndexClient(IndexOptionsFixture.DEFAULT, IndexConfiguration::of, Map.of());
     return new Witnesses(
         new TrustConfig(quorum, List.of(builders)), Result.COMPILED, index, _ -> {}, events::add);
   }

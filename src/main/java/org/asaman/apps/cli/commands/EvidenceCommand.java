@@ -130,9 +130,9 @@ public final class EvidenceCommand extends VerifyCommand {
         return Optional.empty();
       }
       DistributionFile file =
-          new DistributionFile(name, IndexClient.stated(url), List.of(Hash.sha256(sha256)));
+          new DistributionFile(name, IndexClient.sanitizeUntrustedUrl(url), List.of(Hash.sha256(sha256)));
       try {
-        return Optional.of(store.verifiedPath(index.downloadKnown(ProjectName.of(project), file, store)));
+        return Optional.of(store.verifiedPath(index.downloadPinned(ProjectName.of(project), file, store)));
       } catch (AsamanException _) {
         missing.add(name);
         return Optional.empty();

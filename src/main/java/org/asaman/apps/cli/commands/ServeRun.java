@@ -165,7 +165,7 @@ final class ServeRun implements Jobs {
                     InstantSource.system(),
                     log))) {
       String address = address(server.port());
-      shown.note("listening on " + address + ", with packages " + listed.index().places());
+      shown.note("listening on " + address + ", with packages " + listed.index().describeLocations());
       if (!options.requirements.isEmpty()) {
         verifyListed(server);
       }
@@ -339,7 +339,7 @@ final class ServeRun implements Jobs {
   }
 
   private DistributionFile file(Wheel wheel) {
-    return listed.index().files(ProjectName.of(wheel.project())).stream()
+    return listed.index().listFiles(ProjectName.of(wheel.project())).stream()
         .map(wheel::withHash)
         .filter(file -> file.sha256().equals(Optional.of(wheel.sha256())))
         .findFirst()
@@ -351,7 +351,7 @@ final class ServeRun implements Jobs {
     try (CacheStore _ = inUse()) {
       DistributionFile file = file(source);
       Digest content =
-          listed.index().downloadKnown(ProjectName.of(source.project()), file, service.store());
+          listed.index().downloadPinned(ProjectName.of(source.project()), file, service.store());
       Path sdist = folder.resolve(file.filename());
       ExceptionTranslator.write(sdist, "", () -> service.store().materialize(content, sdist));
       SourceOptions what = new SourceOptions();

@@ -251,12 +251,12 @@ public final class SyncCommand extends ProgramCommand {
   static URI wheelhouse(String text) {
     URI address =
         ExceptionTranslator.parseArgument(
-            () -> IndexOptions.location(text),
+            () -> IndexOptions.parseLocation(text),
             "--wheels-from: ",
             "name an index, a folder or an address");
     // Messages show the whole path of a folder, so it must not be a mistyped address with a secret.
     refuseIf(
-        IndexOptions.path(address)
+        IndexOptions.localPath(address)
             .filter(path ->
                 !SecretRedactor.hide(text).equals(text) || (text.contains("?") && Files.notExists(path)))
             .isPresent(),

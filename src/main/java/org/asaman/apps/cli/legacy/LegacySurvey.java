@@ -172,7 +172,7 @@ final class LegacySurvey extends LegacyVerification {
 
   private Optional<Release> newest(ProjectName name, IndexClient index) {
     List<DistributionFile> files =
-        index.project(name).stream()
+        index.findProject(name).stream()
             .flatMap(project -> project.files().stream())
             .filter(file -> file.yanked().isEmpty())
             .toList();

@@ -135,7 +135,7 @@ public final class BuildToolPinCheck {
         tool.toPin().release(),
         hashes ->
             tool.origin() == BuildToolWheel.Origin.SOURCE
-                || FileHasher.hasAny(store.verifiedPath(tool.digest()), hashes));
+                || FileHasher.matchesAny(store.verifiedPath(tool.digest()), hashes));
   }
 
   private List<Requirement> readDependencies(BuildToolWheel tool) {

@@ -118,7 +118,7 @@ public record WheelLoadTester(
               + (switchedOff
                   ? ""
                   : "; try asaman lock --hermetic --upgrade, or "
-                      + SdistFinder.takeWheel(wheel.name())));
+                      + SdistFinder.onlyBinaryHint(wheel.name())));
       return new Tried(fails, Optional.empty());
     }
     if (findings.isEmpty()) {
@@ -218,7 +218,7 @@ public record WheelLoadTester(
             "does not load in " + python + ": " + finding,
             List.of(),
             answer.log(),
-            "update it, or " + SdistFinder.takeWheel(release.name().value()),
+            "update it, or " + SdistFinder.onlyBinaryHint(release.name().value()),
             Optional.empty()));
   }
 

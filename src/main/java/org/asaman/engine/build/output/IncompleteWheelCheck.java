@@ -160,13 +160,13 @@ public final class IncompleteWheelCheck {
       return List.of(known.get().split("\0"));
     }
     Digest none =
-        Digest.ofLines(question, sdistIndex.places(), LocalDate.now(ZoneOffset.UTC).toString());
+        Digest.ofLines(question, sdistIndex.describeLocations(), LocalDate.now(ZoneOffset.UTC).toString());
     if (unreached.get() || store.findValue(none).isPresent()) {
       return List.of();
     }
     try {
       Optional<DistributionFile> wheel = wheel(source);
-      List<String> names = wheel.flatMap(file -> sdistIndex.names(file, store)).orElse(List.of());
+      List<String> names = wheel.flatMap(file -> sdistIndex.listWheelEntries(file, store)).orElse(List.of());
       if (wheel.isPresent() && names.isEmpty()) {
         listener.onEvent(
             new ProgressEvent.VerboseMessage(
@@ -188,11 +188,11 @@ public final class IncompleteWheelCheck {
 
   /// A folder of `--find-links` may hold your own wheels, so it counts only without an index.
   private Optional<DistributionFile> wheel(SourcePackage source) {
-    IndexClient index = sdistIndex.isOffline() ? sdistIndex : sdistIndex.withoutLinks();
+    IndexClient index = sdistIndex.isOffline() ? sdistIndex : sdistIndex.withoutFindLinks();
     List<Hash> hash = List.of(Hash.sha256(source.sdist().digest().hash()));
     List<DistributionFile> files =
-        index.files(source.name()).stream().filter(file -> file.isOf(source.release())).toList();
-    return files.stream().anyMatch(file -> !file.isWheel() && file.mayHave(hash))
+        index.listFiles(source.name()).stream().filter(file -> file.belongsTo(source.release())).toList();
+    return files.stream().anyMatch(file -> !file.isWheel() && file.mayHaveAnyHash(hash))
         ? choice.select(source.release(), files)
         : Optional.empty();
   }

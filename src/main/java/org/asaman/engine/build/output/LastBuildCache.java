@@ -43,7 +43,7 @@ public record LastBuildCache(LastRunCache memory, CacheStore store, Path output)
         plan.inputs().stream().flatMap(input -> input.lines().stream()).toList();
     List<Path> folders =
         plan.index().findLinks().stream()
-            .flatMap(link -> IndexOptions.folder(link).stream())
+            .flatMap(link -> IndexOptions.localFolder(link).stream())
             .toList();
     if (plan.system().rootfs().isPresent()
         || request.bundle().isPresent()

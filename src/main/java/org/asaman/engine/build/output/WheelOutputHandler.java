@@ -115,7 +115,7 @@ public record WheelOutputHandler(
           long began = System.nanoTime();
           try {
             DistributionFile wheel = published.fetch(one);
-            Digest content = wheel.content().orElseThrow();
+            Digest content = wheel.digest().orElseThrow();
             wheels.add(WheelName.parse(wheel.filename()).release(), content);
             output.replacing(wheel.filename(), content).ifPresent(listener::onEvent);
             return new PackageOutcome.Published(

@@ -32,8 +32,8 @@ public final class YankedReleaseCheck {
     }
     List<Hash> hash = List.of(Hash.sha256(source.sdist().digest().hash()));
     try {
-      index.files(source.name()).stream()
-          .filter(file -> file.filename().equals(source.sdist().fileName()) && file.mayHave(hash))
+      index.listFiles(source.name()).stream()
+          .filter(file -> file.filename().equals(source.sdist().fileName()) && file.mayHaveAnyHash(hash))
           .flatMap(file -> file.yanked().stream())
           .findFirst()
           .ifPresent(reason ->

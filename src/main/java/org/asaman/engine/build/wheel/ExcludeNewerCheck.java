@@ -67,7 +67,7 @@ public record ExcludeNewerCheck(
     }
     Instant uploadTime =
         pinnedFileCheck
-            .uploadTime(pins.pinFile(), release, fileForUploadTime(release, tool, pins, settings))
+            .findUploadTime(pins.pinFile(), release, fileForUploadTime(release, tool, pins, settings))
             .orElse(Instant.MIN);
     String message =
         "%s: its build tool %s was uploaded on %s, which exclude-newer rules out"

@@ -96,7 +96,7 @@ public record GitDependencyArchiver(
     Digest archive = archivedCommit.archive();
     request
         .known()
-        .ifPresent(file -> FileHasher.check(file.filename(), store.verifiedPath(archive), file.hashes()));
+        .ifPresent(file -> FileHasher.verify(file.filename(), store.verifiedPath(archive), file.hashes()));
     return readArchive(request, target, Kind.COMMIT, archivedCommit);
   }
 
@@ -153,7 +153,7 @@ public record GitDependencyArchiver(
   private ArchivedCommit readFromBundle(
       SdistRequest.Line request, RequirementTarget.Git target, Optional<Version> version, String location) {
     DistributionFile file = request.known().orElseThrow();
-    Optional<Digest> archive = file.content().filter(store::has);
+    Optional<Digest> archive = file.digest().filter(store::has);
     if (archive.isEmpty() || version.isEmpty()) {
       throw AsamanException.notFound(target.toString(), location, "run asaman bundle again");
     }

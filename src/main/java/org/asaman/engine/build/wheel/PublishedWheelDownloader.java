@@ -54,25 +54,25 @@ public record PublishedWheelDownloader(
       DistributionFile file =
           selectWheel(line, plan.locked().map(List::of).orElseGet(() -> listAvailableFiles(line)));
       Digest digest =
-          file.content()
+          file.digest()
               .filter(sourceFetcher.store()::has)
               .orElseGet(() ->
                   sourceFetcher
                       .index()
-                      .downloadKnown(
+                      .downloadPinned(
                           name,
-                          line.target() instanceof RequirementTarget.Url url ? file.at(url.uri()) : file,
+                          line.target() instanceof RequirementTarget.Url url ? file.withUrl(url.uri()) : file,
                           sourceFetcher.store()));
-      FileHasher.check(file.filename(), sourceFetcher.store().verifiedPath(digest), line.hashesOf(file.filename()));
+      FileHasher.verify(file.filename(), sourceFetcher.store().verifiedPath(digest), line.hashesOf(file.filename()));
       if (line.hashes().isEmpty()
           && line.target() instanceof RequirementTarget.ArchivePath localArchive
           && Files.exists(localArchive.path())) {
-        FileHasher.check(localArchive.path().toString(), localArchive.path(), List.of(Hash.sha256(digest.hash())));
+        FileHasher.verify(localArchive.path().toString(), localArchive.path(), List.of(Hash.sha256(digest.hash())));
       }
       if (plan.locked().isPresent()
           && line.hashes().isEmpty()
           && line.target() instanceof RequirementTarget.Named) {
-        pinnedFileCheck.require(
+        pinnedFileCheck.requireListed(
             new PinnedFileCheck.Pin(
                 plan.lock().orElseThrow(),
                 WheelName.parse(file.filename()).release(),
@@ -82,7 +82,7 @@ public record PublishedWheelDownloader(
       }
       return new DistributionFile(
           file.filename(),
-          IndexClient.place(file.url()),
+          IndexClient.urlForLock(file.url()),
           List.of(Hash.sha256(digest.hash())),
           file.uploadTime(),
           OptionalLong.of(digest.size()));
@@ -94,12 +94,12 @@ public record PublishedWheelDownloader(
   private List<DistributionFile> listAvailableFiles(RequirementLine line) {
     return switch (line.target()) {
       case RequirementTarget.Named(Requirement requirement) -> {
-        sourceFetcher.index().refuseQuarantined(requirement.name());
-        yield sourceFetcher.index().files(requirement.name()).stream()
+        sourceFetcher.index().requireNotQuarantined(requirement.name());
+        yield sourceFetcher.index().listFiles(requirement.name()).stream()
             .filter(file ->
                 requirement.specifier().pin().isPresent()
                     || (file.yanked().isEmpty()
-                        && file.isFor(Version.parse(interpreter.version()))))
+                        && file.supportsPython(Version.parse(interpreter.version()))))
             .toList();
       }
       case RequirementTarget.Url url -> List.of(DistributionFile.of(url.uri()));
@@ -127,7 +127,7 @@ public record PublishedWheelDownloader(
                     + line.target()
                     + " for this Python"
                     + (line.hashes().isEmpty() ? "" : " with a listed hash"),
-                sourceFetcher.index().places(),
+                sourceFetcher.index().describeLocations(),
                 "check the hashes, or take " + name + " out of only-binary"));
   }
 }

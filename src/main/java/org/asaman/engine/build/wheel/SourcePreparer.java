@@ -82,7 +82,7 @@ public record SourcePreparer(
     Path sdist = sourceFetcher.store().verifiedPath(tool.sdist().digest());
     for (InstallerSettings.Constraint constraint : settings.constraints(system.toolPython().markers())) {
       if (!constraint.hashes().isEmpty()
-          && !constraint.allows(tool.release(), hashes -> FileHasher.hasAny(sdist, hashes))) {
+          && !constraint.allows(tool.release(), hashes -> FileHasher.matchesAny(sdist, hashes))) {
         throw new AsamanException(
             new Problem.HashMismatch(
                 tool.sdist().fileName() + " and your build constraint " + constraint.requirement(),
@@ -154,9 +154,9 @@ public record SourcePreparer(
       case SdistRequest.Line lineRequest ->
           lineRequest.known()
               .filter(_ -> !lineRequest.line().pinsSdist())
-              .ifPresent(file -> sdistIndexCheck.require(source.pinnedAs(pinFile, file)));
+              .ifPresent(file -> sdistIndexCheck.requireListed(source.pinnedAs(pinFile, file)));
       case SdistRequest.ForBuild toolRequest ->
-          toolRequest.known().ifPresent(file -> toolIndexCheck.require(source.pinnedAs(pinFile, file)));
+          toolRequest.known().ifPresent(file -> toolIndexCheck.requireListed(source.pinnedAs(pinFile, file)));
       case SdistRequest.File _ -> {}
     }
     return source;
@@ -167,7 +167,7 @@ public record SourcePreparer(
     String pythonVersion = system.python().version();
     source
         .requiresPython()
-        .filter(specifier -> !SdistFinder.allows(specifier, Version.parse(pythonVersion)))
+        .filter(specifier -> !SdistFinder.allowsPython(specifier, Version.parse(pythonVersion)))
         .ifPresent(specifier -> {
           throw system
               .python()

@@ -263,7 +263,7 @@ public final class SourceToolBuilder {
     SdistRequest request =
         new SdistRequest.ForBuild(
             pin.release(), pin.hashes(), installer.config(), Optional.of(sdist));
-    toolIndexCheck.require(sourceFetcher.get(request).pinnedAs(lockedTool.pinFile(), sdist));
+    toolIndexCheck.requireListed(sourceFetcher.get(request).pinnedAs(lockedTool.pinFile(), sdist));
     // Without a lock entry, the tool's own build requirements would be resolved as of a date that
     // the untrusted lock controls.
     if (lockedTool.entry().isEmpty()
@@ -287,7 +287,7 @@ public final class SourceToolBuilder {
             .findFirst();
     datedSdist.ifPresent(file -> {
       SourcePackage source = sourceFetcher.get(new SdistRequest.Line(line, Config.NONE, datedSdist));
-      sdistIndexCheck.require(source.pinnedAs(lockedTool.pinFile(), file));
+      sdistIndexCheck.requireListed(source.pinnedAs(lockedTool.pinFile(), file));
     });
     return datedSdist.isPresent();
   }
@@ -383,7 +383,7 @@ public final class SourceToolBuilder {
             name.name(),
             name.version(),
             file.filename(),
-            file.content().orElseThrow(),
+            file.digest().orElseThrow(),
             BuildToolWheel.Origin.ALLOWED);
     toolsByPin.put(tool.toPin(), new LocalTool(tool, Optional.empty()));
     return tool;
@@ -412,7 +412,7 @@ public final class SourceToolBuilder {
         options.cutoffs().all().stream()
             .flatMap(cutoff ->
                 new SdistFinder(buildIndex)
-                        .newest(
+                        .findNewestBefore(
                             requirement.name(),
                             allowedVersions,
                             Version.parse(interpreter.version()),

@@ -105,7 +105,7 @@ public final class BuildRequirementResolver {
       CachePolicy cachePolicy) {
     this.cachePolicy = cachePolicy;
     this.uv = uv;
-    this.index = index.withoutLinks();
+    this.index = index.withoutFindLinks();
     this.fastPath = new FastPathResolver(index, uv.store(), interpreter);
     this.store = uv.store();
     this.interpreter = interpreter;
@@ -219,7 +219,7 @@ public final class BuildRequirementResolver {
     lines.add(interpreter.fingerprint());
     lines.add("no-index " + UvRunner.hasNoIndex(configuration));
     configuration.indexes().forEach(index -> lines.add("index " + index));
-    lines.addAll(configuration.routes().shown());
+    lines.addAll(configuration.router().describeRules());
     configuration.findLinks().forEach(link -> lines.addAll(fingerprintFindLinks(link)));
     return String.join("\n", lines);
   }

@@ -113,7 +113,7 @@ public record BuildToolConstraints(
   }
 
   private static Optional<Instant> findFirstUploadTime(Requirement requirement, IndexClient index) {
-    return index.files(requirement.name()).stream()
+    return index.listFiles(requirement.name()).stream()
         .filter(
             file -> file.version(requirement.name()).filter(requirement.specifier()::contains).isPresent())
         .flatMap(file -> file.uploadTime().stream())

@@ -63,7 +63,7 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
                       .filter(file -> file.filename().equals(wheel.fileName()))
                       .findFirst())
               .map(DistributionFile::url);
-      fileCheck.require(
+      fileCheck.requireListed(
           new PinnedFileCheck.Pin(pinFile, pin.release(), wheel.fileName(), wheel.digest(), url));
       return wheel;
     };
@@ -86,7 +86,7 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
           DistributionFile file =
               selectWheel(subject, pin, lockedFiles.orElseGet(() -> listMatchingFiles(subject, pin)));
           Digest digest =
-              file.content()
+              file.digest()
                   .filter(_ -> file.hashes().stream().anyMatch(pin.hashes()::contains))
                   .filter(store::has)
                   .orElseGet(() -> download(pin, file, lockedFiles.isPresent()));
@@ -112,11 +112,11 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
   /// Returns the files currently on the index that may match one of the pin's hashes, and throws if
   /// there are none.
   private List<DistributionFile> listMatchingFiles(String subject, PinnedBuildRequirement pin) {
-    Optional<IndexProjectListing> project = index.project(pin.name());
+    Optional<IndexProjectListing> project = index.findProject(pin.name());
     List<DistributionFile> files =
         project.stream()
             .flatMap(listing -> listing.files().stream())
-            .filter(file -> file.mayHave(pin.hashes()))
+            .filter(file -> file.mayHaveAnyHash(pin.hashes()))
             .toList();
     if (files.isEmpty()) {
       throw BuildRequirementResolver.resolutionError(
@@ -135,7 +135,7 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
   /// the index lists for it.
   private Digest download(PinnedBuildRequirement pin, DistributionFile file, boolean fromLock) {
     return fromLock
-        ? index.exclusively(pin.name(), () -> index.downloadKnown(pin.name(), file, store))
+        ? index.withFetchLock(pin.name(), () -> index.downloadPinned(pin.name(), file, store))
         : index.download(file, pin.hashes(), store);
   }
 

@@ -49,7 +49,7 @@ record BuildToolMetadata(ProjectName name, List<Requirement> requirements, Set<S
     UvFallbackException.throwUnless(
         content.length < MAX_METADATA_BYTES
             && requiresDistCount == requirements.size()
-            && indexEntry.metadata().stream()
+            && indexEntry.metadataHash().stream()
                 .allMatch(hash -> hash.hex().equals(Digest.of(content).hash()))
             && ProjectName.of(headers.required("Name")).equals(name.name())
             && Version.parse(headers.required("Version")).equals(name.version())

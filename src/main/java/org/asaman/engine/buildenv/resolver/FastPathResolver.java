@@ -118,7 +118,7 @@ final class FastPathResolver {
         name,
         () ->
             new BuildToolCandidates(
-                index.onOnlyIndex(name).orElseThrow(UvFallbackException::new), pythonVersion(), wheelSelector));
+                index.findProjectOnSoleIndex(name).orElseThrow(UvFallbackException::new), pythonVersion(), wheelSelector));
   }
 
   private BuildToolMetadata fetchMetadata(DistributionFile wheel) {

@@ -83,7 +83,7 @@ public record ReleaseDateFinder(CacheStore store, IndexClient index) {
 
   private SortedMap<Version, List<DistributionFile>> listReleases(ProjectName name) {
     SortedMap<Version, List<DistributionFile>> releases = new TreeMap<>();
-    for (DistributionFile file : index.files(name)) {
+    for (DistributionFile file : index.listFiles(name)) {
       file.version(name)
           .ifPresent(
               version -> releases.computeIfAbsent(version, _ -> new ArrayList<>()).add(file));

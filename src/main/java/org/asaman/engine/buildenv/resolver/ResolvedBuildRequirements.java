@@ -90,7 +90,7 @@ public record ResolvedBuildRequirements(
         .map(_ ->
             pins.stream()
                 .map(PinnedBuildRequirement::release)
-                .filter(index::isLinked)
+                .filter(index::isInFindLinks)
                 .map(Release::subject)
                 .toList())
         .filter(findLinksReleases -> !findLinksReleases.isEmpty())

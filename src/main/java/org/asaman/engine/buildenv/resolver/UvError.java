@@ -111,7 +111,7 @@ public record UvError(String stderr, int exitCode) {
         .map(ProjectName::of)
         .distinct()
         .filter(name ->
-            index.files(name).stream()
+            index.listFiles(name).stream()
                 .anyMatch(file -> wheelNames.contains(file.filename()) && file.uploadTime().isEmpty()))
         .collect(Collectors.toCollection(TreeSet::new));
   }

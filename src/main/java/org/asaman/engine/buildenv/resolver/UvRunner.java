@@ -86,7 +86,7 @@ public record UvRunner(
       PythonLibraryPath libraryPath,
       List<String> options,
       List<String> requirements) {
-    if (!indexes.get().needsRouting() && !indexes.get().hasStoredLogin(environment)) {
+    if (!indexes.get().needsRouting() && !indexes.get().hasUvCredentials(environment)) {
       ChildProcess.ProcessResult result = runPipCompile(Optional.empty(), libraryPath, options, requirements);
       if (result.exitCode() == 0
           || hasNoIndex(indexes.get())
@@ -96,9 +96,9 @@ public record UvRunner(
     }
     try (LoopbackServer proxy = new IndexProxyServer(index, store).start()) {
       ChildProcess.ProcessResult result =
-          runPipCompile(Optional.of(proxy.address()), libraryPath, options, requirements);
-      if (proxy.fault().isPresent()) {
-        throw proxy.fault().get();
+          runPipCompile(Optional.of(proxy.indexUrl()), libraryPath, options, requirements);
+      if (proxy.firstError().isPresent()) {
+        throw proxy.firstError().get();
       }
       return result;
     }
@@ -109,7 +109,7 @@ public record UvRunner(
       PythonLibraryPath libraryPath,
       List<String> options,
       List<String> requirements) {
-    IndexConfiguration configuration = indexes.get().withLogins(environment);
+    IndexConfiguration configuration = indexes.get().withCredentialsInUrls(environment);
     List<String> arguments = new ArrayList<>(List.of(binary.toString(), "pip", "compile"));
     arguments.addAll(List.of("--only-binary", ":all:"));
     arguments.addAll(
@@ -221,7 +221,7 @@ public record UvRunner(
 
   private static String formatRequirementsFile(IndexConfiguration configuration, List<String> requirements) {
     String findLinks =
-        configuration.linksForUv().stream()
+        configuration.findLinksForUv().stream()
             .map(URI::toString)
             .map(link -> "--find-links " + link + "\n")
             .collect(Collectors.joining());
@@ -237,12 +237,12 @@ public record UvRunner(
   /// Returns [#networkVariables] plus the user's indexes and find-links, for running uv in a
   /// project that is configured for another installer.
   public SortedMap<String, String> indexVariables() {
-    UvEnvironmentVariables uvVariables = new UvEnvironmentVariables(indexes.get().withLogins(environment), environment);
+    UvEnvironmentVariables uvVariables = new UvEnvironmentVariables(indexes.get().withCredentialsInUrls(environment), environment);
     SortedMap<String, String> variables = uvVariables.networkVariables();
     uvVariables.addIndexes(variables);
     indexes
         .get()
-        .linksForUv()
+        .findLinksForUv()
         .forEach(link ->
             variables.merge("UV_FIND_LINKS", link.toString(), (first, next) -> first + "," + next));
     return variables;

@@ -75,7 +75,7 @@ record WheelInstallListing(CacheStore store, Interpreter interpreter) {
                     || member.name().contains(".data/")
                     || member.name().contains("/RECORD."))
         && MetadataHeaders.parse(wheel.info("METADATA")).all("Requires-Python").stream()
-            .allMatch(range -> SdistFinder.allows(range, pythonVersion));
+            .allMatch(range -> SdistFinder.allowsPython(range, pythonVersion));
   }
 
   private Optional<Map<String, Digest>> generateScripts(ValidatedWheel wheel) {

@@ -61,7 +61,7 @@ public record RootfsCache(CacheStore store) {
               (sha256, kind) -> {
                 Path part = folder.resolve(sha256);
                 if (!Files.exists(part)) {
-                  registry.get(sha256, kind, part);
+                  registry.download(sha256, kind, part);
                 }
                 return part;
               };

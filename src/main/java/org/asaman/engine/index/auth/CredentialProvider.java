@@ -53,7 +53,7 @@ public final class CredentialProvider {
   ///
   /// @param originalUrl the URL that was requested before any redirects
   public Optional<String> authorization(URI url, URI originalUrl) {
-    return switch (indexRouter.access(url).authenticate()) {
+    return switch (indexRouter.authPolicyFor(url).authenticate()) {
       case NEVER ->
           Urls.credentials(originalUrl)
               .filter(_ -> Urls.origin(url).equals(Urls.origin(originalUrl)))
@@ -116,7 +116,7 @@ public final class CredentialProvider {
   /// @param authRequired true if the server definitely requires credentials; otherwise the keyring
   ///   is queried only if a user name without a password is configured
   public void loadStoredCredentials(URI url, boolean authRequired) {
-    if (indexRouter.access(url).authenticate() != IndexAuthPolicy.Authenticate.NEVER) {
+    if (indexRouter.authPolicyFor(url).authenticate() != IndexAuthPolicy.Authenticate.NEVER) {
       originsRequiringAuth.add(Urls.origin(url));
       if (findUvAuthorization(url).isEmpty() && (authRequired || (lacksPassword(url) && !configuredUser(url).isEmpty()))) {
         var _ = configuredUrlsFor(url).findFirst().flatMap(keyring::fetchCredentials);

@@ -66,7 +66,7 @@ public final class Keyring {
                 redactedUrl,
                 Urls.withoutUserInfo(indexUrl).getRawAuthority(),
                 redactedUrl.replaceFirst("/$", "")));
-    for (ConfiguredIndex source : indexRouter.sources()) {
+    for (ConfiguredIndex source : indexRouter.configuredIndexes()) {
       if (!source.name().isEmpty() && source.index().map(IndexUrl::url).equals(Optional.of(indexUrl))) {
         PackageManager.formats()
             .forEach(format -> format.keyringService(source.name()).ifPresent(services::add));

@@ -26,12 +26,12 @@ public final class UvCredentialStore {
     ManagerSettingsReader settings = new ManagerSettingsReader(Path.of(""), environment, Map.of());
     Optional<Path> dataHome =
         settings
-            .variable(OperatingSystem.isWindows() ? "APPDATA" : "XDG_DATA_HOME")
+            .environmentVariable(OperatingSystem.isWindows() ? "APPDATA" : "XDG_DATA_HOME")
             .map(Path::of)
-            .or(() -> settings.variable("HOME").map(home -> Path.of(home, ".local/share")));
+            .or(() -> settings.environmentVariable("HOME").map(home -> Path.of(home, ".local/share")));
     credentials =
         settings
-            .variable("UV_CREDENTIALS_DIR")
+            .environmentVariable("UV_CREDENTIALS_DIR")
             .map(folder -> Stream.of(Path.of(folder)))
             .orElseGet(() ->
                 dataHome.stream()
@@ -43,7 +43,7 @@ public final class UvCredentialStore {
 
   private static List<Credential> read(Path file) {
     try {
-      return ManagerSettingsReader.file(file).stream()
+      return ManagerSettingsReader.readTomlIfExists(file).stream()
           .flatMap(document -> document.tables("credential").stream())
           .map(UvCredentialStore::parseCredential)
           .toList();

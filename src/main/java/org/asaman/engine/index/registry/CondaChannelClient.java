@@ -32,47 +32,50 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.requirements.Hash;
 
-/// The files of a conda channel. They get the retries, time limits, logins and proxies of an
-/// index's files.
+/// Downloads packages and repodata from a conda channel, with the same retries, timeouts,
+/// credentials and proxies as for a Python package index.
 public final class CondaChannelClient {
-  private static final long LARGEST_FILE = 1L << 30;
-  private static final String RELAYED_SHARDS = "relayed-shards/";
-  private static final Map<String, String> VALIDATORS =
+  private static final long MAX_FILE_BYTES = 1L << 30;
+  private static final String RELAYED_SHARDS_PATH = "relayed-shards/";
+  private static final Map<String, String> CONDITIONAL_HEADER_NAMES =
       Map.of("ETag", "If-None-Match", "Last-Modified", "If-Modified-Since");
 
-  private final URI address;
+  private final URI channelUrl;
   private final IndexTransport transport;
   private final CacheStore store;
   private final ProgressListener listener;
   private final OnceMap<String, Optional<Digest>> indexFiles = new OnceMap<>();
 
-  /// Where the shards really are, by their folder in the relay.
-  private final Map<String, URI> shards = new ConcurrentHashMap<>();
+  /// Maps each shard folder on the loopback relay to the upstream URL of its shards.
+  private final Map<String, URI> upstreamShardUrls = new ConcurrentHashMap<>();
 
-  /// A file of the index, with the headers that ask whether it has changed.
-  record Cached(String sha256, long size, Map<String, String> validators) {
-    Digest content() {
+  /// A cached repodata file. The component names are stored as JSON in the cache.
+  ///
+  /// @param validators headers such as `If-None-Match`, for a later conditional request
+  record CacheEntry(String sha256, long size, Map<String, String> validators) {
+    Digest digest() {
       return new Digest(sha256, size);
     }
   }
 
-  /// @param isMirror whether the user named it. Only then it gets the default login of a netrc file
+  /// @param isMirror true if the user configured this channel as a mirror. Only a mirror receives
+  ///   the `default` credentials of a netrc file
   public CondaChannelClient(
-      String address,
+      String channelUrl,
       boolean isMirror,
-      IndexConfiguration network,
+      IndexConfiguration networkSettings,
       Map<String, String> environment,
       CacheStore store,
       ProgressListener listener) {
     try {
-      this.address = Urls.parse(address.replaceFirst("/*$", "/"));
+      this.channelUrl = Urls.parse(channelUrl.replaceFirst("/*$", "/"));
     } catch (IllegalArgumentException _) {
       throw AsamanException.usage(
-          "'" + withoutSecrets(address) + "' is not an address", "correct --toolchain-mirror");
+          "'" + redactSecrets(channelUrl) + "' is not an address", "correct --toolchain-mirror");
     }
     this.transport =
         new IndexTransport(
-            isMirror ? network.alsoAt(this.address) : network,
+            isMirror ? networkSettings.withAdditionalIndex(this.channelUrl) : networkSettings,
             environment,
             Backoff.DEFAULT,
             Map.of());
@@ -80,100 +83,101 @@ public final class CondaChannelClient {
     this.listener = listener;
   }
 
-  /// Hides the password and the token of each address in a text.
-  public static String withoutSecrets(String text) {
+  /// Removes credentials and conda tokens (`/t/TOKEN`) from every URL in the text.
+  public static String redactSecrets(String text) {
     return text.replaceAll("(?<=://)\\S*@|/t/[^/]+", "");
   }
 
-  /// Stores a package, if the channel has this content under its path.
-  public void download(String path, Digest content) {
-    DistributionFile file = DistributionFile.of(address.resolve(path));
+  /// Downloads the package at `path` into the cache. Throws unless it has the given hash and size.
+  public void download(String path, Digest digest) {
+    DistributionFile file = DistributionFile.of(channelUrl.resolve(path));
     Path folder = store.createTempFolder("download");
     Path target = folder.resolve("file");
     try (ResumableDownload download =
-        new ResumableDownload(file, List.of(Hash.sha256(content.hash())), target, listener)) {
-      download.limit = LARGEST_FILE;
+        new ResumableDownload(file, List.of(Hash.sha256(digest.hash())), target, listener)) {
+      download.maxBytes = MAX_FILE_BYTES;
       get(file.url(), download);
-      if (!download.digest().equals(content)) {
+      if (!download.digest().equals(digest)) {
         throw AsamanException.badFile(
             file.filename(), "does not have the pinned size", "run asaman lock --upgrade");
       }
-      store.moveIn(target, content);
+      store.moveIn(target, digest);
     } finally {
       store.discard(folder);
     }
   }
 
-  /// A file of the channel's index, such as `noarch/repodata.json.zst`. A run asks for each once.
-  Optional<Digest> indexFile(String path) {
+  /// Fetches an index file such as `noarch/repodata.json.zst` into the cache, at most once per run.
+  /// Returns empty if the channel lacks the file.
+  Optional<Digest> fetchIndexFile(String path) {
     return indexFiles.get(
         path,
         () -> {
-          Digest key = Digest.ofUtf8("conda index 1\n" + withoutSecrets(address.toString()) + path);
-          Optional<Cached> known =
-              JsonCache.find(store, key, Cached.class).filter(one -> store.has(one.content()));
-          // A shard is named after its hash, so it never changes.
-          return known
-              .filter(one -> path.contains(one.sha256()))
-              .or(() -> fetch(path, known).map(found -> JsonCache.put(store, key, found)))
-              .map(Cached::content);
+          Digest key = Digest.ofUtf8("conda index 1\n" + redactSecrets(channelUrl.toString()) + path);
+          Optional<CacheEntry> cachedEntry =
+              JsonCache.find(store, key, CacheEntry.class).filter(entry -> store.has(entry.digest()));
+          // A shard is named after its hash, so a cached shard needs no revalidation.
+          return cachedEntry
+              .filter(entry -> path.contains(entry.sha256()))
+              .or(() -> fetchIfModified(path, cachedEntry).map(entry -> JsonCache.put(store, key, entry)))
+              .map(CacheEntry::digest);
         });
   }
 
-  private Optional<Cached> fetch(String path, Optional<Cached> known) {
-    int name = path.lastIndexOf('/') + 1;
+  private Optional<CacheEntry> fetchIfModified(String path, Optional<CacheEntry> cachedEntry) {
+    int nameStart = path.lastIndexOf('/') + 1;
     return get(
-        shards
-            .getOrDefault(path.substring(0, name), address.resolve(path.substring(0, name)))
-            .resolve(path.substring(name)),
+        upstreamShardUrls
+            .getOrDefault(path.substring(0, nameStart), channelUrl.resolve(path.substring(0, nameStart)))
+            .resolve(path.substring(nameStart)),
         new IndexTransport.Exchange<>() {
           @Override
           public Map<String, String> requestHeaders() {
-            return known.map(Cached::validators).orElse(Map.of());
+            return cachedEntry.map(CacheEntry::validators).orElse(Map.of());
           }
 
           @Override
-          public ResponseBodyStream.TimeLimit pace() {
+          public ResponseBodyStream.TimeLimit timeLimit() {
             return ResponseBodyStream.TimeLimit.FILE_DOWNLOAD;
           }
 
-          // Mirrors refuse the optional forms of the index in several ways.
+          // Mirrors that lack an optional repodata format respond with various error statuses.
           @Override
-          public boolean takes(int status) {
-            return (status == 304 && known.isPresent())
+          public boolean handlesStatus(int status) {
+            return (status == 304 && cachedEntry.isPresent())
                 || (Set.of(400, 403, 405, 501).contains(status) && !path.endsWith(".json"));
           }
 
           @Override
-          public Optional<Cached> read(HttpResponse answer) throws IOException {
-            return answer.status() == 200
-                ? Optional.of(keep(answer))
-                : known.filter(_ -> answer.status() == 304);
+          public Optional<CacheEntry> read(HttpResponse response) throws IOException {
+            return response.status() == 200
+                ? Optional.of(cacheResponse(response))
+                : cachedEntry.filter(_ -> response.status() == 304);
           }
         });
   }
 
-  private Cached keep(HttpResponse answer) throws IOException {
+  private CacheEntry cacheResponse(HttpResponse response) throws IOException {
     try (ScratchFolder folder = store.createScratchFolder("download")) {
       Path file = folder.resolve("file");
       if (Files.copy(
               BoundedInputStream.builder()
-                  .setInputStream(answer.body())
-                  .setMaxCount(LARGEST_FILE)
+                  .setInputStream(response.body())
+                  .setMaxCount(MAX_FILE_BYTES)
                   .get(),
               file)
-          == LARGEST_FILE) {
-        throw NetworkErrors.requestError(answer.url(), "has more than 1 GiB", "use another --toolchain-mirror");
+          == MAX_FILE_BYTES) {
+        throw NetworkErrors.requestError(response.url(), "has more than 1 GiB", "use another --toolchain-mirror");
       }
-      Digest content = Digest.ofFile(file);
-      store.moveIn(file, content);
+      Digest digest = Digest.ofFile(file);
+      store.moveIn(file, digest);
       Map<String, String> validators = new TreeMap<>();
-      VALIDATORS.forEach((given, asked) ->
-          answer
-              .header(given)
+      CONDITIONAL_HEADER_NAMES.forEach((responseHeader, requestHeader) ->
+          response
+              .header(responseHeader)
               .filter(text -> text.matches("[ -~]+"))
-              .ifPresent(text -> validators.put(asked, text)));
-      return new Cached(content.hash(), content.size(), validators);
+              .ifPresent(text -> validators.put(requestHeader, text)));
+      return new CacheEntry(digest.hash(), digest.size(), validators);
     }
   }
 
@@ -181,58 +185,61 @@ public final class CondaChannelClient {
     try {
       return transport.get(url, exchange);
     } catch (AsamanException e) {
-      throw ofChannel(url, e);
+      throw toChannelError(url, e);
     } catch (SetupException e) {
-      throw new SetupException(ofChannel(url, e.fault()));
+      throw new SetupException(toChannelError(url, e.fault()));
     }
   }
 
-  /// The cause is left out, as it may show a token.
-  private static AsamanException ofChannel(URI url, AsamanException fault) {
-    String shown = withoutSecrets(Urls.redact(url));
-    return switch (fault.problem()) {
+  /// Redacts secrets from a transport error, and gives it a hint that fits a conda channel. Drops
+  /// the cause, which may contain a token.
+  private static AsamanException toChannelError(URI url, AsamanException error) {
+    String displayUrl = redactSecrets(Urls.redact(url));
+    return switch (error.problem()) {
       case Problem.NotFound _ ->
           new AsamanException(
               new Problem.IndexFailed(
-                  shown,
+                  displayUrl,
                   "is missing",
                   "check --toolchain-mirror; if the channel has deleted the file, run asaman lock --upgrade"));
-      case Problem.IndexFailed failed ->
+      case Problem.IndexFailed failure ->
           new AsamanException(
               new Problem.IndexFailed(
-                  shown,
-                  withoutSecrets(failed.what()),
-                  fault.getCause() instanceof IOException cause && NetworkErrors.isTransient(cause)
+                  displayUrl,
+                  redactSecrets(failure.what()),
+                  error.getCause() instanceof IOException cause && NetworkErrors.isTransient(cause)
                       ? "check your network and --toolchain-mirror"
-                      : failed.hint()));
-      default -> fault;
+                      : failure.hint()));
+      default -> error;
     };
   }
 
-  /// The solver would follow a full address by itself, without the user's login.
-  private Digest withRelayedShards(String path, Digest content) {
+  /// Rewrites an absolute shards URL in a shard index to point to the relay, and returns the digest
+  /// of the result. The solver would otherwise fetch the shards directly, without the user's
+  /// credentials.
+  private Digest routeShardsThroughRelay(String path, Digest digest) {
     Optional<CondaShardIndex> index =
-        CondaShardIndex.read(store.verifiedPath(content))
-            .filter(one -> one.shardsAddress().matches("(\\w+:)?/.*"));
+        CondaShardIndex.read(store.verifiedPath(digest))
+            .filter(shardIndex -> shardIndex.shardsBaseUrl().matches("(\\w+:)?/.*"));
     if (index.isEmpty()) {
-      return content;
+      return digest;
     }
-    URI page = address.resolve(path);
-    shards.put(
-        path.replace(CondaShardIndex.FILE, RELAYED_SHARDS),
-        Urls.resolveLink(page, index.get().shardsAddress().replaceFirst("/*$", "/"))
+    URI indexUrl = channelUrl.resolve(path);
+    upstreamShardUrls.put(
+        path.replace(CondaShardIndex.FILE_NAME, RELAYED_SHARDS_PATH),
+        Urls.resolveLink(indexUrl, index.get().shardsBaseUrl().replaceFirst("/*$", "/"))
             .orElseThrow(() ->
-                ofChannel(
-                    page,
+                toChannelError(
+                    indexUrl,
                     NetworkErrors.requestError(
-                        page,
+                        indexUrl,
                         "has its shards at an address that asaman does not follow",
                         "use another --toolchain-mirror"))));
-    return store.write(out -> index.get().writeWith(RELAYED_SHARDS, out));
+    return store.write(out -> index.get().writeWithBaseUrl(RELAYED_SHARDS_PATH, out));
   }
 
-  /// Offers the channel's index to the solver.
-  public LoopbackServer relay() {
+  /// Starts a loopback server that relays the channel's repodata to the solver.
+  public LoopbackServer startRelay() {
     return new LoopbackServer(
         "py-rattler",
         (path, exchange) -> {
@@ -240,16 +247,17 @@ public final class CondaChannelClient {
               Optional.of(path)
                   .filter(_ -> path.matches("(\\w[\\w.-]*/){0,4}\\w[\\w.-]*"))
 
-                  // The solver probes each form of the index, and one is enough.
+                  // The solver probes every repodata format. Skip the .bz2 download if the .zst
+                  // file exists.
                   .filter(_ ->
-                      !path.endsWith(".bz2") || indexFile(path.replace(".bz2", ".zst")).isEmpty())
-                  .flatMap(this::indexFile)
-                  .map(found ->
-                      path.endsWith(CondaShardIndex.FILE) ? withRelayedShards(path, found) : found);
+                      !path.endsWith(".bz2") || fetchIndexFile(path.replace(".bz2", ".zst")).isEmpty())
+                  .flatMap(this::fetchIndexFile)
+                  .map(digest ->
+                      path.endsWith(CondaShardIndex.FILE_NAME) ? routeShardsThroughRelay(path, digest) : digest);
           if (file.isEmpty() || exchange.getRequestMethod().equals("HEAD")) {
             exchange.sendResponseHeaders(file.isEmpty() ? 404 : 200, -1);
           } else {
-            LoopbackServer.send(store.verifiedPath(file.get()), exchange);
+            LoopbackServer.sendFile(store.verifiedPath(file.get()), exchange);
           }
         });
   }

@@ -13,50 +13,55 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// The file of a conda channel that lists the shards of its index, in MessagePack (CEP 16).
+/// The MessagePack file that lists a conda channel's repodata shards (CEP 16), parsed just enough
+/// to replace its `shards_base_url`.
 ///
-/// @param content has a character for each byte
-/// @param start and `end` enclose the address of the shards, with its length
-record CondaShardIndex(String content, int start, int end, String shardsAddress) {
-  static final String FILE = "repodata_shards.msgpack.zst";
+/// @param content the decompressed file, with one character per byte
+/// @param urlStart the offset of the encoded URL in `content`, including its length prefix
+/// @param urlEnd the offset just after the URL
+record CondaShardIndex(String content, int urlStart, int urlEnd, String shardsBaseUrl) {
+  static final String FILE_NAME = "repodata_shards.msgpack.zst";
 
-  private static final int MOST_BYTES = 32 << 20;
-  private static final int SHORT_TEXT = 0xa0;
-  private static final String KEY = (char) (SHORT_TEXT + 15) + "shards_base_url";
+  private static final int MAX_FILE_BYTES = 32 << 20;
+  private static final int MSGPACK_FIXSTR = 0xa0;
+  private static final String ENCODED_URL_KEY = (char) (MSGPACK_FIXSTR + 15) + "shards_base_url";
 
-  /// Empty if it names no address, or cannot be read here. The solver then judges the file.
+  /// Reads a shard index. Returns empty if it has no `shards_base_url` or cannot be parsed, which
+  /// leaves it to the solver to report any error.
   static Optional<CondaShardIndex> read(Path file) {
     try (InputStream in = new ZstdInputStream(Files.newInputStream(file))) {
-      byte[] bytes = in.readNBytes(MOST_BYTES);
-      String whole = new String(bytes, ISO_8859_1);
-      int key = whole.indexOf(KEY);
-      if (key < 0 || bytes.length == MOST_BYTES) {
+      byte[] bytes = in.readNBytes(MAX_FILE_BYTES);
+      String latin1Content = new String(bytes, ISO_8859_1);
+      int keyOffset = latin1Content.indexOf(ENCODED_URL_KEY);
+      if (keyOffset < 0 || bytes.length == MAX_FILE_BYTES) {
         return Optional.empty();
       }
-      ByteBuffer content = ByteBuffer.wrap(bytes).position(key + KEY.length());
-      int kind = Byte.toUnsignedInt(content.get());
-      byte[] text =
+      ByteBuffer buffer = ByteBuffer.wrap(bytes).position(keyOffset + ENCODED_URL_KEY.length());
+      int formatByte = Byte.toUnsignedInt(buffer.get());
+      byte[] urlBytes =
           new byte
-              [switch (kind) {
-                case 0xd9 -> Byte.toUnsignedInt(content.get());
-                case 0xda -> Short.toUnsignedInt(content.getShort());
-                default -> (kind & 0xe0) == SHORT_TEXT ? kind - SHORT_TEXT : 0;
+              [switch (formatByte) {
+                case 0xd9 -> Byte.toUnsignedInt(buffer.get());
+                case 0xda -> Short.toUnsignedInt(buffer.getShort());
+                default -> (formatByte & 0xe0) == MSGPACK_FIXSTR ? formatByte - MSGPACK_FIXSTR : 0;
               }];
-      content.get(text);
+      buffer.get(urlBytes);
       return Optional.of(
-          new CondaShardIndex(whole, key + KEY.length(), content.position(), new String(text, UTF_8)));
+          new CondaShardIndex(latin1Content, keyOffset + ENCODED_URL_KEY.length(), buffer.position(), new String(urlBytes, UTF_8)));
     } catch (IOException | RuntimeException _) {
       return Optional.empty();
     }
   }
 
-  /// @param address has fewer than 32 characters
-  void writeWith(String address, OutputStream target) throws IOException {
+  /// Writes the compressed index with another `shards_base_url`.
+  ///
+  /// @param baseUrl must have fewer than 32 characters, to fit a MessagePack fixstr
+  void writeWithBaseUrl(String baseUrl, OutputStream target) throws IOException {
     try (OutputStream out = new ZstdOutputStream(target)) {
-      out.write(content.substring(0, start).getBytes(ISO_8859_1));
-      out.write(SHORT_TEXT + address.length());
-      out.write(address.getBytes(UTF_8));
-      out.write(content.substring(end).getBytes(ISO_8859_1));
+      out.write(content.substring(0, urlStart).getBytes(ISO_8859_1));
+      out.write(MSGPACK_FIXSTR + baseUrl.length());
+      out.write(baseUrl.getBytes(UTF_8));
+      out.write(content.substring(urlEnd).getBytes(ISO_8859_1));
     }
   }
 }

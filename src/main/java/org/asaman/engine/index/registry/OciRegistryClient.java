@@ -25,165 +25,166 @@ import org.asaman.formats.requirements.Hash;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Gets the parts of one container image from a registry, as the OCI distribution specification has
-/// it. Whoever needs a login has it in the netrc file.
+/// Downloads the manifests and blobs of one container image, following the OCI distribution
+/// specification. Credentials come from the netrc file.
 ///
-/// @param digest the SHA-256 of the image's manifest, or of a list with one for each kind of
-///   machine
-public record OciRegistryClient(IndexTransport transport, URI registry, String name, String digest) {
-  /// What an image's address begins with.
+/// @param digest the SHA-256 of the image's manifest, or of its multi-platform manifest list
+public record OciRegistryClient(IndexTransport transport, URI registryUrl, String repository, String digest) {
+  /// The prefix that marks a reference to a container image.
   public static final String SCHEME = "oci://";
 
-  private static final Pattern ADDRESS =
+  private static final Pattern IMAGE_REFERENCE_PATTERN =
       Pattern.compile(
           SCHEME
               + "(?<host>[A-Za-z0-9.-]+(:[0-9]+)?|\\[[0-9a-f:]+](:[0-9]+)?)/(?<name>[a-z0-9][a-z0-9._/-]*)"
               + "(:(?<tag>\\w[\\w.-]{0,127}))?(@sha256:(?<digest>[0-9a-f]{64}))?");
 
-  private static final Pattern PARAMETER = Pattern.compile("(realm|service)=\"([^\"]*)\"");
+  private static final Pattern CHALLENGE_PARAMETER_PATTERN = Pattern.compile("(realm|service)=\"([^\"]*)\"");
 
   private static final String ACCEPT =
       "application/vnd.oci.image.index.v1+json, application/vnd.oci.image.manifest.v1+json,"
           + " application/vnd.docker.distribution.manifest.list.v2+json,"
           + " application/vnd.docker.distribution.manifest.v2+json";
 
-  private static final int MOST_JSON = 4 << 20;
+  private static final int MAX_JSON_BYTES = 4 << 20;
 
-  /// The registry of an image.
+  /// Creates a client for an image.
   ///
-  /// @param address such as `oci://registry.example/group/name@sha256:0123...`; a tag alone is
-  ///   refused, since it may mean another image tomorrow
-  public static OciRegistryClient of(String address, Map<String, String> environment) {
-    Matcher parts = ADDRESS.matcher(address);
-    if (!parts.matches()) {
+  /// @param reference such as `oci://registry.example/group/name@sha256:0123...`. A tag without a
+  ///   digest is rejected, because it may later point to another image
+  public static OciRegistryClient of(String reference, Map<String, String> environment) {
+    Matcher matcher = IMAGE_REFERENCE_PATTERN.matcher(reference);
+    if (!matcher.matches()) {
       throw AsamanException.badFile(
-          address, "is not the address of an image", "write " + SCHEME + "HOST/NAME@sha256:…");
+          reference, "is not the address of an image", "write " + SCHEME + "HOST/NAME@sha256:…");
     }
-    String host = parts.group("host");
+    String host = matcher.group("host");
     if (!Urls.isValidHttpUrl(Urls.parse("http://" + host))) {
       throw AsamanException.badFile(
-          address, "names no host", "write " + SCHEME + "HOST/NAME@sha256:…");
+          reference, "names no host", "write " + SCHEME + "HOST/NAME@sha256:…");
     }
-    boolean here = Urls.isLocalhost(URI.create("http://" + host));
-    OciRegistryClient registry =
+    boolean isLocal = Urls.isLocalhost(URI.create("http://" + host));
+    OciRegistryClient client =
         new OciRegistryClient(
             new IndexTransport(
                 IndexConfiguration.of(), environment, Backoff.DEFAULT, Map.of("Accept", ACCEPT)),
-            URI.create((here ? "http://" : "https://") + host + "/v2/"),
-            parts.group("name"),
-            Optional.ofNullable(parts.group("digest")).orElse(""));
-    if (registry.digest.isEmpty()) {
-      String tag = Optional.ofNullable(parts.group("tag")).orElse("latest");
+            URI.create((isLocal ? "http://" : "https://") + host + "/v2/"),
+            matcher.group("name"),
+            Optional.ofNullable(matcher.group("digest")).orElse(""));
+    if (client.digest.isEmpty()) {
+      String tag = Optional.ofNullable(matcher.group("tag")).orElse("latest");
       throw AsamanException.badFile(
-          address,
+          reference,
           "is a tag, which can change",
           "write %s%s/%s@sha256:%s instead"
-              .formatted(SCHEME, host, registry.name, registry.tagged(tag)));
+              .formatted(SCHEME, host, client.repository, client.resolveTag(tag)));
     }
-    return registry;
+    return client;
   }
 
-  /// Downloads a part, which must have its SHA-256.
-  public void get(String sha256, PartKind kind, Path target) {
+  /// Downloads a manifest or blob to `target`, and verifies its SHA-256.
+  public void download(String sha256, PartKind kind, Path target) {
     DistributionFile file =
         new DistributionFile(
             "sha256:" + sha256,
-            at(kind == PartKind.MANIFEST ? "manifests" : "blobs", "sha256:" + sha256),
+            endpointUrl(kind == PartKind.MANIFEST ? "manifests" : "blobs", "sha256:" + sha256),
             List.of(Hash.sha256(sha256)));
     try (ResumableDownload download = new ResumableDownload(file, List.of(), target, _ -> {})) {
-      transport.get(file.url(), download, authorization());
+      transport.get(file.url(), download, authenticate());
     }
   }
 
-  private URI at(String kind, String reference) {
-    return registry.resolve(name + "/" + kind + "/" + reference);
+  private URI endpointUrl(String kind, String reference) {
+    return registryUrl.resolve(repository + "/" + kind + "/" + reference);
   }
 
-  private String tagged(String tag) {
-    return Digest.of(transport.get(at("manifests", tag), OciRegistryClient::json, authorization()))
+  private String resolveTag(String tag) {
+    return Digest.of(transport.get(endpointUrl("manifests", tag), OciRegistryClient::readJsonBody, authenticate()))
         .hash();
   }
 
-  /// What a request needs to be answered: a token of the place that the registry names, or the
-  /// login itself.
-  private Optional<String> authorization() {
+  /// Returns the `Authorization` header for the registry: a bearer token if the registry demands
+  /// one, or else the user's credentials.
+  private Optional<String> authenticate() {
     return transport
-        .get(registry, new Challenge())
+        .get(registryUrl, new BearerChallengeExchange())
         .map(challenge -> {
           Map<String, String> parameters = new HashMap<>();
-          PARAMETER
+          CHALLENGE_PARAMETER_PATTERN
               .matcher(challenge)
               .results()
-              .forEach(found -> parameters.put(found.group(1), found.group(2)));
-          return "Bearer " + token(parameters);
+              .forEach(match -> parameters.put(match.group(1), match.group(2)));
+          return "Bearer " + fetchToken(parameters);
         })
-        .or(() -> transport.login(registry));
+        .or(() -> transport.authorizationFor(registryUrl));
   }
 
-  private String token(Map<String, String> parameters) {
-    URI realm = realm(parameters.getOrDefault("realm", ""));
+  private String fetchToken(Map<String, String> parameters) {
+    URI realm = parseSafeRealm(parameters.getOrDefault("realm", ""));
     String query =
         "service=%s&scope=repository:%s:pull"
             .formatted(
                 URLEncoder.encode(parameters.getOrDefault("service", ""), StandardCharsets.UTF_8),
-                name);
-    // The registry chose that place: only the login that is for the registry goes there.
-    byte[] answer =
+                repository);
+    // The registry chooses the token server, so send that server only the registry's own
+    // credentials.
+    byte[] response =
         transport.get(
-            URI.create(realm + "?" + query), OciRegistryClient::json, transport.login(registry));
+            URI.create(realm + "?" + query), OciRegistryClient::readJsonBody, transport.authorizationFor(registryUrl));
     try {
-      var json = new JsonMapper().readTree(answer);
+      var json = new JsonMapper().readTree(response);
       String token = json.path("token").asString(json.path("access_token").asString(""));
       if (token.matches("[!-~]+")) {
         return token;
       }
     } catch (JacksonException _) {
-      // It is no answer either.
+      // Invalid JSON is reported below as a missing token.
     }
-    throw NetworkErrors.requestError(realm, "gives no token for " + name, "");
+    throw NetworkErrors.requestError(realm, "gives no token for " + repository, "");
   }
 
-  private URI realm(String address) {
+  private URI parseSafeRealm(String url) {
     try {
-      URI realm = Urls.parse(address);
+      URI realm = Urls.parse(url);
       if (Urls.isValidHttpUrl(realm)
           && realm.getRawQuery() == null
           && realm.getRawFragment() == null
           && realm.getRawUserInfo() == null
-          && Urls.isLinkAllowed(registry, realm)
+          && Urls.isLinkAllowed(registryUrl, realm)
           && (Urls.isHttps(realm) || Urls.isLocalhost(realm))) {
         return realm;
       }
     } catch (IllegalArgumentException _) {
-      // It is none.
+      // A malformed URL is rejected below, like an unsafe one.
     }
-    throw NetworkErrors.requestError(registry, "asks for a login at no safe address", "");
+    throw NetworkErrors.requestError(registryUrl, "asks for a login at no safe address", "");
   }
 
-  /// Asks a registry how to log in; empty where nobody has to.
-  private static final class Challenge implements IndexTransport.Exchange<Optional<String>> {
+  /// Reads the registry's `WWW-Authenticate: Bearer` challenge. The result is empty if the registry
+  /// demands no token.
+  private static final class BearerChallengeExchange implements IndexTransport.Exchange<Optional<String>> {
     @Override
-    public boolean takes(int status) {
+    public boolean handlesStatus(int status) {
       return status == 401;
     }
 
     @Override
-    public Optional<String> read(HttpResponse answer) {
-      return answer
+    public Optional<String> read(HttpResponse response) {
+      return response
           .header("WWW-Authenticate")
           .filter(
-              header -> answer.status() == 401 && header.regionMatches(true, 0, "Bearer ", 0, 7));
+              header -> response.status() == 401 && header.regionMatches(true, 0, "Bearer ", 0, 7));
     }
   }
 
-  /// A short answer as it is.
-  private static byte[] json(HttpResponse answer) throws IOException {
-    if (answer.isNotFound()) {
-      throw NetworkErrors.requestError(answer.url(), "has no such image", "check its name");
+  /// Returns the raw body of a manifest or token response. Throws if it is missing or too large.
+  private static byte[] readJsonBody(HttpResponse response) throws IOException {
+    if (response.isNotFound()) {
+      throw NetworkErrors.requestError(response.url(), "has no such image", "check its name");
     }
-    byte[] body = answer.body().readNBytes(MOST_JSON + 1);
-    if (body.length > MOST_JSON) {
-      throw NetworkErrors.requestError(answer.url(), "sends more than any manifest has", "");
+    byte[] body = response.body().readNBytes(MAX_JSON_BYTES + 1);
+    if (body.length > MAX_JSON_BYTES) {
+      throw NetworkErrors.requestError(response.url(), "sends more than any manifest has", "");
     }
     return body;
   }
@@ -192,7 +193,7 @@ public record OciRegistryClient(IndexTransport transport, URI registry, String n
   public enum PartKind {
     /// A manifest, or a list of manifests.
     MANIFEST,
-    /// A layer or a configuration.
+    /// A layer or an image configuration.
     BLOB
   }
 }

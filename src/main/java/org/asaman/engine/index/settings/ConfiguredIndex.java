@@ -9,74 +9,75 @@ import java.util.Optional;
 import java.util.Set;
 import org.asaman.formats.requirements.ProjectName;
 
-/// An index in the settings of uv, Poetry, PDM or Pipenv, and the packages that it serves.
+/// An index in the settings of uv, Poetry, PDM or Pipenv, with the packages that it serves.
 ///
-/// @param index empty for the tool's default, which pip's configuration decides
-/// @param pinned names or patterns of the packages that no other index may serve
-/// @param excluded names or patterns of the packages that it does not serve
+/// @param index the URL, or empty for the default index, which comes from pip's configuration
+/// @param pinnedPackages names or glob patterns of the packages that must come from this index
+/// @param excludedPackages names or glob patterns of the packages that must not come from this
+///   index
 public record ConfiguredIndex(
     String name,
     Optional<IndexUrl> index,
     Role role,
-    Set<String> pinned,
-    Set<String> excluded,
-    IndexAuthPolicy access) {
+    Set<String> pinnedPackages,
+    Set<String> excludedPackages,
+    IndexAuthPolicy authPolicy) {
   public static final ConfiguredIndex FALLBACK = new ConfiguredIndex("pypi", Optional.empty(), Role.MAIN);
 
   public enum Role {
-    /// Replaces the public index.
+    /// The index replaces the public index.
     MAIN,
-    /// Serves any package, beside the main index.
+    /// The index may serve any package, in addition to the main index.
     EXTRA,
-    /// Serves only its pinned packages.
+    /// The index serves only the packages that are pinned to it.
     EXPLICIT
   }
 
   public ConfiguredIndex(String name, Optional<IndexUrl> index, Role role) {
-    this(name, index, role, Set.of(), Set.of(), IndexAuthPolicy.USUAL);
+    this(name, index, role, Set.of(), Set.of(), IndexAuthPolicy.DEFAULT);
   }
 
-  public ConfiguredIndex with(IndexAuthPolicy other) {
-    return new ConfiguredIndex(name, index, role, pinned, excluded, other);
+  public ConfiguredIndex withAuthPolicy(IndexAuthPolicy policy) {
+    return new ConfiguredIndex(name, index, role, pinnedPackages, excludedPackages, policy);
   }
 
-  public ConfiguredIndex at(IndexUrl address) {
-    return new ConfiguredIndex(name, Optional.of(address), role, pinned, excluded, access);
+  public ConfiguredIndex withUrl(IndexUrl url) {
+    return new ConfiguredIndex(name, Optional.of(url), role, pinnedPackages, excludedPackages, authPolicy);
   }
 
-  /// The same with more pinned packages.
-  public ConfiguredIndex pinning(Collection<String> packages) {
-    Set<String> all = new HashSet<>(pinned);
-    all.addAll(packages);
-    return new ConfiguredIndex(name, index, role, all, excluded, access);
+  /// Returns a copy with `packages` added to the pinned packages.
+  public ConfiguredIndex withPinnedPackages(Collection<String> packages) {
+    Set<String> mergedPackages = new HashSet<>(pinnedPackages);
+    mergedPackages.addAll(packages);
+    return new ConfiguredIndex(name, index, role, mergedPackages, excludedPackages, authPolicy);
   }
 
-  /// The same packages, from the index of pip's configuration.
-  public ConfiguredIndex withoutAddress() {
-    return new ConfiguredIndex(name, Optional.empty(), role, pinned, excluded, access);
+  /// Returns a copy whose packages come from the index in pip's configuration.
+  public ConfiguredIndex withoutUrl() {
+    return new ConfiguredIndex(name, Optional.empty(), role, pinnedPackages, excludedPackages, authPolicy);
   }
 
-  /// Keeps the login, and serves no package.
-  public ConfiguredIndex loginOnly() {
-    return new ConfiguredIndex(name, index, Role.EXPLICIT).with(access);
+  /// Returns a copy that serves no packages, and only supplies the credentials for its URL.
+  public ConfiguredIndex credentialsOnly() {
+    return new ConfiguredIndex(name, index, Role.EXPLICIT).withAuthPolicy(authPolicy);
   }
 
   boolean pins(ProjectName project) {
-    return matches(pinned, project);
+    return matches(pinnedPackages, project);
   }
 
   boolean excludes(ProjectName project) {
-    return matches(excluded, project);
+    return matches(excludedPackages, project);
   }
 
   private static boolean matches(Set<String> patterns, ProjectName project) {
     return patterns.contains(project.value())
         || patterns.stream()
-            .filter(text -> text.contains("*") || text.contains("?") || text.contains("["))
-            .anyMatch(text -> glob(text).matches(Path.of(project.value())));
+            .filter(pattern -> pattern.contains("*") || pattern.contains("?") || pattern.contains("["))
+            .anyMatch(pattern -> compileGlob(pattern).matches(Path.of(project.value())));
   }
 
-  public static PathMatcher glob(String pattern) {
+  public static PathMatcher compileGlob(String pattern) {
     return FileSystems.getDefault().getPathMatcher("glob:" + pattern);
   }
 }

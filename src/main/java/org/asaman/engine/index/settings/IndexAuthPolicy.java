@@ -4,22 +4,23 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// What uv's settings say about asking one index.
+/// uv's `authenticate` and `ignore-error-codes` settings for one index.
 ///
-/// @param ignored the statuses that mean "no such project"
-public record IndexAuthPolicy(IndexAuthPolicy.Authenticate authenticate, Set<Integer> ignored) {
-  public static final IndexAuthPolicy USUAL = new IndexAuthPolicy(Authenticate.AUTO, Set.of());
+/// @param ignoredStatuses the HTTP statuses to treat as "no such project"
+public record IndexAuthPolicy(IndexAuthPolicy.Authenticate authenticate, Set<Integer> ignoredStatuses) {
+  public static final IndexAuthPolicy DEFAULT = new IndexAuthPolicy(Authenticate.AUTO, Set.of());
 
-  /// When a login is looked for: after a refusal, before the first request, or not at all.
+  /// Controls when credentials are looked up: after a rejected request (`AUTO`), before the first
+  /// request (`ALWAYS`), or not at all (`NEVER`).
   public enum Authenticate {
     AUTO,
     ALWAYS,
     NEVER
   }
 
-  public static IndexAuthPolicy of(TomlTableReader index) {
+  public static IndexAuthPolicy parse(TomlTableReader indexTable) {
     return new IndexAuthPolicy(
-        index
+        indexTable
             .parsedIfAny(
                 "authenticate",
                 text ->
@@ -30,7 +31,7 @@ public record IndexAuthPolicy(IndexAuthPolicy.Authenticate authenticate, Set<Int
                       default -> throw new IllegalArgumentException("write auto, always or never");
                     })
             .orElse(Authenticate.AUTO),
-        index.numbers("ignore-error-codes").stream()
+        indexTable.numbers("ignore-error-codes").stream()
             .map(Long::intValue)
             .collect(Collectors.toSet()));
   }

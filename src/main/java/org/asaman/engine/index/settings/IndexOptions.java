@@ -9,40 +9,42 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.snapshot.FileSnapshot;
 
-/// What the command line and the requirements files say about indexes; all of it wins over pip's
+/// The index options from the command line and requirements files. They take precedence over pip's
 /// configuration.
+///
+/// @param configuredIndexes the indexes in the settings of uv, Poetry, PDM or Pipenv
 public record IndexOptions(
     Optional<IndexUrl> index,
     List<IndexUrl> extraIndexes,
     List<String> trustedHosts,
     boolean noIndex,
     List<URI> findLinks,
-    List<ConfiguredIndex> sources) {
-  /// Names no index, and no other place with files.
+    List<ConfiguredIndex> configuredIndexes) {
+  /// The options for `--no-index` without any `--find-links`.
   public static final IndexOptions NO_INDEX =
       new IndexOptions(
           Optional.empty(), List.of(), List.of(), /* noIndex= */ true, List.of(), List.of());
 
-  /// A location as `--find-links` and `--index-url` take it: an address, or a path on this machine.
-  public static URI location(String text) {
+  /// Parses a value of `--find-links` or `--index-url`, which is a URL or a local path.
+  public static URI parseLocation(String text) {
     return Urls.parseUrlOrPath(text);
   }
 
-  /// The folder on this machine that such a location names, if it names one.
-  public static Optional<Path> folder(URI location) {
-    return path(location).filter(FileSnapshot::isDirectory);
+  /// Returns the path of a `file:` URL, if it is an existing folder.
+  public static Optional<Path> localFolder(URI location) {
+    return localPath(location).filter(FileSnapshot::isDirectory);
   }
 
-  /// The same for any path, which need not exist.
-  public static Optional<Path> path(URI location) {
+  /// Returns the path of a `file:` URL, or empty for any other URL. The path need not exist.
+  public static Optional<Path> localPath(URI location) {
     return Optional.of(location).filter(Urls::isFile).map(Urls::toPath);
   }
 
-  /// The address of a file below such a location.
-  public static URI below(String location, String path) {
+  /// Returns the URL of `path` under `location`, which is a base URL or a local folder.
+  public static URI resolveUrl(String location, String path) {
     try {
-      String start = Urls.parseUrlOrPath(location).toString().replaceFirst("/*$", "/");
-      return Urls.parse(start + path.replace("+", "%2B"));
+      String baseUrl = Urls.parseUrlOrPath(location).toString().replaceFirst("/*$", "/");
+      return Urls.parse(baseUrl + path.replace("+", "%2B"));
     } catch (IllegalArgumentException e) {
       throw new AsamanException(
           new Problem.IndexFailed(location, String.valueOf(e.getMessage()), ""), e);

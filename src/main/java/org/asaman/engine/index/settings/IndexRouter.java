@@ -11,70 +11,73 @@ import java.util.function.Predicate;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 
-/// Decides which indexes are asked for a package. Every source here has its address.
-public record IndexRouter(List<ConfiguredIndex> sources) {
+/// Decides which indexes to query for a package.
+///
+/// @param configuredIndexes the indexes with their package rules. Each must have a URL
+public record IndexRouter(List<ConfiguredIndex> configuredIndexes) {
   public static final IndexRouter NONE = new IndexRouter(List.of());
 
-  /// The indexes that a package is pinned to, if any.
-  public List<IndexUrl> pinned(ProjectName name) {
-    return indexes(source -> source.pins(name));
+  /// Returns the indexes that a package is pinned to, if any.
+  public List<IndexUrl> pinnedIndexes(ProjectName name) {
+    return indexesMatching(source -> source.pins(name));
   }
 
-  public List<IndexUrl> choose(ProjectName name, List<IndexUrl> general) {
-    List<IndexUrl> pinned = pinned(name);
-    List<IndexUrl> excluded = indexes(source -> source.excludes(name));
-    return pinned.isEmpty()
-        ? general.stream().filter(index -> !excluded.contains(index)).toList()
-        : pinned;
+  public List<IndexUrl> selectIndexes(ProjectName name, List<IndexUrl> generalIndexes) {
+    List<IndexUrl> pinnedIndexes = pinnedIndexes(name);
+    List<IndexUrl> excludedIndexes = indexesMatching(source -> source.excludes(name));
+    return pinnedIndexes.isEmpty()
+        ? generalIndexes.stream().filter(index -> !excludedIndexes.contains(index)).toList()
+        : pinnedIndexes;
   }
 
-  public List<IndexUrl> indexes(Predicate<ConfiguredIndex> wanted) {
-    return sources.stream()
-        .filter(wanted)
+  public List<IndexUrl> indexesMatching(Predicate<ConfiguredIndex> filter) {
+    return configuredIndexes.stream()
+        .filter(filter)
         .flatMap(source -> source.index().stream())
         .distinct()
         .toList();
   }
 
-  /// That of the nearest index above an address. Its files may lie beside its folder `simple`.
-  public IndexAuthPolicy access(URI url) {
-    return sources.stream()
-        .filter(source -> Urls.isBelow(url, root(source)))
-        .max(Comparator.comparingInt(source -> root(source).getRawPath().length()))
-        .map(ConfiguredIndex::access)
-        .orElse(IndexAuthPolicy.USUAL);
+  /// Returns the policy of the index whose root is the longest prefix of `url`. The root omits a
+  /// trailing `simple/`, because an index may serve its files from a sibling path.
+  public IndexAuthPolicy authPolicyFor(URI url) {
+    return configuredIndexes.stream()
+        .filter(source -> Urls.isBelow(url, rootUrl(source)))
+        .max(Comparator.comparingInt(source -> rootUrl(source).getRawPath().length()))
+        .map(ConfiguredIndex::authPolicy)
+        .orElse(IndexAuthPolicy.DEFAULT);
   }
 
-  private static URI root(ConfiguredIndex source) {
+  private static URI rootUrl(ConfiguredIndex source) {
     URI index = source.index().orElseThrow().url();
     return index.getRawPath().matches(".*/\\+?simple/") ? index.resolve("..") : index;
   }
 
-  /// Adds the login that the settings have for the same address.
-  public IndexUrl withLogin(IndexUrl index) {
+  /// Adds the credentials of the configured index with the same URL, unless `index` has its own.
+  public IndexUrl addCredentials(IndexUrl index) {
     return index.url().getRawUserInfo() != null
         ? index
-        : indexes(_ -> true).stream().filter(index::isSamePlace).findFirst().orElse(index);
+        : indexesMatching(_ -> true).stream().filter(index::equalsIgnoringCredentials).findFirst().orElse(index);
   }
 
-  /// Every rule, without logins, for messages and cache keys.
-  public List<String> shown() {
+  /// Describes every pin and exclusion without credentials, for messages and cache keys.
+  public List<String> describeRules() {
     List<String> rules = new ArrayList<>();
-    for (ConfiguredIndex source : sources) {
-      if (!source.pinned().isEmpty()) {
-        rules.add(source.index().orElseThrow() + " for " + shown(source.pinned()));
+    for (ConfiguredIndex source : configuredIndexes) {
+      if (!source.pinnedPackages().isEmpty()) {
+        rules.add(source.index().orElseThrow() + " for " + describePackages(source.pinnedPackages()));
       }
-      if (!source.excluded().isEmpty()) {
-        rules.add(source.index().orElseThrow() + " not for " + shown(source.excluded()));
+      if (!source.excludedPackages().isEmpty()) {
+        rules.add(source.index().orElseThrow() + " not for " + describePackages(source.excludedPackages()));
       }
     }
     return rules;
   }
 
-  private static String shown(Set<String> packages) {
-    String all = String.join(" ", new TreeSet<>(packages));
+  private static String describePackages(Set<String> packages) {
+    String names = String.join(" ", new TreeSet<>(packages));
     return packages.size() <= 8
-        ? all
-        : packages.size() + " packages (list " + Digest.ofUtf8(all) + ")";
+        ? names
+        : packages.size() + " packages (list " + Digest.ofUtf8(names) + ")";
   }
 }

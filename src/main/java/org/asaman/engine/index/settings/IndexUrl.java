@@ -4,9 +4,10 @@ import org.asaman.engine.index.http.Urls;
 import java.net.URI;
 import java.util.Optional;
 
-/// A package index: the address of its simple repository, which may hold credentials.
+/// The base URL of a package index. It may contain credentials.
 ///
-/// @param flat whether it is one folder or page with the files of all projects
+/// @param flat true if a single folder or page lists the files of all projects, as with
+///   `--find-links`
 public record IndexUrl(URI url, boolean flat) {
   public IndexUrl(URI url) {
     this(url, /* flat= */ false);
@@ -21,34 +22,33 @@ public record IndexUrl(URI url, boolean flat) {
     }
   }
 
-  /// From an address, or from a path on this machine.
+  /// Parses a URL or a local path.
   public static IndexUrl of(String location) {
     return new IndexUrl(Urls.parseUrlOrPath(location));
   }
 
-  /// The address without credentials, fit for a message.
+  /// Returns the URL without credentials, so that it is safe to print.
   @Override
   public String toString() {
     return Urls.redact(url);
   }
 
-  /// Whether both have the same address, whatever their logins.
-  public boolean isSamePlace(IndexUrl other) {
+  public boolean equalsIgnoringCredentials(IndexUrl other) {
     return toString().equals(other.toString());
   }
 
-  /// Adds a login, unless the address has a password.
-  public IndexUrl withLogin(Optional<String> user, Optional<String> password) {
-    String own = Urls.credentials(url).orElse(":");
+  /// Returns a copy with these credentials, unless the URL already has a password.
+  public IndexUrl withCredentials(Optional<String> user, Optional<String> password) {
+    String userInfo = Urls.credentials(url).orElse(":");
     if (!Urls.isValidHttpUrl(url)
-        || own.indexOf(':') < own.length() - 1
+        || userInfo.indexOf(':') < userInfo.length() - 1
         || (user.isEmpty() && password.isEmpty())) {
       return this;
     }
     return new IndexUrl(
         Urls.withUserInfo(
             Urls.withoutUserInfo(url),
-            user.map(name -> name + ":").orElse(own) + password.orElse("")),
+            user.map(name -> name + ":").orElse(userInfo) + password.orElse("")),
         flat);
   }
 }

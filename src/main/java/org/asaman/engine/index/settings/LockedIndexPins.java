@@ -11,57 +11,61 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 
-/// Pins packages to the configured index that their lock names. A lock cannot add an index, or
-/// override a pin in the settings.
+/// Pins each package to the configured index that the application's lock records for it. A lock
+/// cannot add an index, or override a pin in the settings.
 public final class LockedIndexPins {
   private LockedIndexPins() {}
 
-  public static List<ConfiguredIndex> apply(List<ConfiguredIndex> sources, List<RequirementLine> lines) {
-    Map<String, Set<LockedIndex>> locked = new HashMap<>();
+  public static List<ConfiguredIndex> apply(List<ConfiguredIndex> configuredIndexes, List<RequirementLine> lines) {
+    Map<String, Set<LockedIndex>> indexesByPackage = new HashMap<>();
     for (RequirementLine line : lines) {
-      if (line.target() instanceof RequirementTarget.Named(Requirement named)
-          && sources.stream()
-              .noneMatch(source -> source.pins(named.name()) || source.excludes(named.name()))) {
+      if (line.target() instanceof RequirementTarget.Named(Requirement requirement)
+          && configuredIndexes.stream()
+              .noneMatch(source -> source.pins(requirement.name()) || source.excludes(requirement.name()))) {
         line.index()
             .ifPresent(index ->
-                locked.computeIfAbsent(named.name().value(), _ -> new HashSet<>()).add(index));
+                indexesByPackage.computeIfAbsent(requirement.name().value(), _ -> new HashSet<>()).add(index));
       }
     }
-    return sources.stream()
+    return configuredIndexes.stream()
         .map(source ->
-            source.pinning(
-                locked.entrySet().stream()
-                    .filter(entry -> isPinned(entry.getValue(), source, sources))
+            source.withPinnedPackages(
+                indexesByPackage.entrySet().stream()
+                    .filter(entry -> shouldPin(entry.getValue(), source, configuredIndexes))
                     .map(Map.Entry::getKey)
                     .toList()))
         .toList();
   }
 
-  /// @param locked the indexes of one package. Conflicting extras may take it from several
-  private static boolean isPinned(
-      Set<LockedIndex> locked, ConfiguredIndex source, List<ConfiguredIndex> all) {
-    boolean isNamed = locked.stream().anyMatch(index -> names(index, source));
+  /// Returns true if a package should be pinned to the index `source`.
+  ///
+  /// @param lockedIndexes the indexes that the lock records for the package. There can be several
+  ///   if extras conflict
+  private static boolean shouldPin(
+      Set<LockedIndex> lockedIndexes, ConfiguredIndex source, List<ConfiguredIndex> configuredIndexes) {
+    boolean isInLock = lockedIndexes.stream().anyMatch(index -> refersTo(index, source));
     if (source.role() != ConfiguredIndex.Role.MAIN) {
-      return isNamed;
+      return isInLock;
     }
-    if (locked.size() > 1) {
-      // The main index may be a mirror of one that the lock names.
-      return isNamed
-          || locked.stream()
-              .anyMatch(index -> all.stream().noneMatch(other -> names(index, other)));
+    if (lockedIndexes.size() > 1) {
+      // The main index may be a mirror of a locked index that is not configured.
+      return isInLock
+          || lockedIndexes.stream()
+              .anyMatch(index -> configuredIndexes.stream().noneMatch(other -> refersTo(index, other)));
     }
-    // The only general index needs no pins, which would change cache keys with every lock.
-    return isNamed
-        && all.stream().filter(other -> other.role() != ConfiguredIndex.Role.EXPLICIT).count() > 1;
+    // Do not pin to the main index if all others are explicit. Such pins are redundant, and would
+    // change cache keys whenever the lock changes.
+    return isInLock
+        && configuredIndexes.stream().filter(other -> other.role() != ConfiguredIndex.Role.EXPLICIT).count() > 1;
   }
 
-  private static boolean names(LockedIndex locked, ConfiguredIndex source) {
+  private static boolean refersTo(LockedIndex lockedIndex, ConfiguredIndex source) {
     return source
         .index()
         .filter(index ->
-            locked.name().equals(Optional.of(source.name()))
-                || index.toString().equals(locked.toString())
-                || index.toString().equals(locked + "/"))
+            lockedIndex.name().equals(Optional.of(source.name()))
+                || index.toString().equals(lockedIndex.toString())
+                || index.toString().equals(lockedIndex + "/"))
         .isPresent();
   }
 }

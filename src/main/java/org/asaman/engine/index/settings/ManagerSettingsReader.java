@@ -20,63 +20,68 @@ import org.asaman.formats.requirements.SecretEnvironmentVariables;
 import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// The files and variables in which a project's installer finds its settings.
+/// Reads the configuration files and environment variables of a project's package manager, such as
+/// uv or Poetry.
 ///
-/// @param markers the values that decide whether a pin applies
+/// @param markerEnvironment the values of the environment markers, which decide whether a package's
+///   index pin applies
 public record ManagerSettingsReader(
-    Path folder, Map<String, String> environment, Map<String, String> markers) {
-  private static final long MOST_BYTES = 8 << 20;
-  private static final Pattern VARIABLE = Pattern.compile("\\$\\{(\\w+)}|\\$(\\w+)");
+    Path folder, Map<String, String> environment, Map<String, String> markerEnvironment) {
+  private static final long MAX_FILE_BYTES = 8 << 20;
+  private static final Pattern VARIABLE_PATTERN = Pattern.compile("\\$\\{(\\w+)}|\\$(\\w+)");
 
-  public static ManagerSettingsReader beside(
-      Path input, Map<String, String> environment, Map<String, String> markers) {
+  public static ManagerSettingsReader forInputFile(
+      Path input, Map<String, String> environment, Map<String, String> markerEnvironment) {
     Path file = input.toAbsolutePath().normalize();
     return new ManagerSettingsReader(
-        Objects.requireNonNullElse(file.getParent(), file), environment, markers);
+        Objects.requireNonNullElse(file.getParent(), file), environment, markerEnvironment);
   }
 
-  public static Optional<TomlTableReader> file(Path path) {
+  public static Optional<TomlTableReader> readTomlIfExists(Path path) {
     return Files.isRegularFile(FileSnapshot.track(path))
             || (Files.isSymbolicLink(path) && Files.notExists(path))
-        ? Optional.of(TomlTableReader.readSettings(path, MOST_BYTES))
+        ? Optional.of(TomlTableReader.readSettings(path, MAX_FILE_BYTES))
         : Optional.empty();
   }
 
-  public static TomlTableReader tool(Path project, String name) {
-    return file(project.resolve("pyproject.toml"))
+  public static TomlTableReader readToolTable(Path project, String name) {
+    return readTomlIfExists(project.resolve("pyproject.toml"))
         .orElseGet(() -> TomlTableReader.parse("", "", ""))
         .tableOrEmpty("tool")
         .tableOrEmpty(name);
   }
 
-  /// The tables under a key that holds one, several, or a plain version.
-  public static List<TomlTableReader> alternatives(TomlTableReader table, String key) {
+  /// Returns the table or array of tables that declares the dependency `key`. Returns an empty list
+  /// for a plain version string.
+  public static List<TomlTableReader> dependencyTables(TomlTableReader table, String key) {
     return table.isTable(key)
         ? List.of(table.table(key))
         : table.holdsTables(key) ? table.tables(key) : List.of();
   }
 
-  /// The dependencies whose `key` names the index.
-  public List<String> pinned(List<TomlTableReader> groups, String key, String index) {
-    return pinned(groups, key, index, _ -> true);
+  /// Returns the normalized names of the dependencies whose field `key` names the index, as in `foo
+  /// = { source = "internal" }`.
+  public List<String> findPinnedPackages(List<TomlTableReader> groups, String key, String indexName) {
+    return findPinnedPackages(groups, key, indexName, _ -> true);
   }
 
-  public List<String> pinned(List<TomlTableReader> groups, String key, String index, Predicate<TomlTableReader> wanted) {
+  public List<String> findPinnedPackages(List<TomlTableReader> groups, String key, String indexName, Predicate<TomlTableReader> filter) {
     return groups.stream()
         .flatMap(group ->
             group.keys().stream()
                 .filter(name ->
-                    alternatives(group, name).stream()
-                        .filter(wanted)
+                    dependencyTables(group, name).stream()
+                        .filter(filter)
                         .anyMatch(entry ->
-                            entry.textIfAny(key).filter(index::equalsIgnoreCase).isPresent()
-                                && applies(entry))))
+                            entry.textIfAny(key).filter(indexName::equalsIgnoreCase).isPresent()
+                                && matchesMarkers(entry))))
         .map(name -> name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-"))
         .toList();
   }
 
-  /// A marker about extras cannot be decided here, so its pin stays.
-  public boolean applies(TomlTableReader pin) {
+  /// Returns true if an index pin has no marker, or its marker matches. A marker on extras cannot
+  /// be evaluated here, and counts as a match.
+  public boolean matchesMarkers(TomlTableReader pin) {
     return Stream.of("marker", "markers")
         .allMatch(key ->
             pin.parsedIfAny(
@@ -84,62 +89,65 @@ public record ManagerSettingsReader(
                     text ->
                         text.isBlank()
                             || text.contains("extra")
-                            || Marker.parse(text).evaluate(markers))
+                            || Marker.parse(text).evaluate(markerEnvironment))
                 .orElse(true));
   }
 
-  public static Optional<String> first(List<TomlTableReader> tables, String key) {
+  public static Optional<String> firstString(List<TomlTableReader> tables, String key) {
     return tables.stream().flatMap(table -> table.textIfAny(key).stream()).findFirst();
   }
 
-  public Optional<String> variable(String name) {
+  public Optional<String> environmentVariable(String name) {
     return Optional.ofNullable(
             environment.get(name.toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "_")))
         .filter(value -> !value.isBlank());
   }
 
   public Optional<Path> configHome() {
-    return variable(
+    return environmentVariable(
             OperatingSystem.current() == OperatingSystem.WINDOWS ? "APPDATA" : "XDG_CONFIG_HOME")
         .map(Path::of)
-        .or(() -> variable("HOME").map(home -> Path.of(home, ".config")));
+        .or(() -> environmentVariable("HOME").map(home -> Path.of(home, ".config")));
   }
 
-  /// Where Poetry and PDM keep the user's settings.
-  public Optional<Path> userFolder(String tool) {
+  /// Returns the folder that holds the user-level settings of Poetry or PDM.
+  public Optional<Path> userConfigFolder(String tool) {
     return (OperatingSystem.current() == OperatingSystem.MACOS
-            ? variable("HOME").map(home -> Path.of(home, "Library/Application Support"))
+            ? environmentVariable("HOME").map(home -> Path.of(home, "Library/Application Support"))
             : configHome())
         .map(home -> home.resolve(tool));
   }
 
-  /// Fills in variables. Values in the login are escaped.
-  public String expand(String url) {
-    return VARIABLE
+  /// Expands `$NAME` and `${NAME}` in a URL. Values in the user name or password are
+  /// percent-encoded.
+  public String expandVariables(String url) {
+    return VARIABLE_PATTERN
         .matcher(url)
-        .replaceAll(found -> {
+        .replaceAll(match -> {
           String value =
               SecretEnvironmentVariables.other(
-                      environment, Objects.requireNonNullElse(found.group(1), found.group(2)))
-                  .orElse(found.group());
+                      environment, Objects.requireNonNullElse(match.group(1), match.group(2)))
+                  .orElse(match.group());
           return Matcher.quoteReplacement(
-              found.start() < url.lastIndexOf('@')
+              match.start() < url.lastIndexOf('@')
                   ? Urls.encode(value).replace("%3A", ":").replaceAll("%25(\\p{XDigit}{2})", "%$1")
                   : value);
         });
   }
 
-  /// @param where the file or variable that holds the address
-  public static IndexUrl index(String url, Path base, String where) {
-    return index(url, base, where, /* flat= */ false);
+  /// Parses an index URL, or a path relative to `base`.
+  ///
+  /// @param location the file or environment variable that set the URL, for error messages
+  public static IndexUrl parseIndexUrl(String url, Path base, String location) {
+    return parseIndexUrl(url, base, location, /* flat= */ false);
   }
 
-  public static IndexUrl index(String url, Path base, String where, boolean flat) {
+  public static IndexUrl parseIndexUrl(String url, Path base, String location, boolean flat) {
     try {
       return new IndexUrl(Urls.parseUrlOrPath(url.contains(":") ? url : base.resolve(url).toString()), flat);
     } catch (IllegalArgumentException e) {
       throw new AsamanException(
-          new Problem.Usage(where + ": " + e.getMessage(), "correct the address of the index"), e);
+          new Problem.Usage(location + ": " + e.getMessage(), "correct the address of the index"), e);
     }
   }
 

@@ -23,12 +23,13 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.snapshot.TrackedEnvironment;
 
-/// The settings in pip's files and variables, merged in pip's order. pip need not be installed.
+/// Reads pip's configuration files and `PIP_*` environment variables, with pip's order of
+/// precedence. pip need not be installed.
 public final class PipSettings {
-  private static final long MOST_BYTES = 1 << 20;
-  private static final String VARIABLES = ":env:";
-  private static final Pattern SECTION = Pattern.compile("\\[(.+)].*");
-  private static final Pattern SETTING = Pattern.compile("([^=:]+)[=:](.*)");
+  private static final long MAX_FILE_BYTES = 1 << 20;
+  private static final String ENVIRONMENT_SECTION = ":env:";
+  private static final Pattern SECTION_PATTERN = Pattern.compile("\\[(.+)].*");
+  private static final Pattern SETTING_PATTERN = Pattern.compile("([^=:]+)[=:](.*)");
   private static final Map<String, String> ALIASES =
       Map.of("default-timeout", "timeout", "pypi-url", "index-url");
 
@@ -42,85 +43,85 @@ public final class PipSettings {
   private final Map<Key, String> values = new HashMap<>();
   private final Map<String, String> environment;
 
-  /// @param prefix `sys.prefix` of the interpreter, which may have a file of its own
+  /// @param prefix the interpreter's `sys.prefix`, which may contain its own `pip.conf`
   public PipSettings(Optional<Path> prefix, Map<String, String> environment) {
     this.environment = environment;
-    files(prefix).stream()
+    configFiles(prefix).stream()
         .map(FileSnapshot::track)
         .filter(file -> Files.isRegularFile(file) && Files.isReadable(file))
-        .forEach(this::read);
+        .forEach(this::parseFile);
     TrackedEnvironment.of(environment)
         .matching("PIP_.*")
         .forEach((name, value) ->
-            values.put(new Key(VARIABLES, name.substring("PIP_".length())), value));
+            values.put(new Key(ENVIRONMENT_SECTION, name.substring("PIP_".length())), value));
   }
 
-  public static String fileName() {
+  public static String configFileName() {
     return OperatingSystem.current() == OperatingSystem.WINDOWS ? "pip.ini" : "pip.conf";
   }
 
-  /// The value for `pip download` or, if that has none, for `pip install`.
-  public Optional<String> text(String name) {
-    return first(name, VARIABLES, "download", "global", "install");
+  /// Returns the value that `pip download` would use, or else the value for `pip install`.
+  public Optional<String> value(String name) {
+    return firstValue(name, ENVIRONMENT_SECTION, "download", "global", "install");
   }
 
-  public Optional<String> forInstall(String name) {
-    return first(name, VARIABLES, "install", "global");
+  public Optional<String> installValue(String name) {
+    return firstValue(name, ENVIRONMENT_SECTION, "install", "global");
   }
 
-  private Optional<String> first(String name, String... sections) {
+  private Optional<String> firstValue(String name, String... sections) {
     return Stream.of(sections)
         .map(section -> values.getOrDefault(new Key(section, name), "").strip())
         .filter(value -> !value.isEmpty())
         .findFirst();
   }
 
-  public List<String> words(String name) {
-    return text(name).map(value -> List.of(value.split("\\s+"))).orElse(List.of());
+  public List<String> valueList(String name) {
+    return value(name).map(value -> List.of(value.split("\\s+"))).orElse(List.of());
   }
 
-  public boolean flag(String name) {
-    return text(name).filter(value -> value.matches("(?i)y|yes|t|true|on|1")).isPresent();
+  public boolean isEnabled(String name) {
+    return value(name).filter(value -> value.matches("(?i)y|yes|t|true|on|1")).isPresent();
   }
 
   public Optional<Path> path(String name) {
     try {
-      return text(name)
+      return value(name)
           .map(value ->
               value.startsWith("~/") ? home().resolve(value.substring(2)) : Path.of(value));
     } catch (InvalidPathException _) {
-      throw invalid(name, "a path");
+      throw invalidValue(name, "a path");
     }
   }
 
   public Optional<Double> number(String name) {
     try {
-      return text(name).map(value -> new BigDecimal(value).doubleValue());
+      return value(name).map(value -> new BigDecimal(value).doubleValue());
     } catch (NumberFormatException _) {
-      throw invalid(name, "a number");
+      throw invalidValue(name, "a number");
     }
   }
 
-  private static AsamanException invalid(String name, String expected) {
+  private static AsamanException invalidValue(String name, String expected) {
     return AsamanException.usage(
         "pip's configuration: " + name + " is not " + expected,
         "write only the value, without quotes or a comment, in "
-            + fileName()
+            + configFileName()
             + " or the PIP_ variable");
   }
 
-  /// Later files override earlier ones.
-  private List<Path> files(Optional<Path> prefix) {
-    Optional<Path> named = variable("PIP_CONFIG_FILE").map(Path::of);
-    if (named.filter(file -> Set.of("/dev/null", "nul").contains(file.toString())).isPresent()) {
+  /// Returns the paths of pip's configuration files. Later files override earlier ones.
+  private List<Path> configFiles(Optional<Path> prefix) {
+    Optional<Path> explicitFile = environmentVariable("PIP_CONFIG_FILE").map(Path::of);
+    if (explicitFile.filter(file -> Set.of("/dev/null", "nul").contains(file.toString())).isPresent()) {
       return List.of();
     }
     List<Path> folders = new ArrayList<>(systemFolders());
-    if (named.filter(Files::exists).isEmpty()) {
+    if (explicitFile.filter(Files::exists).isEmpty()) {
       folders.addAll(userFolders());
     }
     prefix.ifPresent(folders::add);
-    return Stream.concat(folders.stream().map(folder -> folder.resolve(fileName())), named.stream())
+    return Stream.concat(folders.stream().map(folder -> folder.resolve(configFileName())), explicitFile.stream())
         .toList();
   }
 
@@ -128,14 +129,14 @@ public final class PipSettings {
     return switch (OperatingSystem.current()) {
       case LINUX ->
           Stream.concat(
-                  Stream.of(variable("XDG_CONFIG_DIRS").orElse("/etc/xdg").split(":"))
+                  Stream.of(environmentVariable("XDG_CONFIG_DIRS").orElse("/etc/xdg").split(":"))
                       .filter(folder -> !folder.isEmpty())
                       .map(folder -> Path.of(folder, "pip")),
                   Stream.of(Path.of("/etc")))
               .toList();
       case MACOS -> List.of(Path.of("/Library/Application Support/pip"));
       case WINDOWS ->
-          variable("PROGRAMDATA").map(folder -> Path.of(folder, "pip")).stream().toList();
+          environmentVariable("PROGRAMDATA").map(folder -> Path.of(folder, "pip")).stream().toList();
     };
   }
 
@@ -145,16 +146,16 @@ public final class PipSettings {
       case LINUX ->
           List.of(
               home().resolve(".pip"),
-              variable("XDG_CONFIG_HOME").map(Path::of).orElse(config).resolve("pip"));
+              environmentVariable("XDG_CONFIG_HOME").map(Path::of).orElse(config).resolve("pip"));
       case MACOS -> {
-        Path support = home().resolve("Library/Application Support/pip");
+        Path applicationSupport = home().resolve("Library/Application Support/pip");
         yield List.of(
-            home().resolve(".pip"), Files.isDirectory(support) ? support : config.resolve("pip"));
+            home().resolve(".pip"), Files.isDirectory(applicationSupport) ? applicationSupport : config.resolve("pip"));
       }
       case WINDOWS ->
           List.of(
               home().resolve("pip"),
-              variable("APPDATA").map(Path::of).orElse(home()).resolve("pip"));
+              environmentVariable("APPDATA").map(Path::of).orElse(home()).resolve("pip"));
     };
   }
 
@@ -164,27 +165,27 @@ public final class PipSettings {
         .orElseGet(() -> Path.of(System.getProperty("user.home")));
   }
 
-  private Optional<String> variable(String name) {
+  private Optional<String> environmentVariable(String name) {
     return Optional.ofNullable(environment.get(name)).filter(value -> !value.isBlank());
   }
 
-  /// Reads the dialect of Python's `configparser`: a line that is indented further continues a
-  /// value.
-  private void read(Path file) {
-    Map<Key, StringBuilder> found = new HashMap<>();
+  /// Parses an INI file as Python's `configparser` does: a line with deeper indentation continues
+  /// the previous value.
+  private void parseFile(Path file) {
+    Map<Key, StringBuilder> fileValues = new HashMap<>();
     List<String> sections = new ArrayList<>();
     StringBuilder value = new StringBuilder();
     int valueIndent = Integer.MAX_VALUE;
-    int number = 0;
-    for (String line : lines(file)) {
-      number++;
+    int lineNumber = 0;
+    for (String line : readLines(file)) {
+      lineNumber++;
       String text = line.strip();
       if (text.isEmpty() || text.startsWith("#") || text.startsWith(";")) {
         continue;
       }
       int indent = line.length() - line.stripLeading().length();
-      Matcher section = SECTION.matcher(text);
-      Matcher setting = SETTING.matcher(text);
+      Matcher section = SECTION_PATTERN.matcher(text);
+      Matcher setting = SETTING_PATTERN.matcher(text);
       if (indent > valueIndent) {
         value.append('\n').append(text);
       } else if (section.matches()) {
@@ -193,34 +194,35 @@ public final class PipSettings {
       } else if (setting.matches() && !sections.isEmpty()) {
         value = new StringBuilder(setting.group(2));
         valueIndent = indent;
-        found.put(new Key(sections.getLast(), setting.group(1).strip()), value);
+        fileValues.put(new Key(sections.getLast(), setting.group(1).strip()), value);
       } else {
         // The line may hold a password, so the message does not repeat it.
         throw new AsamanException(
             new Problem.BadPlace(
                 file.toString(),
-                number,
+                lineNumber,
                 0,
                 "is neither a [section] nor a setting in one",
                 "correct pip's configuration"));
       }
     }
-    found.forEach((key, text) -> {
+    fileValues.forEach((key, text) -> {
       if (key.section().equals("DEFAULT")) {
         sections.forEach(section -> values.put(new Key(section, key.name()), text.toString()));
       }
     });
-    found.forEach((key, text) -> values.put(key, text.toString()));
+    fileValues.forEach((key, text) -> values.put(key, text.toString()));
   }
 
-  private static List<String> lines(Path file) {
+  private static List<String> readLines(Path file) {
     try {
-      if (Files.size(file) > MOST_BYTES) {
+      if (Files.size(file) > MAX_FILE_BYTES) {
         throw AsamanException.badFile(file, "is larger than 1 MiB", "correct pip's configuration");
       }
       return new String(Files.readAllBytes(file), UTF_8)
           .replaceFirst("^\uFEFF", "")
-          .replaceAll("[\u00A0\u2007\u202F]", " ") // Python counts no-break spaces as spaces
+          // Python treats no-break spaces as whitespace.
+          .replaceAll("[\u00A0\u2007\u202F]", " ")
           .lines()
           .toList();
     } catch (IOException e) {

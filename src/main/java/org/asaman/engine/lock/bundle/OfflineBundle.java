@@ -70,7 +70,7 @@ public final class OfflineBundle {
     lock.packages()
         .values()
         .forEach(locked -> {
-          String hash = locked.sdist().content().orElseThrow().hash();
+          String hash = locked.sdist().digest().orElseThrow().hash();
           if ((locked.requested() || lock.fromSource()) && !taking.hashes.contains(hash)) {
             throw AsamanException.badArchive(
                 bundle, "", "lacks the sdist of " + locked.release() + "; create the bundle again");

@@ -244,7 +244,7 @@ public record BuildLockReader(Path folder, boolean ofProject, boolean partial) {
     Release release = ofProject ? SourcePackage.FOLDER : release(table);
     Optional<DistributionFile> sdist =
         ofProject ? Optional.empty() : Optional.of(sdist(table.table("sdist")));
-    if (sdist.filter(file -> file.content().isEmpty()).isPresent()) {
+    if (sdist.filter(file -> file.digest().isEmpty()).isPresent()) {
       throw table.refuse("sdist", "the sdist of " + release + " has no size or no sha256", HINT);
     }
     List<Requirement> _ = table.parsedAll("requires", Requirement::parse);
@@ -353,7 +353,7 @@ public record BuildLockReader(Path folder, boolean ofProject, boolean partial) {
       throw table.refuse("size", "a negative size", HINT);
     }
     String name = table.text("name");
-    if (!DistributionFile.isFileName(name) || !isValidName.test(name)) {
+    if (!DistributionFile.isValidFileName(name) || !isValidName.test(name)) {
       throw table.refuse("name", "'" + name + "' is not the name of " + kind, HINT);
     }
     return new DistributionFile(

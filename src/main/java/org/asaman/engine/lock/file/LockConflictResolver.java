@@ -39,7 +39,7 @@ final class LockConflictResolver {
     tools
         .values()
         .removeIf(tool ->
-            tool.files().stream().anyMatch(file -> file.isWheel() && !file.isOf(tool.release())));
+            tool.files().stream().anyMatch(file -> file.isWheel() && !file.belongsTo(tool.release())));
     SortedMap<Release, LockedPackage> packages = new TreeMap<>(theirs.packages());
     packages.putAll(ours.packages());
     // The entry of a package that both sides changed may mix their lines.

@@ -116,7 +116,7 @@ public record LockedPackage(
       case RequirementTarget.Named _ -> true;
       case RequirementTarget.NoArchive _ -> false;
       case RequirementTarget.Git git -> sdist.filename().endsWith(git.source().archiveSuffix());
-      case RequirementTarget.Url url -> IndexClient.place(url.uri()).equals(sdist.url());
+      case RequirementTarget.Url url -> IndexClient.urlForLock(url.uri()).equals(sdist.url());
       case RequirementTarget.ArchivePath path -> {
         try {
           Digest digest = Digest.of(Files.readAllBytes(path.path()));

@@ -119,7 +119,7 @@ public record WheelWithBuildRecord(Path wheel, Digest digest, BuildRecord record
   /// Whether the user's index states the hash of the sdist that the record names, for this release.
   public boolean isListed(IndexClient index) {
     return index
-        .listed(release().name(), sdist())
+        .locateFile(release().name(), sdist())
         .filter(file -> !file.hashes().isEmpty() && !file.isWheel())
         .flatMap(file -> file.version(release().name()))
         .equals(Optional.of(release().version()));
@@ -258,7 +258,7 @@ public record WheelWithBuildRecord(Path wheel, Digest digest, BuildRecord record
     BuildRecord.Run run = record.run();
     return new DistributionFile(
         sdist.filename(),
-        IndexClient.stated(run.sdistUrl().map(URI::create)),
+        IndexClient.sanitizeUntrustedUrl(run.sdistUrl().map(URI::create)),
         List.of(Hash.sha256(sdist.sha256())),
         run.sdistUploadTime().map(Instant::parse),
         OptionalLong.of(sdist.size()));

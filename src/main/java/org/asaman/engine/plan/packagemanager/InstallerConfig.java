@@ -86,7 +86,7 @@ public record InstallerConfig(
     SortedMap<ProjectName, Place> mergedSources = new TreeMap<>(nonIndexSources);
     sources.keys().stream()
         .filter(name ->
-            ManagerSettingsReader.alternatives(sources, name).stream()
+            ManagerSettingsReader.dependencyTables(sources, name).stream()
                 .anyMatch(source -> !source.has("index")))
         .forEach(name ->
             mergedSources.putIfAbsent(

@@ -69,7 +69,7 @@ public final class InstallerConfigReader {
       Map<String, String> markers) {
     this.input = input;
     this.requirements = requirements;
-    this.settingsReader = ManagerSettingsReader.beside(input, environment, markers);
+    this.settingsReader = ManagerSettingsReader.forInputFile(input, environment, markers);
     this.uvFiles = new UvConfigFiles(settingsReader);
   }
 
@@ -80,7 +80,7 @@ public final class InstallerConfigReader {
     SettingsAdapter adapter = PackageManagerSettings.adapter(PackageManager.of(input));
     Set<BuildSettingsKind> kinds = adapter.buildSettingsKinds();
     PipSettings pip = new PipSettings(Optional.empty(), settingsReader.environment());
-    Stream.of(settingsReader.variable("UV_BUILD_CONSTRAINT"), pip.forInstall("build-constraint"))
+    Stream.of(settingsReader.environmentVariable("UV_BUILD_CONSTRAINT"), pip.installValue("build-constraint"))
         .flatMap(Optional::stream)
         .flatMap(paths -> Stream.of(paths.strip().split("\\s+")))
         .distinct()
@@ -114,7 +114,7 @@ public final class InstallerConfigReader {
       Path folder, Map<String, String> environment, Map<String, String> markers) {
     Path file = folder.resolve("pyproject.toml");
     Set<ProjectName> nonIndexPackages =
-        ManagerSettingsReader.file(file).stream()
+        ManagerSettingsReader.readTomlIfExists(file).stream()
             .flatMap(pyproject -> pyproject.at("project").texts("dependencies").stream())
             .flatMap(text -> URL_REQUIREMENT_PATTERN.matcher(text).results())
             .map(match -> ProjectName.of(match.group(1)))
@@ -156,16 +156,16 @@ public final class InstallerConfigReader {
   private void readPip(PipSettings pip, List<OptionLine> options) {
     String location = "pip's configuration";
     // pip interprets a date as the start of that day, and accepts a timestamp without a time zone.
-    pip.forInstall("uploaded-prior-to")
+    pip.installValue("uploaded-prior-to")
         .map(text ->
             text.replaceFirst("^\\d{4}-..-..$", "$0T00:00:00")
                 .replaceFirst("[T ]\\d\\d:[\\d:.]+$", "$0Z"))
         .ifPresent(text -> addOrWarn(globalSettings, location, Kind.EXCLUDE_NEWER, text));
-    pip.forInstall("config-settings")
+    pip.installValue("config-settings")
         .ifPresent(text ->
             Stream.of(text.split("\\s+"))
                 .forEach(pair -> addOrWarn(globalSettings, location, Kind.CONFIG_SETTINGS_PACKAGE, pair)));
-    pip.forInstall("no-binary").ifPresent(names -> addNoBinary(names, location));
+    pip.installValue("no-binary").ifPresent(names -> addNoBinary(names, location));
     Predicate<String> isNoBinary = RequirementsFileOptions.noBinary(options);
     RequirementsFileOptions.values(options, RequirementsOption.NO_BINARY).stream()
         .flatMap(names -> Stream.of(names.split(",")))
@@ -190,10 +190,10 @@ public final class InstallerConfigReader {
   /// @param includePipTables whether to also read the `[pip]` tables, which configure `uv pip`
   private void readUv(boolean includePipTables) {
     settingsReader
-        .variable("UV_EXCLUDE_NEWER")
+        .environmentVariable("UV_EXCLUDE_NEWER")
         .ifPresent(text -> addOrWarn(globalSettings, "UV_EXCLUDE_NEWER", Kind.EXCLUDE_NEWER, text));
     settingsReader
-        .variable("UV_NO_BINARY_PACKAGE")
+        .environmentVariable("UV_NO_BINARY_PACKAGE")
         .ifPresent(names -> addNoBinary(names, "UV_NO_BINARY_PACKAGE"));
     Optional<TomlTableReader> script = readScriptSettings();
     TomlTableReader projectTable = uvFiles.readInheritedSettings();
@@ -214,7 +214,7 @@ public final class InstallerConfigReader {
     unappliedSettings.checkUv(files, settingsReader);
     // uv reads build constraints from pyproject.toml even if there is a uv.toml next to it.
     TomlTableReader project =
-        requireTrustedOwner(script.orElseGet(() -> ManagerSettingsReader.tool(uvFiles.workspaceProjects().getFirst(), "uv")));
+        requireTrustedOwner(script.orElseGet(() -> ManagerSettingsReader.readToolTable(uvFiles.workspaceProjects().getFirst(), "uv")));
     if (files.stream().noneMatch(file -> file.file().equals(project.file()))) {
       readUvConstraints(project);
     }
@@ -241,7 +241,7 @@ public final class InstallerConfigReader {
     List<Path> projects = uvFiles.workspaceProjects();
     readScriptSettings()
         .map(Stream::of)
-        .orElseGet(() -> projects.stream().map(folder -> ManagerSettingsReader.tool(folder, "uv")))
+        .orElseGet(() -> projects.stream().map(folder -> ManagerSettingsReader.readToolTable(folder, "uv")))
         .map(this::requireTrustedOwner)
         .forEach(this::readSources);
     for (Path member : projects) {
@@ -350,7 +350,7 @@ public final class InstallerConfigReader {
     Path lock = PackageManager.UV.lockIn(uvFiles.workspaceProjects().getFirst());
     List<RequirementLine> runtimeRequirements =
         isProjectBuild && FileSnapshot.isRegularFile(lock)
-            ? new DependencyFileReader(settingsReader.environment(), settingsReader::markers, DependencySelection.BUILD_DEFAULTS)
+            ? new DependencyFileReader(settingsReader.environment(), settingsReader::markerEnvironment, DependencySelection.BUILD_DEFAULTS)
                 .read(lock, new ArrayList<>())
                 .lines()
             : requirements;
@@ -381,8 +381,8 @@ public final class InstallerConfigReader {
   private void readSources(TomlTableReader project) {
     TomlTableReader sources = project.tableOrEmpty("sources");
     for (String name : sources.keys()) {
-      for (TomlTableReader source : ManagerSettingsReader.alternatives(sources, name)) {
-        if (!source.has("index") && settingsReader.applies(source)) {
+      for (TomlTableReader source : ManagerSettingsReader.dependencyTables(sources, name)) {
+        if (!source.has("index") && settingsReader.matchesMarkers(source)) {
           Optional<Path> folder =
               source
                   .parsedIfAny(

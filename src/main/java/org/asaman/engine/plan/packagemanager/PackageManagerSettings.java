@@ -37,7 +37,7 @@ public final class PackageManagerSettings {
       Map<String, String> markers,
       Supplier<IndexUrl> publicIndex) {
     Path file = input.toAbsolutePath().normalize();
-    ManagerSettingsReader settings = ManagerSettingsReader.beside(file, environment, markers);
+    ManagerSettingsReader settings = ManagerSettingsReader.forInputFile(file, environment, markers);
     Optional<TomlTableReader> script =
         InlineScript.readForLock(file).map(inlineScript -> inlineScript.metadata().at("tool.uv"));
     if (script.isPresent()) {

@@ -23,22 +23,22 @@ public record PdmIndexes(ManagerSettingsReader settings) {
 
   public List<ConfiguredIndex> read() {
     LinkedHashMap<String, List<TomlTableReader>> tablesByName = new LinkedHashMap<>();
-    for (TomlTableReader source : ManagerSettingsReader.tool(settings.folder(), "pdm").tables("source")) {
+    for (TomlTableReader source : ManagerSettingsReader.readToolTable(settings.folder(), "pdm").tables("source")) {
       tablesByName.put(source.text("name"), new ArrayList<>(List.of(source)));
     }
     Optional<Path> userConfigFile =
         settings
-            .variable("PDM_CONFIG_FILE")
+            .environmentVariable("PDM_CONFIG_FILE")
             .map(Path::of)
-            .or(() -> settings.userFolder("pdm").map(folder -> folder.resolve("config.toml")));
+            .or(() -> settings.userConfigFolder("pdm").map(folder -> folder.resolve("config.toml")));
     List<TomlTableReader> configTables =
         Stream.concat(Stream.of(settings.folder().resolve("pdm.toml")), userConfigFile.stream())
-            .flatMap(file -> ManagerSettingsReader.file(file).stream())
+            .flatMap(file -> ManagerSettingsReader.readTomlIfExists(file).stream())
             .map(file -> file.tableOrEmpty(DEFAULT_SOURCE_NAME))
             .toList();
     boolean useStoredIndexes =
         !settings
-            .variable("PDM_IGNORE_STORED_INDEX")
+            .environmentVariable("PDM_IGNORE_STORED_INDEX")
             .map(value -> !value.matches("(?i)0|false|no"))
             .orElseGet(() ->
                 configTables.stream()
@@ -65,32 +65,32 @@ public record PdmIndexes(ManagerSettingsReader settings) {
     boolean isDefault = name.equals(DEFAULT_SOURCE_NAME);
     Function<String, Optional<String>> lookup =
         key ->
-            ManagerSettingsReader.first(tables, key)
+            ManagerSettingsReader.firstString(tables, key)
                 .or(() ->
                     isDefault
                         ? settings
-                            .variable("PDM_PYPI_" + key)
-                            .or(() -> ManagerSettingsReader.first(configTables, key))
+                            .environmentVariable("PDM_PYPI_" + key)
+                            .or(() -> ManagerSettingsReader.firstString(configTables, key))
                         : Optional.empty());
     Optional<IndexUrl> index =
         lookup
             .apply("url")
             .map(url ->
-                settings.expand(url.replace("/${PROJECT_ROOT}", settings.folder().toString())))
+                settings.expandVariables(url.replace("/${PROJECT_ROOT}", settings.folder().toString())))
             .map(url ->
-                ManagerSettingsReader.index(
+                ManagerSettingsReader.parseIndexUrl(
                         url,
                         settings.folder(),
                         "PDM's source " + name,
                         lookup.apply("type").equals(Optional.of("find_links")))
-                    .withLogin(lookup.apply("username"), lookup.apply("password")));
+                    .withCredentials(lookup.apply("username"), lookup.apply("password")));
     return new ConfiguredIndex(
         name,
         index,
         isDefault ? Role.MAIN : Role.EXTRA,
         parsePackagePatterns(tables, "include_packages"),
         parsePackagePatterns(tables, "exclude_packages"),
-        IndexAuthPolicy.USUAL);
+        IndexAuthPolicy.DEFAULT);
   }
 
   private static Set<String> parsePackagePatterns(List<TomlTableReader> tables, String key) {
@@ -104,7 +104,7 @@ public record PdmIndexes(ManagerSettingsReader settings) {
                     pattern -> {
                       // Compile the pattern now, so that an invalid one is reported with its line
                       // number.
-                      var _ = ConfiguredIndex.glob(pattern);
+                      var _ = ConfiguredIndex.compileGlob(pattern);
                       return pattern;
                     })
                 .stream())

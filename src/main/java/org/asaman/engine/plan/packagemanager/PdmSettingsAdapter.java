@@ -18,12 +18,12 @@ final class PdmSettingsAdapter implements SettingsAdapter {
 
   @Override
   public boolean declaresIndexes(Path project) {
-    return ManagerSettingsReader.tool(project, "pdm").has("source");
+    return ManagerSettingsReader.readToolTable(project, "pdm").has("source");
   }
 
   @Override
   public void reportUnapplied(ManagerSettingsReader settings, UnappliedSettings unappliedSettings) {
-    TomlTableReader resolution = ManagerSettingsReader.tool(settings.folder(), "pdm").at("resolution");
+    TomlTableReader resolution = ManagerSettingsReader.readToolTable(settings.folder(), "pdm").at("resolution");
     unappliedSettings.warnIfSet(resolution, "exclude-newer", UnappliedSettings.EXCLUDE_NEWER_HINT);
     unappliedSettings.warnIfSet(resolution, "only-binary", UnappliedSettings.ONLY_BINARY_HINT);
   }

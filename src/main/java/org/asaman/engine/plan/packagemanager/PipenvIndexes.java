@@ -15,7 +15,7 @@ import org.asaman.formats.toml.TomlTableReader;
 public record PipenvIndexes(ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
   public List<ConfiguredIndex> read() {
     List<ConfiguredIndex> sources = new ArrayList<>();
-    ManagerSettingsReader.file(settings.folder().resolve("Pipfile"))
+    ManagerSettingsReader.readTomlIfExists(settings.folder().resolve("Pipfile"))
         .ifPresent(file -> {
           List<TomlTableReader> groups = file.keys().stream().filter(file::isTable).map(file::table).toList();
           Role secondaryRole =
@@ -24,14 +24,14 @@ public record PipenvIndexes(ManagerSettingsReader settings, Supplier<IndexUrl> p
                   : Role.EXPLICIT;
           for (TomlTableReader entry : file.tables("source")) {
             String name = entry.textIfAny("name").orElse("");
-            String url = settings.expand(entry.text("url"));
+            String url = settings.expandVariables(entry.text("url"));
             Optional<IndexUrl> index =
-                Optional.of(ManagerSettingsReader.index(url, settings.folder(), file.file()))
+                Optional.of(ManagerSettingsReader.parseIndexUrl(url, settings.folder(), file.file()))
                     .flatMap(
-                        indexUrl -> indexUrl.isSamePlace(publicIndex.get()) ? mirror() : Optional.of(indexUrl));
+                        indexUrl -> indexUrl.equalsIgnoringCredentials(publicIndex.get()) ? mirror() : Optional.of(indexUrl));
             sources.add(
                 new ConfiguredIndex(name, index, sources.isEmpty() ? Role.MAIN : secondaryRole)
-                    .pinning(settings.pinned(groups, "index", name)));
+                    .withPinnedPackages(settings.findPinnedPackages(groups, "index", name)));
           }
         });
     return sources.isEmpty() ? List.of(new ConfiguredIndex("pypi", mirror(), Role.MAIN)) : sources;
@@ -39,7 +39,7 @@ public record PipenvIndexes(ManagerSettingsReader settings, Supplier<IndexUrl> p
 
   private Optional<IndexUrl> mirror() {
     return settings
-        .variable("PIPENV_PYPI_MIRROR")
-        .map(url -> ManagerSettingsReader.index(url, settings.folder(), "PIPENV_PYPI_MIRROR"));
+        .environmentVariable("PIPENV_PYPI_MIRROR")
+        .map(url -> ManagerSettingsReader.parseIndexUrl(url, settings.folder(), "PIPENV_PYPI_MIRROR"));
   }
 }

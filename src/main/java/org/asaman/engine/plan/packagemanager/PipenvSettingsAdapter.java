@@ -29,7 +29,7 @@ final class PipenvSettingsAdapter implements SettingsAdapter {
 
   @Override
   public void reportUnapplied(ManagerSettingsReader settings, UnappliedSettings unappliedSettings) {
-    ManagerSettingsReader.file(settings.folder().resolve("Pipfile"))
+    ManagerSettingsReader.readTomlIfExists(settings.folder().resolve("Pipfile"))
         .ifPresent(
             file -> unappliedSettings.warnIfSet(file.at("pipenv"), "cool-down-period", UnappliedSettings.EXCLUDE_NEWER_HINT));
   }

@@ -18,7 +18,7 @@ public record PoetryIndexes(ManagerSettingsReader settings) {
       List.of("default", "primary", "secondary", "supplemental", "explicit");
 
   public List<ConfiguredIndex> read() {
-    TomlTableReader poetry = ManagerSettingsReader.tool(settings.folder(), "poetry");
+    TomlTableReader poetry = ManagerSettingsReader.readToolTable(settings.folder(), "poetry");
     List<TomlTableReader> groups =
         new ArrayList<>(
             List.of(poetry.tableOrEmpty("dependencies"), poetry.tableOrEmpty("dev-dependencies")));
@@ -40,8 +40,8 @@ public record PoetryIndexes(ManagerSettingsReader settings) {
           entry
               .textIfAny("url")
               .map(url ->
-                  ManagerSettingsReader.index(url, settings.folder(), entry.file())
-                      .withLogin(findCredential(name, "username"), findCredential(name, "password")));
+                  ManagerSettingsReader.parseIndexUrl(url, settings.folder(), entry.file())
+                      .withCredentials(findCredential(name, "username"), findCredential(name, "password")));
       sources.add(new ConfiguredIndex(name, index, role));
     }
     if (sources.stream()
@@ -49,7 +49,7 @@ public record PoetryIndexes(ManagerSettingsReader settings) {
       sources.addFirst(ConfiguredIndex.FALLBACK);
     }
     return sources.stream()
-        .map(source -> source.pinning(settings.pinned(groups, "source", source.name())))
+        .map(source -> source.withPinnedPackages(settings.findPinnedPackages(groups, "source", source.name())))
         .toList();
   }
 
@@ -66,17 +66,17 @@ public record PoetryIndexes(ManagerSettingsReader settings) {
   private Optional<String> findCredential(String sourceName, String key) {
     List<Path> files = new ArrayList<>(List.of(settings.folder().resolve("poetry.toml")));
     settings
-        .variable("POETRY_CONFIG_DIR")
+        .environmentVariable("POETRY_CONFIG_DIR")
         .map(Path::of)
-        .or(() -> settings.userFolder("pypoetry"))
+        .or(() -> settings.userConfigFolder("pypoetry"))
         .ifPresent(folder ->
             files.addAll(List.of(folder.resolve("auth.toml"), folder.resolve("config.toml"))));
     return settings
-        .variable("POETRY_HTTP_BASIC_" + sourceName + "_" + key)
+        .environmentVariable("POETRY_HTTP_BASIC_" + sourceName + "_" + key)
         .or(() ->
-            ManagerSettingsReader.first(
+            ManagerSettingsReader.firstString(
                 files.stream()
-                    .flatMap(file -> ManagerSettingsReader.file(file).stream())
+                    .flatMap(file -> ManagerSettingsReader.readTomlIfExists(file).stream())
                     .map(file -> file.tableOrEmpty("http-basic").tableOrEmpty(sourceName))
                     .toList(),
                 key));

@@ -19,13 +19,13 @@ final class PoetrySettingsAdapter implements SettingsAdapter {
 
   @Override
   public boolean declaresIndexes(Path project) {
-    return ManagerSettingsReader.tool(project, "poetry").has("source");
+    return ManagerSettingsReader.readToolTable(project, "poetry").has("source");
   }
 
   @Override
   public void reportUnapplied(ManagerSettingsReader settings, UnappliedSettings unappliedSettings) {
     unappliedSettings.warnIfSet(
-        ManagerSettingsReader.tool(settings.folder(), "poetry"), "build-constraints", UnappliedSettings.BUILD_REQUIRES_HINT);
+        ManagerSettingsReader.readToolTable(settings.folder(), "poetry"), "build-constraints", UnappliedSettings.BUILD_REQUIRES_HINT);
     TrackedEnvironment.of(settings.environment())
         .matching("POETRY_(INSTALLER_(BUILD_CONFIG|ONLY_BINARY)|SOLVER_MIN_RELEASE).*")
         .keySet()
@@ -33,8 +33,8 @@ final class PoetrySettingsAdapter implements SettingsAdapter {
             name -> unappliedSettings.warn("the environment", name, "use the settings of [tool.asaman]"));
     Stream.concat(
             Stream.of(settings.folder().resolve("poetry.toml")),
-            settings.userFolder("pypoetry").map(folder -> folder.resolve("config.toml")).stream())
-        .flatMap(path -> ManagerSettingsReader.file(path).stream())
+            settings.userConfigFolder("pypoetry").map(folder -> folder.resolve("config.toml")).stream())
+        .flatMap(path -> ManagerSettingsReader.readTomlIfExists(path).stream())
         .forEach(file -> {
           unappliedSettings.warnIfSet(
               file.at("installer"), "build-config-settings", "use config-settings of the package");

@@ -59,7 +59,7 @@ public final class UnappliedSettings {
             Stream.of(new UnsupportedKey("no-binary", "to build all build tools, use --build-deps=source")))
         .filter(key ->
             settings
-                .variable("UV_" + key.name())
+                .environmentVariable("UV_" + key.name())
                 .filter(value -> !value.matches("(?i)0|false"))
                 .isPresent())
         .forEach(key -> warn("the environment", "uv's " + key.name(), key.hint()));
@@ -67,9 +67,9 @@ public final class UnappliedSettings {
 
   void checkPip(PipSettings pip, List<OptionLine> options) {
     UNSUPPORTED_PIP_KEYS.stream()
-        .filter(key -> pip.forInstall(key.name()).isPresent())
+        .filter(key -> pip.installValue(key.name()).isPresent())
         .forEach(key -> warn("pip's configuration", key.name(), key.hint()));
-    if (pip.forInstall("constraint").isPresent() && pip.forInstall("build-constraint").isEmpty()) {
+    if (pip.installValue("constraint").isPresent() && pip.installValue("build-constraint").isEmpty()) {
       warn(
           "pip's configuration",
           "constraint (PIP_CONSTRAINT)",

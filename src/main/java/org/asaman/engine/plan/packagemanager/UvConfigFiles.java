@@ -21,24 +21,24 @@ public record UvConfigFiles(ManagerSettingsReader settings) {
   /// Returns uv's project, user and system settings, in order of precedence. Honors
   /// `UV_CONFIG_FILE` and `UV_NO_CONFIG`.
   public List<TomlTableReader> readAll(TomlTableReader projectSettings) {
-    Optional<Path> explicitFile = settings.variable("UV_CONFIG_FILE").map(Path::of);
+    Optional<Path> explicitFile = settings.environmentVariable("UV_CONFIG_FILE").map(Path::of);
     if (explicitFile.filter(Files::notExists).isPresent()) {
       throw AsamanException.badFile(explicitFile.orElseThrow(), "not found", "correct UV_CONFIG_FILE");
     }
-    if (explicitFile.isPresent() || settings.variable("UV_NO_CONFIG").filter(UvConfigFiles::isTruthy).isPresent()) {
-      return explicitFile.flatMap(ManagerSettingsReader::file).stream().toList();
+    if (explicitFile.isPresent() || settings.environmentVariable("UV_NO_CONFIG").filter(UvConfigFiles::isTruthy).isPresent()) {
+      return explicitFile.flatMap(ManagerSettingsReader::readTomlIfExists).stream().toList();
     }
     List<TomlTableReader> files = new ArrayList<>(List.of(projectSettings));
     settings
         .configHome()
-        .flatMap(home -> ManagerSettingsReader.file(home.resolve("uv/uv.toml")))
+        .flatMap(home -> ManagerSettingsReader.readTomlIfExists(home.resolve("uv/uv.toml")))
         .ifPresent(files::add);
     (OperatingSystem.isWindows()
-            ? settings.variable("SYSTEMDRIVE").map(drive -> drive + "\\ProgramData").stream()
+            ? settings.environmentVariable("SYSTEMDRIVE").map(drive -> drive + "\\ProgramData").stream()
             : Stream.of(
-                (settings.variable("XDG_CONFIG_DIRS").orElse("/etc/xdg") + ":/etc").split(":")))
-        .filter(_ -> settings.variable("UV_NO_SYSTEM_CONFIG").filter(UvConfigFiles::isTruthy).isEmpty())
-        .flatMap(folder -> ManagerSettingsReader.file(Path.of(folder, "uv/uv.toml")).stream())
+                (settings.environmentVariable("XDG_CONFIG_DIRS").orElse("/etc/xdg") + ":/etc").split(":")))
+        .filter(_ -> settings.environmentVariable("UV_NO_SYSTEM_CONFIG").filter(UvConfigFiles::isTruthy).isEmpty())
+        .flatMap(folder -> ManagerSettingsReader.readTomlIfExists(Path.of(folder, "uv/uv.toml")).stream())
         .findFirst()
         .ifPresent(files::add);
     return files;
@@ -60,8 +60,8 @@ public record UvConfigFiles(ManagerSettingsReader settings) {
   }
 
   private static TomlTableReader readFromFolder(Path folder) {
-    return ManagerSettingsReader.file(folder.resolve("uv.toml"))
-        .orElseGet(() -> ManagerSettingsReader.tool(folder, "uv"));
+    return ManagerSettingsReader.readTomlIfExists(folder.resolve("uv.toml"))
+        .orElseGet(() -> ManagerSettingsReader.readToolTable(folder, "uv"));
   }
 
   /// Returns the root of the project's workspace, or the project folder if the project is not a
@@ -100,7 +100,7 @@ public record UvConfigFiles(ManagerSettingsReader settings) {
   }
 
   private static List<Path> expandWorkspaceGlobs(Path root, String key) {
-    return ManagerSettingsReader.tool(root, "uv")
+    return ManagerSettingsReader.readToolTable(root, "uv")
         .tableOrEmpty("workspace")
         .parsedAll(
             key,
@@ -133,7 +133,7 @@ public record UvConfigFiles(ManagerSettingsReader settings) {
     }
     return ExceptionTranslator.read(folder, () -> FolderListing.list(folder)).stream()
         .filter(FileSnapshot::isDirectory)
-        .filter(entry -> ConfiguredIndex.glob(pattern).matches(entry.getFileName()))
+        .filter(entry -> ConfiguredIndex.compileGlob(pattern).matches(entry.getFileName()))
         .toList();
   }
 

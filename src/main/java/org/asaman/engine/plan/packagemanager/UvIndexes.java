@@ -49,8 +49,8 @@ public record UvIndexes(ManagerSettingsReader settings, boolean includePipTables
         script
             .map(List::of)
             .orElseGet(() ->
-                uvFiles.workspaceProjects().stream().map(folder -> ManagerSettingsReader.tool(folder, "uv")).toList());
-    projects.forEach(project -> readFromTable(project).forEach(index -> candidates.add(index.loginOnly())));
+                uvFiles.workspaceProjects().stream().map(folder -> ManagerSettingsReader.readToolTable(folder, "uv")).toList());
+    projects.forEach(project -> readFromTable(project).forEach(index -> candidates.add(index.credentialsOnly())));
     List<TomlTableReader> sourceTables =
         projects.stream().flatMap(project -> project.tableIfAny("sources").stream()).toList();
     Set<String> seenNames = new HashSet<>();
@@ -61,17 +61,17 @@ public record UvIndexes(ManagerSettingsReader settings, boolean includePipTables
         // For `uv sync`, skip index pins that are limited to an extra or a group: only uv.lock
         // shows whether they apply.
         List<String> pinnedPackages =
-            settings.pinned(
+            settings.findPinnedPackages(
                 sourceTables,
                 "index",
                 index.name(),
                 pin -> includePipTables || !(pin.has("extra") || pin.has("group")));
         if (index.role() != Role.MAIN) {
-          indexes.add(index.pinning(pinnedPackages));
+          indexes.add(index.withPinnedPackages(pinnedPackages));
         } else if (defaultIndex.isEmpty()) {
-          defaultIndex = Optional.of(index.pinning(pinnedPackages));
+          defaultIndex = Optional.of(index.withPinnedPackages(pinnedPackages));
         } else {
-          indexes.add(index.loginOnly().pinning(pinnedPackages));
+          indexes.add(index.credentialsOnly().withPinnedPackages(pinnedPackages));
         }
       }
     }
@@ -80,13 +80,13 @@ public record UvIndexes(ManagerSettingsReader settings, boolean includePipTables
   }
 
   private List<ConfiguredIndex> readFromVariable(String name, Role role) {
-    return settings.variable(name).stream()
+    return settings.environmentVariable(name).stream()
         .flatMap(value -> Stream.of(value.strip().split("\\s+")))
         .map(entry -> {
           int separator = entry.matches("[\\w.-]+=.*") ? entry.indexOf('=') : -1;
           return createIndex(
               entry.substring(0, Math.max(0, separator)),
-              ManagerSettingsReader.index(entry.substring(separator + 1), Path.of(""), name),
+              ManagerSettingsReader.parseIndexUrl(entry.substring(separator + 1), Path.of(""), name),
               role);
         })
         .toList();
@@ -94,7 +94,7 @@ public record UvIndexes(ManagerSettingsReader settings, boolean includePipTables
 
   private List<ConfiguredIndex> readFromTable(TomlTableReader table) {
     Function<String, IndexUrl> parseUrl =
-        url -> ManagerSettingsReader.index(url, Path.of(table.file()).resolveSibling(""), table.file());
+        url -> ManagerSettingsReader.parseIndexUrl(url, Path.of(table.file()).resolveSibling(""), table.file());
     List<ConfiguredIndex> indexes = new ArrayList<>();
     for (TomlTableReader entry : table.tables("index")) {
       Role role =
@@ -103,10 +103,10 @@ public record UvIndexes(ManagerSettingsReader settings, boolean includePipTables
               : entry.isTrue("explicit") ? Role.EXPLICIT : Role.EXTRA;
       boolean flat = entry.textIfAny("format").equals(Optional.of("flat"));
       IndexUrl index =
-          ManagerSettingsReader.index(
+          ManagerSettingsReader.parseIndexUrl(
               entry.text("url"), Path.of(table.file()).resolveSibling(""), table.file(), flat);
       indexes.add(
-          createIndex(entry.textIfAny("name").orElse(""), index, role).with(IndexAuthPolicy.of(entry)));
+          createIndex(entry.textIfAny("name").orElse(""), index, role).withAuthPolicy(IndexAuthPolicy.parse(entry)));
     }
     table
         .texts("extra-index-url")
@@ -121,9 +121,9 @@ public record UvIndexes(ManagerSettingsReader settings, boolean includePipTables
     return new ConfiguredIndex(
         name,
         Optional.of(
-            index.withLogin(
-                settings.variable("UV_INDEX_" + name + "_USERNAME"),
-                settings.variable("UV_INDEX_" + name + "_PASSWORD"))),
+            index.withCredentials(
+                settings.environmentVariable("UV_INDEX_" + name + "_USERNAME"),
+                settings.environmentVariable("UV_INDEX_" + name + "_PASSWORD"))),
         role);
   }
 }

@@ -69,7 +69,7 @@ public record IndexArguments(
         sdistOptions.trustedHosts(),
         sdistOptions.noIndex(),
         sdistOptions.findLinks(),
-        buildRequirements.isPresent() ? credentialsOnly(sdistOptions.sources()) : sdistOptions.sources());
+        buildRequirements.isPresent() ? credentialsOnly(sdistOptions.configuredIndexes()) : sdistOptions.configuredIndexes());
   }
 
   private static List<String> mergeWithFiles(
@@ -81,7 +81,7 @@ public record IndexArguments(
 
   private static URI parseFindLink(String link) {
     return ExceptionTranslator.parseArgument(
-        () -> IndexOptions.location(link),
+        () -> IndexOptions.parseLocation(link),
         "--find-links cannot be used: ",
         "name a folder or an address");
   }
@@ -92,6 +92,6 @@ public record IndexArguments(
   }
 
   private static List<ConfiguredIndex> credentialsOnly(List<ConfiguredIndex> indexes) {
-    return indexes.stream().map(ConfiguredIndex::loginOnly).toList();
+    return indexes.stream().map(ConfiguredIndex::credentialsOnly).toList();
   }
 }

@@ -55,7 +55,7 @@ public record SourceFetcher(
   public SourcePackage get(SdistRequest wanted) {
     return wanted
         .project()
-        .map(name -> index.exclusively(name, () -> fetch(wanted)))
+        .map(name -> index.withFetchLock(name, () -> fetch(wanted)))
         .orElseGet(() -> fetch(wanted));
   }
 
@@ -186,7 +186,7 @@ public record SourceFetcher(
     SdistFile sdist = source.sdist();
     Hash hash = Hash.sha256(sdist.digest().hash());
     Optional<DistributionFile> listed =
-        index.files(source.name()).stream()
+        index.listFiles(source.name()).stream()
             .filter(file -> file.hashes().contains(hash) && file.uploadTime().isPresent())
             .findFirst();
     listed.ifPresent(
@@ -205,7 +205,7 @@ public record SourceFetcher(
   /// With a hash in hand no index is asked twice, and what one stated counts only while it is in
   /// use.
   private Digest key(String sha256) {
-    return Digest.ofUtf8("sdist 3\n" + index.places() + "\n" + sha256);
+    return Digest.ofUtf8("sdist 3\n" + index.describeLocations() + "\n" + sha256);
   }
 
   private SdistFile get(RequirementLine line) {
@@ -215,7 +215,7 @@ public record SourceFetcher(
               line.target().toString(),
               "in this file",
               "it lists only wheels; "
-                  + SdistFinder.takeWheel(line.project().map(ProjectName::value).orElse("NAME"))
+                  + SdistFinder.onlyBinaryHint(line.project().map(ProjectName::value).orElse("NAME"))
                   + ", or lock an sdist if there is one"
                   + (line.origin().file().endsWith(".toml")
                       ? " (pip lock needs --no-binary :all:)"
@@ -240,7 +240,7 @@ public record SourceFetcher(
 
   private SdistFile known(RequirementLine line, DistributionFile file) {
     return known(
-        line.target() instanceof RequirementTarget.Url url ? file.at(url.uri()) : file,
+        line.target() instanceof RequirementTarget.Url url ? file.withUrl(url.uri()) : file,
         line.hashes(),
         line.target().name());
   }
@@ -250,13 +250,13 @@ public record SourceFetcher(
   /// @param expected what the requirements say beside that
   private SdistFile known(DistributionFile file, List<Hash> expected, Optional<ProjectName> name) {
     Digest digest =
-        file.content()
+        file.digest()
             .filter(store::has)
             .orElseGet(() ->
                 name.isPresent()
-                    ? index.downloadKnown(name.get(), file, store)
+                    ? index.downloadPinned(name.get(), file, store)
                     : index.download(file, file.hashes(), store));
-    FileHasher.check(file.filename(), store.verifiedPath(digest), expected);
+    FileHasher.verify(file.filename(), store.verifiedPath(digest), expected);
     return SdistFile.of(file.filename(), digest, file);
   }
 
@@ -273,11 +273,11 @@ public record SourceFetcher(
         .orElseGet(() -> {
           List<SdistCandidate> candidates =
               pin.isPresent()
-                  ? finder.pinned(name, pin.get(), hashes)
-                  : List.of(finder.choose(name, versions, prereleases.apply(name), python, hashes));
-          SdistFinder.Fetched fetched = finder.fetch(candidates, hashes, store);
+                  ? finder.findPinned(name, pin.get(), hashes)
+                  : List.of(finder.selectBest(name, versions, prereleases.apply(name), python, hashes));
+          SdistFinder.FetchedSdist fetched = finder.fetch(candidates, hashes, store);
           SdistCandidate sdist = fetched.sdist();
-          SdistFile file = SdistFile.of(sdist.plainName(), fetched.content(), sdist.file());
+          SdistFile file = SdistFile.of(sdist.normalizedFileName(), fetched.digest(), sdist.file());
           remember(new Release(name, sdist.version()), file);
           return file;
         });
@@ -289,7 +289,7 @@ public record SourceFetcher(
     }
     Digest digest = HostFileCache.put(path, store);
     if (!hashes.isEmpty()) {
-      FileHasher.check(path.toString(), store.verifiedPath(digest), hashes);
+      FileHasher.verify(path.toString(), store.verifiedPath(digest), hashes);
     }
     return new SdistFile(
         String.valueOf(path.getFileName()), digest, Optional.empty(), Optional.empty());

@@ -122,7 +122,7 @@ public final class RattlerClient {
 
   /// Returns the channel name or the mirror URL, with any credentials removed.
   String redactedLocation() {
-    return CondaChannelClient.withoutSecrets(channelLocation);
+    return CondaChannelClient.redactSecrets(channelLocation);
   }
 
   Digest fetchWheel() {
@@ -130,7 +130,7 @@ public final class RattlerClient {
       return WHEEL_DIGEST;
     }
     DistributionFile file =
-        index.project(ProjectName.of("py-rattler")).stream()
+        index.findProject(ProjectName.of("py-rattler")).stream()
             .flatMap(project -> project.files().stream())
             .filter(candidate -> candidate.filename().equals(WHEEL_FILE_NAME))
             .findFirst()
@@ -183,7 +183,7 @@ public final class RattlerClient {
     String reason =
         " ("
             + PrintableText.cut(
-                CondaChannelClient.withoutSecrets(response.lines().getFirst())
+                CondaChannelClient.redactSecrets(response.lines().getFirst())
                     .strip()
                     .replaceAll("\\s+", " "),
                 300)
@@ -212,17 +212,17 @@ public final class RattlerClient {
   private LineProtocolProcessPool.WorkerSpec prepareSolver() {
     var _ = command.get(); // This can throw, so do it before opening the relay server.
     Map<String, String> variables = new HashMap<>(networkVariables.get());
-    LoopbackServer relay = channel().relay();
-    variables.put("CHANNEL", relay.address().url().toString());
+    LoopbackServer relay = channel().startRelay();
+    variables.put("CHANNEL", relay.indexUrl().url().toString());
     variables.put(
         "NO_PROXY",
-        relay.address().url().getHost()
+        relay.indexUrl().url().getHost()
             + ","
             + variables.getOrDefault("NO_PROXY", variables.getOrDefault("no_proxy", "")));
     ChildProcess process = createProcess(variables);
     return new LineProtocolProcessPool.WorkerSpec(
         process,
-        relay::fault,
+        relay::firstError,
         () -> {
           relay.close();
           store.discard(process.workingDirectory());

@@ -100,7 +100,7 @@ public interface PlatformBuildStrategy {
 
   /// Returns the hint to use the published wheel of a project whose build failed.
   default String onlyBinaryHint(ProjectName project) {
-    return SdistFinder.takeWheel(onlyBinary(project).toString());
+    return SdistFinder.onlyBinaryHint(onlyBinary(project).toString());
   }
 
   /// Returns a build failure message, which for a cross-build also names the target platform.

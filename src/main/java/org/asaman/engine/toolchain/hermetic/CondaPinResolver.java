@@ -84,8 +84,8 @@ public record CondaPinResolver(
       return Optional.empty();
     }
     List<String> files =
-        index.files(source.name()).stream()
-            .filter(file -> file.isOf(source.release()))
+        index.listFiles(source.name()).stream()
+            .filter(file -> file.belongsTo(source.release()))
             .map(DistributionFile::filename)
             .toList();
     List<String> wheels = files.stream().filter(name -> name.endsWith(".whl")).toList();

@@ -93,7 +93,7 @@ public final class Pythons {
     for (RecipeRebuilder builds : byVersion.values()) {
       String minor = builds.interpreter().minorVersion();
       Version version = Version.parse(builds.interpreter().version());
-      if (requiresPython.map(text -> SdistFinder.allows(text, version)).orElse(true)) {
+      if (requiresPython.map(text -> SdistFinder.allowsPython(text, version)).orElse(true)) {
         if (PythonReleaseDates.releaseDate(minor).filter(first -> first.isAfter(moment)).isEmpty()) {
           then.addFirst(minor);
         } else {

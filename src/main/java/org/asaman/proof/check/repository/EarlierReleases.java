@@ -62,7 +62,7 @@ record EarlierReleases(IndexClient index, GitCache git) {
       Version version = file.version(release.name()).orElseThrow();
       List<GitRemote> earlier =
           Claim.of(
-                  index.attestation(
+                  index.fetchAttestation(
                       file, why -> notes.accept("an earlier attestation was not used: " + why)),
                   Claim.links(links),
                   git.allowedHosts())
@@ -156,11 +156,11 @@ record EarlierReleases(IndexClient index, GitCache git) {
     Comparator<DistributionFile> cheapest =
         Comparator.comparing((DistributionFile file) ->
                 file.uploadTime().orElse(Instant.EPOCH).truncatedTo(ChronoUnit.DAYS))
-            .thenComparing(file -> file.metadata().isEmpty())
+            .thenComparing(file -> file.metadataHash().isEmpty())
             .thenComparingLong(file -> file.size().orElse(file.isWheel() ? 0 : 1));
     SortedMap<Version, DistributionFile> earlier = new TreeMap<>();
     for (DistributionFile file :
-        index.project(release.name()).map(IndexProjectListing::files).orElse(List.of())) {
+        index.findProject(release.name()).map(IndexProjectListing::files).orElse(List.of())) {
       file.version(release.name())
           .filter(version -> !version.equals(release.version()))
           .filter(version ->
@@ -223,16 +223,16 @@ record EarlierReleases(IndexClient index, GitCache git) {
   }
 
   private byte[] metadata(ProjectName project, DistributionFile file) {
-    return file.metadata()
+    return file.metadataHash()
         .flatMap(hash ->
             index
-                .read(URI.create(file.url() + ".metadata"), MOST_METADATA)
+                .fetchBytes(URI.create(file.url() + ".metadata"), MOST_METADATA)
                 .filter(content -> Digest.of(content).hash().equals(hash.hex())))
         .orElseGet(() -> {
           try (ReleaseFiles files =
               ReleaseFiles.read(
                   file.filename(),
-                  git.store().verifiedPath(index.downloadKnown(project, file, git.store())),
+                  git.store().verifiedPath(index.downloadPinned(project, file, git.store())),
                   git.store())) {
             return files.metadataFile();
           }

@@ -110,7 +110,7 @@ public final class RepositoryCheck {
     RepositoryOutcome outcome =
         followClaims(
             subject,
-            index.attestation(attested(subject.release(), file), unused::add),
+            index.fetchAttestation(attested(subject.release(), file), unused::add),
             unused::add);
     for (String why : unused) {
       String remark = "the attestation was not used: " + why;
@@ -125,7 +125,7 @@ public final class RepositoryCheck {
     if (file.provenance().isPresent() || IndexClient.publicUrl(file.url()).isEmpty()) {
       return file;
     }
-    return index.project(release.name()).stream()
+    return index.findProject(release.name()).stream()
         .flatMap(project -> project.files().stream())
         .filter(other ->
             other.provenance().isPresent()

@@ -92,9 +92,9 @@ public record UpdateCheck(HostedWheels hosted) {
   private Optional<String> attestation(DistributionFile now, DistributionFile before) {
     return hosted
         .index()
-        .publisher(before)
+        .fetchPublisher(before)
         .flatMap(old -> {
-          Optional<String> publisher = hosted.index().publisher(now);
+          Optional<String> publisher = hosted.index().fetchPublisher(now);
           return publisher.isEmpty()
               ? Optional.of(
                   "has no attestation that could be read; the release before had one of " + old)

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.index.UsualIndex;
+import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.requirements.Requirement;
@@ -64,13 +64,13 @@ class FastPathResolverTest {
         IndexConfiguration indexes = IndexConfiguration.of(server.index());
         FastPathResolver fastPath =
             new FastPathResolver(
-                new IndexClient(UsualIndex.OPTIONS, () -> indexes, Map.of()),
+                new IndexClient(IndexOptionsFixture.DEFAULT, () -> indexes, Map.of()),
                 caseStore,
                 ResolverFixture.PYTHON);
         BuildRequirementResolver uvResolver =
             new BuildRequirementResolver(
                 ResolverFixture.uv(caseStore, () -> indexes),
-                IndexClient.none("here"),
+                IndexClient.offline("here"),
                 ResolverFixture.PYTHON,
                 InstantSource.system(),
                 CachePolicy.REFRESH);
@@ -108,7 +108,7 @@ class FastPathResolverTest {
       server.add(ResolverFixture.writeWheel(folder, "low", "1.0"), FIRST_UPLOAD_TIME.toString());
       server.add(ResolverFixture.writeWheel(folder, "low", "2.0"), FIRST_UPLOAD_TIME.toString());
       IndexConfiguration indexes = ResolverFixture.indexConfig(server.url("", "dated"));
-      IndexClient index = new IndexClient(UsualIndex.OPTIONS, () -> indexes, Map.of());
+      IndexClient index = new IndexClient(IndexOptionsFixture.DEFAULT, () -> indexes, Map.of());
       BuildRequirementResolver resolver =
           new BuildRequirementResolver(
               ResolverFixture.missingUv(store, () -> indexes),
@@ -138,10 +138,10 @@ class FastPathResolverTest {
       server.add(ResolverFixture.writeWheel(folder, "back", "1.0"), FIRST_UPLOAD_TIME.toString());
       server.add(ResolverFixture.writeWheel(folder, "low", "1.0"), FIRST_UPLOAD_TIME.toString());
       Path findLinks = ResolverFixture.writeWheel(folder.resolve("links"), "low", "2.0").getParent();
-      IndexOptions options = UsualIndex.withFindLinks(findLinks.toUri());
+      IndexOptions options = IndexOptionsFixture.withFindLinks(findLinks.toUri());
       IndexClient index =
           new IndexClient(
-              options, () -> ResolverFixture.indexConfig(server.url("", "dated")).with(options), Map.of());
+              options, () -> ResolverFixture.indexConfig(server.url("", "dated")).withOptions(options), Map.of());
       FastPathResolver fastPath = new FastPathResolver(index, store, ResolverFixture.PYTHON);
 
       assertThat(fastPath.resolve(ResolverFixture.requirements("back"), ResolverFixture.NOW)).isPresent();

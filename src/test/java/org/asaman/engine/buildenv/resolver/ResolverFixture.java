@@ -24,7 +24,7 @@ import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.index.settings.IndexRouter;
 import org.asaman.engine.index.auth.Keyring;
 import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.index.UsualIndex;
+import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
@@ -151,7 +151,7 @@ public final class ResolverFixture {
 
   /// Returns a resolver with a new index client.
   public static BuildRequirementResolver resolver(UvRunner uv, InstantSource clock) {
-    IndexClient index = new IndexClient(UsualIndex.OPTIONS, uv.indexes(), uv.environment());
+    IndexClient index = new IndexClient(IndexOptionsFixture.DEFAULT, uv.indexes(), uv.environment());
     return new BuildRequirementResolver(uv, index, PYTHON, clock, CachePolicy.USE);
   }
 

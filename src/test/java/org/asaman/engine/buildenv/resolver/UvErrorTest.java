@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Map;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.index.UsualIndex;
+import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.testing.FakeIndex;
 import org.junit.jupiter.api.Test;
@@ -19,7 +19,7 @@ class UvErrorTest {
           "b", "b-1-py3-none-any.whl", new byte[2], Map.of("upload-time", "2024-03-01T00:00:00Z"));
       IndexClient index =
           new IndexClient(
-              UsualIndex.OPTIONS, () -> IndexConfiguration.of(server.index()), Map.of());
+              IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(server.index()), Map.of());
       assertThat(
               new UvError("new words on a-1-py3-none-any.whl, 'b-1-py3-none-any.whl'", 1)
                   .findUndatedProjects(index))

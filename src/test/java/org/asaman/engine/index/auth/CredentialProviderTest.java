@@ -1,7 +1,7 @@
 package org.asaman.engine.index.auth;
 
 import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.UsualIndex;
+import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.index.http.HttpProxy;
 import org.asaman.engine.index.settings.IndexUrl;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -47,13 +47,13 @@ class CredentialProviderTest {
     IndexConfiguration configuration =
         IndexConfiguration.of(
                 IndexUrl.of("https://index.example/simple"), IndexUrl.of("http://localhost:8080/simple"))
-            .with(
-                UsualIndex.withFindLinks(
+            .withOptions(
+                IndexOptionsFixture.withFindLinks(
                     URI.create("https://own:4@links.example/"), folder.toUri()));
 
     assertThat(
             configuration
-                .credentials(Map.of("NETRC", netrc.toString()))
+                .createCredentialProvider(Map.of("NETRC", netrc.toString()))
                 .authorization(URI.create(url), URI.create(url)))
         .isEqualTo(Optional.ofNullable(expectedCredentials).map(HttpProxy::basicAuthHeader));
   }

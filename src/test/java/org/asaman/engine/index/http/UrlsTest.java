@@ -73,14 +73,14 @@ class UrlsTest {
         "a"
       })
   void ignoresUntrustedUrlUnlessRemoteHttps(String url) {
-    assertThat(IndexClient.stated(Optional.of(URI.create(url))))
+    assertThat(IndexClient.sanitizeUntrustedUrl(Optional.of(URI.create(url))))
         .isEqualTo(URI.create("file:///nowhere/"));
   }
 
   @Test
   void acceptsRemoteHttpsUrl() {
     URI url = URI.create("https://files.example.org/a.tar.gz");
-    assertThat(IndexClient.stated(Optional.of(url))).isEqualTo(url);
+    assertThat(IndexClient.sanitizeUntrustedUrl(Optional.of(url))).isEqualTo(url);
   }
 
   @Test

@@ -22,20 +22,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class CondaChannelClientTest {
-  private static final String KEY = "\u0081\u00afshards_base_url";
+  private static final String ENCODED_URL_KEY = "\u0081\u00afshards_base_url";
 
   @ParameterizedTest
   @ValueSource(strings = {"http://%s/elsewhere/", "http://%s/elsewhere", "/elsewhere/"})
-  void shardsAtAFullAddressGetTheLoginOfTheMirror(String address, @TempDir Path cache)
+  void relaysAbsoluteShardUrlsWithMirrorCredentials(String urlTemplate, @TempDir Path cache)
       throws IOException {
     try (FakeIndex mirror = new FakeIndex().requiring(HttpProxy.basicAuthHeader("user:secret"));
         CacheStore store = CacheStore.open(cache)) {
-      String shards = address.replace("%s", mirror.authority());
+      String shardsUrl = urlTemplate.replace("%s", mirror.authority());
       ByteArrayOutputStream index = new ByteArrayOutputStream();
       try (OutputStream out = new ZstdOutputStream(index)) {
-        out.write((KEY + "\u00d9" + (char) shards.length() + shards + "rest").getBytes(ISO_8859_1));
+        out.write((ENCODED_URL_KEY + "\u00d9" + (char) shardsUrl.length() + shardsUrl + "rest").getBytes(ISO_8859_1));
       }
-      mirror.add("any", CondaShardIndex.FILE, index.toByteArray());
+      mirror.add("any", CondaShardIndex.FILE_NAME, index.toByteArray());
       mirror.page("/elsewhere/abc.msgpack.zst", "text/plain", "a shard");
       CondaChannelClient channel =
           new CondaChannelClient(
@@ -46,14 +46,14 @@ final class CondaChannelClientTest {
               store,
               _ -> {});
 
-      try (LoopbackServer relay = channel.relay()) {
-        URI folder = relay.address().url().resolve("files/");
-        try (InputStream relayed =
-                new ZstdInputStream(folder.resolve(CondaShardIndex.FILE).toURL().openStream());
+      try (LoopbackServer relay = channel.startRelay()) {
+        URI baseUrl = relay.indexUrl().url().resolve("files/");
+        try (InputStream relayedIndex =
+                new ZstdInputStream(baseUrl.resolve(CondaShardIndex.FILE_NAME).toURL().openStream());
             InputStream shard =
-                folder.resolve("relayed-shards/abc.msgpack.zst").toURL().openStream()) {
-          assertThat(new String(relayed.readAllBytes(), ISO_8859_1))
-              .isEqualTo(KEY + "\u00afrelayed-shards/rest");
+                baseUrl.resolve("relayed-shards/abc.msgpack.zst").toURL().openStream()) {
+          assertThat(new String(relayedIndex.readAllBytes(), ISO_8859_1))
+              .isEqualTo(ENCODED_URL_KEY + "\u00afrelayed-shards/rest");
           assertThat(shard).hasContent("a shard");
         }
       }

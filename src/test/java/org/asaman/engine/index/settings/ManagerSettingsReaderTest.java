@@ -31,23 +31,23 @@ class ManagerSettingsReaderTest {
   private static final ProjectName FOO = ProjectName.of("foo");
   private static final ProjectName BAR = ProjectName.of("bar");
   @TempDir Path folder;
-  private final FakeIndex open =
+  private final FakeIndex publicIndex =
       new FakeIndex()
           .add("foo", "foo-9.tar.gz", new byte[1])
           .add("bar", "bar-1.tar.gz", new byte[1]);
-  private final FakeIndex own =
+  private final FakeIndex privateIndex =
       new FakeIndex().add("foo", "foo-1.tar.gz", new byte[1]).requiring("Basic bWU6c2VjcmV0");
   private final Map<String, String> environment =
       new HashMap<>(
-          Map.of("PIP_CONFIG_FILE", "/dev/null", "UV_DEFAULT_INDEX", open.index().toString()));
+          Map.of("PIP_CONFIG_FILE", "/dev/null", "UV_DEFAULT_INDEX", publicIndex.index().toString()));
 
   @AfterEach
   void close() {
-    open.close();
-    own.close();
+    publicIndex.close();
+    privateIndex.close();
   }
 
-  private IndexClient index(String lock) {
+  private IndexClient createClient(String lockName) {
     IndexOptions options =
         new IndexOptions(
             Optional.empty(),
@@ -55,12 +55,12 @@ class ManagerSettingsReaderTest {
             List.of(),
             /* noIndex= */ false,
             List.of(),
-            PackageManagerSettings.readIndexes(folder.resolve(lock), environment, Map.of(), open::index));
+            PackageManagerSettings.readIndexes(folder.resolve(lockName), environment, Map.of(), publicIndex::index));
     return new IndexClient(
         options,
         () ->
             PipConfiguration.of(Optional.empty(), environment, HostFileCache.disabled())
-                .with(options, open::index),
+                .resolve(options, publicIndex::index),
         environment);
   }
 
@@ -75,56 +75,56 @@ class ManagerSettingsReaderTest {
           pdm.lock | pyproject.toml | [[tool.pdm.source]];name = 'own';url = 'http://me:${TOKEN}@OWN';include_packages = ['f*']
           Pipfile.lock | Pipfile | source = [{url = 'OPEN'}, {name = 'own', url = 'http://me:$TOKEN@OWN'}];packages.foo = {index = 'own'}
           """)
-  void aPinnedPackageComesOnlyFromItsIndex(String lock, String file, String text)
+  void fetchesPinnedPackageOnlyFromItsIndex(String lockName, String settingsFile, String settings)
       throws IOException {
     Files.writeString(
-        folder.resolve(file),
-        text.replace(';', '\n')
-            .replace("OWN", own.authority() + "/simple")
-            .replace("OPEN", open.index().toString()));
+        folder.resolve(settingsFile),
+        settings.replace(';', '\n')
+            .replace("OWN", privateIndex.authority() + "/simple")
+            .replace("OPEN", publicIndex.index().toString()));
     environment.put("TOKEN", "secret");
     for (String prefix : List.of("UV_INDEX", "POETRY_HTTP_BASIC")) {
       environment.put(prefix + "_MY_OWN_USERNAME", "me");
       environment.put(prefix + "_MY_OWN_PASSWORD", "secret");
     }
-    IndexClient index = index(lock);
+    IndexClient index = createClient(lockName);
 
-    assertThat(index.everywhere(FOO))
+    assertThat(index.listFilesFromAllIndexes(FOO))
         .extracting(DistributionFile::filename)
         .containsExactly("foo-1.tar.gz");
-    assertThat(index.project(BAR)).isPresent();
-    assertThat(open.requestsFor("/simple/foo/")).isZero();
-    assertThat(open.requests()).allMatch(request -> request.header("Authorization").isEmpty());
-    assertThat(index.places()).contains(own.index() + " for f").doesNotContain("secret");
+    assertThat(index.findProject(BAR)).isPresent();
+    assertThat(publicIndex.requestsFor("/simple/foo/")).isZero();
+    assertThat(publicIndex.requests()).allMatch(request -> request.header("Authorization").isEmpty());
+    assertThat(index.describeLocations()).contains(privateIndex.index() + " for f").doesNotContain("secret");
   }
 
   @Test
-  void aMissingLoginEndsTheRun() {
-    environment.put("UV_INDEX", own.index().toString());
-    assertThatThrownBy(() -> index("uv.lock").project(FOO))
+  void failsOnMissingCredentialsWithoutTryingNextIndex() {
+    environment.put("UV_INDEX", privateIndex.index().toString());
+    assertThatThrownBy(() -> createClient("uv.lock").findProject(FOO))
         .isInstanceOf(SetupException.class)
         .hasMessageContaining("status 401");
-    assertThat(own.requests()).hasSize(1);
-    assertThat(open.requests()).isEmpty();
+    assertThat(privateIndex.requests()).hasSize(1);
+    assertThat(publicIndex.requests()).isEmpty();
   }
 
   @Test
-  void aBucketMayAnswer403ForAnUnknownProject() {
+  void triesNextIndexAfter403FromStorageBucket() {
     try (FakeIndex bucket =
         new FakeIndex().failing("/simple/bar/", new FakeIndex.Fault.Status(403, Map.of()))) {
       environment.put("UV_INDEX", bucket.index().toString());
-      assertThat(index("uv.lock").project(BAR)).isPresent();
+      assertThat(createClient("uv.lock").findProject(BAR)).isPresent();
     }
   }
 
   @Test
-  void theRealKeyringGivesThePassword() throws Exception {
+  void readsPasswordFromKeyringOutsideActiveVenv() throws Exception {
     Path tools = folder.resolve("tools");
-    Map<String, String> installing = new HashMap<>(System.getenv());
-    installing.put(
+    Map<String, String> installEnvironment = new HashMap<>(System.getenv());
+    installEnvironment.put(
         "UV_DEFAULT_INDEX", Needed.configuredIndex().indexes().getFirst().url().toString());
     run(
-        installing,
+        installEnvironment,
         "",
         Needed.uv().toString(),
         "pip",
@@ -144,24 +144,24 @@ class ManagerSettingsReaderTest {
             "PYTHON_KEYRING_BACKEND",
             "keyrings.alt.file.PlaintextKeyring",
             "UV_INDEX",
-            "http://me@" + own.authority() + "/simple"));
+            "http://me@" + privateIndex.authority() + "/simple"));
     run(
         environment,
         "secret\n",
         tools.resolve("bin/keyring").toString(),
         "set",
-        own.index().toString(),
+        privateIndex.index().toString(),
         "me");
 
-    assertThat(index("uv.lock").project(FOO).orElseThrow().from()).contains(own.authority());
+    assertThat(createClient("uv.lock").findProject(FOO).orElseThrow().location()).contains(privateIndex.authority());
     environment.put("VIRTUAL_ENV", tools.toString());
-    assertThatThrownBy(() -> index("uv.lock").project(FOO)).isInstanceOf(SetupException.class);
+    assertThatThrownBy(() -> createClient("uv.lock").findProject(FOO)).isInstanceOf(SetupException.class);
   }
 
   private void run(Map<String, String> variables, String input, String... command)
       throws Exception {
-    ChildProcess.ProcessResult ended =
+    ChildProcess.ProcessResult result =
         new ChildProcess(List.of(command), variables, folder, input, Duration.ofMinutes(3)).run();
-    assertThat(ended.exitCode()).as(ended.stderr()).isZero();
+    assertThat(result.exitCode()).as(result.stderr()).isZero();
   }
 }

@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.index.UsualIndex;
+import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.PackageConfig;
@@ -77,7 +77,7 @@ class SourceFetcherTest {
         new SourceFetcher(
             store,
             new IndexClient(
-                UsualIndex.OPTIONS, () -> IndexConfiguration.of(index.index()), Map.of()),
+                IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(index.index()), Map.of()),
             _ -> Prereleases.IF_NEEDED,
             Version.parse("3.12"));
     return sources.uploadTime(

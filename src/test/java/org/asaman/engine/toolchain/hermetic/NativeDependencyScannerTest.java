@@ -34,7 +34,7 @@ class NativeDependencyScannerTest {
         entries.put(path, new SourceTree.Entry.File(store.put(text.getBytes(UTF_8)))));
     SourceFetcher sourceFetcher =
         new SourceFetcher(
-            store, IndexClient.none("here"), _ -> Prereleases.IF_NEEDED, Version.parse("3.11"));
+            store, IndexClient.offline("here"), _ -> Prereleases.IF_NEEDED, Version.parse("3.11"));
     return new NativeDependencyScanner(sourceFetcher.get(new SourceTree(entries), folder, PackageConfig.NONE), store);
   }
 

@@ -20,7 +20,7 @@ import org.asaman.engine.source.git.GitFixtures;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.index.IndexProjectListing;
-import org.asaman.engine.index.UsualIndex;
+import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.config.RepositoryConfig;
@@ -481,8 +481,8 @@ class ReleaseJobsTest {
       pages.add("demo", "demo-1.0.zip", Files.readAllBytes(archive), listed);
       IndexClient index =
           new IndexClient(
-              UsualIndex.OPTIONS, () -> IndexConfiguration.of(pages.index()), Map.of());
-      IndexProjectListing project = index.project(release.name()).orElseThrow();
+              IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(pages.index()), Map.of());
+      IndexProjectListing project = index.findProject(release.name()).orElseThrow();
       RepositoryConfig config =
           new RepositoryConfig(
               listed.isEmpty() ? Map.of(release.name(), repository.toString()) : Map.of(),

@@ -20,7 +20,7 @@ import org.asaman.engine.source.git.FakeGitServer;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.index.UsualIndex;
+import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.config.RepositoryConfig;
 import org.asaman.formats.digest.Digest;
@@ -106,9 +106,9 @@ class RepositoryCheckTest {
   private RepositoryOutcome check(String version) throws Exception {
     Release release = Release.parse("demo==" + version);
     IndexClient index =
-        new IndexClient(UsualIndex.OPTIONS, () -> IndexConfiguration.of(served.index()), Map.of());
+        new IndexClient(IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(served.index()), Map.of());
     DistributionFile file =
-        index.project(release.name()).orElseThrow().files().stream()
+        index.findProject(release.name()).orElseThrow().files().stream()
             .filter(one -> one.filename().equals("demo-" + version + ".tar.gz"))
             .findFirst()
             .orElseThrow();

@@ -6,12 +6,13 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.Map;
 
-/// Reads the page of a project as an index sends it.
-public final class PageFuzz {
-  private PageFuzz() {}
+/// Lets fuzz tests parse arbitrary bytes as an index page with the package-private
+/// [SimpleApiReader].
+public final class IndexPageFuzzTarget {
+  private IndexPageFuzzTarget() {}
 
-  public static void read(String type, byte[] data) throws IOException {
-    Map<String, String> headers = Map.of("Content-Type", type);
+  public static void parse(String contentType, byte[] data) throws IOException {
+    Map<String, String> headers = Map.of("Content-Type", contentType);
     var _ =
         new SimpleApiReader(ReleaseFilter.ALL, Map.of())
             .read(
